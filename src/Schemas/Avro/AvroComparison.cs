@@ -95,9 +95,22 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
     {
         foreach ((int index, AvroField field) in reader.Fields.Values.Index())
         {
-            if (field.Aliases.Prepend(field.Name).FirstOrDefault(writer.Fields.ContainsKey) is { } name)
+            string[] names = [.. field.Aliases.Prepend(field.Name).Where(writer.Fields.ContainsKey)];
+            if (names is [var name])
             {
                 Compare(field.Type, writer.Fields[name].Type, $"{path}/fields/{index}/type");
+            }
+            else if (names.Length > 1)
+            {
+                Report(
+                    $"Unexpected exception during compatibility check: Reader record field {field.Name} "
+                    + $"type:{Upper(field.Type)} pos:{index} matches multiple fields in writer record schema "
+                    + new AvroPrinter(normalize: false, embedsImports: true).Print(writer));
+            }
+            else if (field is { HasDefault: false, Type.DefaultSymbol: not null })
+            {
+                // An enum's default does not replace the field's. Java then compares the enum with the whole record.
+                ComparePromotion(field.Type, writer, $"{path}/fields/{index}/type");
             }
             else if (!field.HasDefault)
             {

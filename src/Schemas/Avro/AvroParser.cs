@@ -13,6 +13,7 @@ internal sealed class AvroParser
     private static readonly string[] FieldKeys = ["name", "type", "doc", "default", "order", "aliases"];
 
     private readonly OrderedDictionary<string, AvroType> _named = [];
+    private readonly HashSet<AvroType> _complete = [];
     private readonly WorkLimit _limit = new();
     private bool _isStrict;
     private bool _isImport;
@@ -28,7 +29,7 @@ internal sealed class AvroParser
         _isImport = true;
         foreach (string imported in imports.Select(import => import.Text).Distinct())
         {
-            ReadText(imported);
+            ReadText(imported).IsReferenced = true;
         }
 
         (_isImport, _isStrict) = (false, isStrict);
@@ -120,15 +121,25 @@ internal sealed class AvroParser
             return type; // two references may embed the same type
         }
 
-        if (type.Kind.Length > 0 || IsPrimitive(name.Full))
+        if (type.Kind.Length == 0 && !IsPrimitive(name.Full))
         {
-            throw new FormatException($"the type {name.Full} is defined twice");
+            _complete.Add(ReadDefinition(json, kind, type));
+            return type;
         }
 
+        // Generators repeat the definition of a type at each use.
+        return _complete.Contains(type) && type.IsDefinedAs(ReadDefinition(json, kind, new AvroType { Name = name }))
+            ? type
+            : throw new FormatException($"the type {name.Full} is defined twice, in different ways");
+    }
+
+    private AvroType ReadDefinition(JsonMap json, string kind, AvroType type)
+    {
+        string space = type.Name!.Space;
         (type.Kind, type.IsError, type.IsImported) = (kind == "error" ? "record" : kind, kind == "error", _isImport);
         type.Doc = json.Get("doc") as string;
         type.Aliases =
-            [.. json.Strings("aliases").Select(alias => AvroName.Of(alias, _limit.Charge(name.Space))).Distinct()];
+            [.. json.Strings("aliases").Select(alias => AvroName.Of(alias, _limit.Charge(space))).Distinct()];
         type.Properties = Others(json, TypeKeys);
         if (kind == "fixed")
         {
@@ -193,9 +204,11 @@ internal sealed class AvroParser
     private void CheckName(string name)
     {
         if (_isStrict && (name.Length == 0 || char.IsDigit(name[0])
-            || !name.All(letter => char.IsLetterOrDigit(letter) || letter == '_')))
+            || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_')))
         {
-            throw new FormatException($"'{name}' is not a valid name: use letters, digits and _, and no leading digit");
+            throw new FormatException(
+                $"'{name}' is not a valid name: use ASCII letters, digits and _, and no leading digit, or set "
+                + "validateNewSchemas to false in the subject's config");
         }
     }
 

@@ -8,10 +8,31 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
 {
     private readonly HashSet<AvroType> _printed = [];
 
+    /// <summary>Normalization respells values too, which a comparison of meanings must not do.</summary>
+    private bool Respells => normalize && !embedsImports;
+
     public string Print(AvroType root) => JsonText.Print(ToJson(root, "", 0));
 
     private static string Relative(AvroName name, string space) =>
-        name.Space == space && !AvroParser.IsPrimitive(name.Simple) ? name.Simple : name.Full;
+        name.Space != space || AvroParser.IsPrimitive(name.Simple)
+        || name.Simple is "record" or "enum" or "array" or "map" or "union" or "fixed"
+            ? name.Full
+            : name.Simple;
+
+    /// <summary>Spells the numbers of a default as their type does, such as 0.0 for a double.</summary>
+    private static object? Typed(AvroType type, object? value) => (type.Kind, value) switch
+    {
+        ("union", _) when type.Children is [var first, ..] => Typed(first, value),
+        ("double", JsonNumber number) => JsonNumber.Of(number.Value),
+        ("float", JsonNumber number) => JsonNumber.Of((float)number.Value),
+        ("array", List<object?> items) => items.ConvertAll(item => Typed(type.Children[0], item)),
+        ("map" or "record", JsonMap map) => new JsonMap(map.Select(entry => KeyValuePair.Create(
+            entry.Key,
+            (type.Kind == "map" ? type.Children[0] : type.Fields.GetValueOrDefault(entry.Key)?.Type) is { } member
+                ? Typed(member, entry.Value)
+                : entry.Value))),
+        _ => value,
+    };
 
     private object ToJson(AvroType type, string space, int depth)
     {
@@ -32,12 +53,14 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
             return json.SetAll(PropertiesOf(type)).Count == 1 ? type.Kind : json;
         }
 
-        if ((type.IsImported && !embedsImports) || !_printed.Add(type))
+        // A type from inside a reference is defined again where it is first used.
+        if ((type.IsReferenced && !embedsImports) || !_printed.Add(type))
         {
             return Relative(name, space);
         }
 
-        json.Set("name", name.Simple).Set("namespace", name.Space == space ? null : name.Space).Set("doc", type.Doc);
+        json.Set("name", name.Simple).Set("namespace", name.Space == space ? null : name.Space)
+            .Set("doc", Respells && type.Doc is "" ? null : type.Doc);
         json = type.Kind switch
         {
             "enum" => json.Set("symbols", type.Symbols).Set("default", type.DefaultSymbol),
@@ -54,7 +77,8 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
         json.Set("doc", field.Doc);
         if (field.HasDefault)
         {
-            json["default"] = normalize ? JsonText.Sorted(field.Default) : field.Default;
+            object? value = Respells ? Typed(field.Type, field.Default) : field.Default;
+            json["default"] = normalize ? JsonText.Sorted(value) : value;
         }
 
         return json.Set("order", field.Order).SetList("aliases", Ordered(field.Aliases))

@@ -14,6 +14,9 @@ internal sealed class AvroType
 
     public bool IsImported { get; set; }
 
+    /// <summary>True for the outermost type of a reference.</summary>
+    public bool IsReferenced { get; set; }
+
     public string? Doc { get; set; }
 
     public IReadOnlyList<AvroName> Aliases { get; set; } = [];
@@ -33,6 +36,21 @@ internal sealed class AvroType
 
     /// <summary>The name that identifies this type within a union.</summary>
     public string BranchName => Name?.Full ?? Kind;
+
+    /// <summary>Compares two definitions. As in Java, docs and aliases do not count.</summary>
+    public bool IsDefinedAs(AvroType other) =>
+        (Kind, Size, Fields.Count, Children.Count) == (other.Kind, other.Size, other.Fields.Count, other.Children.Count)
+        && Symbols.SequenceEqual(other.Symbols) && AreEqual(Properties, other.Properties)
+        && Children.Zip(other.Children).All(pair => pair.First.IsSame(pair.Second))
+        && Fields.Values.Zip(other.Fields.Values, (own, theirs) =>
+            (own.Name, own.HasDefault, own.Order) == (theirs.Name, theirs.HasDefault, theirs.Order)
+            && own.Type.IsSame(theirs.Type) && AreEqual(own.Default, theirs.Default)
+            && AreEqual(own.Properties, theirs.Properties)).All(isEqual => isEqual);
+
+    private static bool AreEqual(object? left, object? right) =>
+        JsonText.Print(JsonText.Sorted(left)) == JsonText.Print(JsonText.Sorted(right));
+
+    private bool IsSame(AvroType other) => Name is null ? IsDefinedAs(other) : this == other;
 }
 
 internal sealed record AvroField(

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Globalization;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Core;
@@ -42,13 +41,8 @@ internal static class PayloadBytes
         return (long)(value >> 1) ^ -(long)(value & 1);
     }
 
-    public static object ReadFloat(ref ReadOnlySpan<byte> input)
-    {
-        // Widening through text keeps 0.1 from becoming 0.10000000149.
-        string text = BinaryPrimitives.ReadSingleLittleEndian(Take(ref input, 4))
-            .ToString(CultureInfo.InvariantCulture);
-        return JsonNumber.Of(double.Parse(text, CultureInfo.InvariantCulture));
-    }
+    public static object ReadFloat(ref ReadOnlySpan<byte> input) =>
+        JsonNumber.Of(BinaryPrimitives.ReadSingleLittleEndian(Take(ref input, 4)));
 
     public static object ReadDouble(ref ReadOnlySpan<byte> input) =>
         JsonNumber.Of(BinaryPrimitives.ReadDoubleLittleEndian(Take(ref input, 8)));

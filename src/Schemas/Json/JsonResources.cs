@@ -33,7 +33,7 @@ internal sealed class JsonResources(WorkLimit limit)
         string fragment = parts.Length > 1 ? Uri.UnescapeDataString(parts[1]) : "";
         object? resource = parts[0].Length == 0 ? scope.Resource : Find(scope, parts[0]);
         object? target = fragment is "" or ['/', ..]
-            ? Follow(resource, fragment) ?? (parts[0].Length == 0 ? Follow(_byName[""], fragment) : null)
+            ? Locate(resource, fragment) ?? (parts[0].Length == 0 ? Locate(_byName[""], fragment) : null)
             : resource is JsonMap map ? _byAddress.GetValueOrDefault($"{KeyOf(_scopes[map].Address)}#{fragment}")
             : null;
         return target ?? _byName.GetValueOrDefault(reference) ?? throw new FormatException(
@@ -41,6 +41,10 @@ internal sealed class JsonResources(WorkLimit limit)
     }
 
     private static string KeyOf(Uri address) => address.AbsoluteUri.Split('#')[0];
+
+    // Confluent also finds the members of "definitions" under the newer name.
+    private static object? Locate(object? document, string pointer) => Follow(document, pointer)
+        ?? (pointer.Split('/', 3) is ["", "$defs", var rest] ? Follow(document, "/definitions/" + rest) : null);
 
     private static object? Follow(object? node, string pointer) => pointer.Split('/').Skip(1).Aggregate(
         node,

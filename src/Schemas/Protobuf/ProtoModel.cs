@@ -110,7 +110,14 @@ internal sealed class ProtoField(string? label, string type, string name, int nu
 internal sealed record ProtoOption(string Name, object? Value);
 
 /// <summary>An inclusive range of numbers, or a reserved name.</summary>
-internal sealed record ProtoRange(int First, int Last, string? Name = null);
+internal sealed record ProtoRange(int First, int Last, string? Name = null)
+{
+    /// <summary>True if the text has "to", even between equal numbers.</summary>
+    public bool HasEnd { get; init; }
+
+    /// <summary>The options of an "extensions" statement, such as its declarations.</summary>
+    public List<ProtoOption> Options { get; init; } = [];
+}
 
 internal sealed record ProtoMethod(
     string Name, string Input, bool StreamsInput, string Output, bool StreamsOutput, List<ProtoOption> Options);

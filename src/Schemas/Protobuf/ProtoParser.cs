@@ -154,19 +154,21 @@ internal sealed class ProtoParser(string text)
         List<ProtoRange> ranges = [];
         do
         {
-            if (_input.IsAtString || (_file.Edition is not null && char.IsAsciiLetter(_input.Peek())))
+            if (_input.IsAtString
+                || (_file.Edition is not null && (char.IsAsciiLetter(_input.Peek()) || _input.Peek() == '_')))
             {
                 ranges.Add(new ProtoRange(0, 0, _input.IsAtString ? _input.String() : _input.Word()));
                 continue;
             }
 
             int first = _input.Integer();
-            int last = !_input.Accept("to") ? first : _input.Accept("max") ? max : _input.Integer();
-            ranges.Add(new ProtoRange(first, last));
+            bool hasEnd = _input.Accept("to");
+            int last = !hasEnd ? first : _input.Accept("max") ? max : _input.Integer();
+            ranges.Add(new ProtoRange(first, last) { HasEnd = hasEnd });
         }
         while (_input.Accept(','));
-        FieldOptions(); // extension declarations do not affect the data
-        return ranges;
+        List<ProtoOption> options = FieldOptions();
+        return ranges.ConvertAll(range => range with { Options = options });
     }
 
     private ProtoMethod Method()

@@ -9,12 +9,14 @@ namespace KRaftSharp.Schemas.Protobuf;
 internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExtensions = false)
 {
     private readonly WorkLimit _limit = new();
+    private bool _hasEdition;
 
     private bool Normalizes => normalizer is not null;
 
     public string Print(ProtoFile file)
     {
         ProtoBlock root = file.Root;
+        _hasEdition = file.Edition is not null;
         var imports = Normalizes
             ? file.Imports.Distinct().OrderBy(import => import.Path, StringComparer.Ordinal)
             : file.Imports.AsEnumerable();
@@ -39,8 +41,23 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
     private static string Sections(params IEnumerable<string>[] groups) =>
         string.Concat(groups.Select(group => string.Concat(group) is { Length: > 0 } text ? "\n" + text : ""));
 
-    private static string Range(ProtoRange range, int max) => range.Name is not null ? Quote(range.Name)
-        : range.First == range.Last ? Number(range.First)
+    /// <summary>Spells a number in decimal digits. Confluent keeps three of them after the point.</summary>
+    private static string NormalNumber(string word) =>
+        ProtoLexer.IntegerOf(word) is { } integer ? JsonText.ScalarText(integer)!
+        : double.TryParse(word, CultureInfo.InvariantCulture, out double real) && double.IsFinite(real)
+            ? real.ToString("0.###", CultureInfo.InvariantCulture)
+            : word;
+
+    /// <summary>Returns the name of an option without its parentheses and the path that follows them.</summary>
+    private static string RootOf(ProtoOption option) => option.Name.TrimStart('(').Split(')')[0];
+
+    private static bool IsIdentifier(string name) => name is [var first, ..] && !char.IsDigit(first)
+        && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
+
+    // Editions write reserved names without quotes.
+    private string Range(ProtoRange range, int max) =>
+        range.Name is { } name ? _hasEdition && IsIdentifier(name) ? name : Quote(name)
+        : range.First == range.Last && (Normalizes || !range.HasEnd) ? Number(range.First)
         : $"{Number(range.First)} to {(range.Last == max ? "max" : Number(range.Last))}";
 
     // The empty lines inside a nested declaration are indented too.
@@ -51,6 +68,12 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
 
     private string Listed(char open, IEnumerable<string> items, char close) =>
         $"{open}\n{(string.Join(",\n", items) is { Length: > 0 } text ? Indent(text + "\n") : "")}{close}";
+
+    private string Bracketed(IEnumerable<string> items) =>
+        items.ToArray() is var all && all is [var only] ? $"[{only}]" : Listed('[', all, ']');
+
+    private string Suffix(IEnumerable<ProtoOption> options, ProtoBlock scope) =>
+        Options(options, scope).ToArray() is [_, ..] printed ? " " + Bracketed(printed) : "";
 
     private IEnumerable<string> Types(ProtoBlock scope) => scope.All("message")
         .Where(message => !(Normalizes && message.IsMapEntry))
@@ -87,7 +110,8 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
                 .Select(range => new List<ProtoRange> { range })
             : block.Ranges.Where(statement => statement.Keyword == keyword).Select(statement => statement.Ranges);
         return statements.Select(ranges =>
-            $"{keyword} {string.Join(", ", ranges.Select(range => Range(range, block.MaxNumber)))};\n");
+            $"{keyword} {string.Join(", ", ranges.Select(range => Range(range, block.MaxNumber)))}"
+            + $"{Suffix(ranges[0].Options, block)};\n");
     }
 
     private IEnumerable<string> Fields(IEnumerable<ProtoField> fields, ProtoBlock scope) =>
@@ -108,12 +132,8 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
             { MapKey: { } key } => $"map<{key}, {field.Type}>",
             _ => Prefix(field.Label) + (Normalizes ? field.Target?.FullName ?? field.Type : field.Type),
         };
-        string[] options =
-        [
-            .. Options(
-                field.Options.OrderBy(one => one.Name switch { "default" => 1, "json_name" => 2, _ => 0 }), scope),
-        ];
-        string suffix = options switch { [] => "", [var one] => $" [{one}]", _ => " " + Listed('[', options, ']') };
+        string suffix =
+            Suffix(field.Options.OrderBy(one => one.Name switch { "default" => 1, "json_name" => 2, _ => 0 }), scope);
         return $"{Prefix(type)}{field.Name} = {Number(field.Number)}{suffix};\n";
     }
 
@@ -140,27 +160,35 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
     {
         if (normalizer is not null)
         {
-            options = ProtoOptionValues.Split(ProtoOptionValues.Merge(options))
+            // A custom option whose definition is missing stays as it was written.
+            ILookup<bool, ProtoOption> byKnown = options.ToLookup(option =>
+                option.Name[0] != '(' || normalizer.Extension(RootOf(option), scope.FullName) is not null);
+            options = ProtoOptionValues.Split(ProtoOptionValues.Merge(byKnown[true]))
                 .Select(option => option.Name is ['(', .. var name, ')']
                     && normalizer.Extension(name, scope.FullName) is { } extension
                         ? option with { Name = $"({extension.Key[1..^1]})" }
                         : option)
-                .OrderBy(option => option.Name.Trim('(', ')'), StringComparer.Ordinal);
+                .Concat(byKnown[false]).OrderBy(RootOf, StringComparer.Ordinal);
         }
 
         return options
             .Where(option => !omitsExtensions || option.Name[0] != '('
                 || option.Name.StartsWith("(confluent.", StringComparison.Ordinal))
-            .Select(option => $"{option.Name} = {Value(option.Value)}");
+            .Select(option => $"{option.Name} = "
+                + (option.Value is List<object?> list ? Bracketed(list.Select(Value)) : Value(option.Value)));
     }
 
     private string Value(object? value) => value switch
     {
         string text => Quote(text),
-        JsonMap map => Listed('{', map.Select(entry => $"{entry.Key}: {Value(entry.Value)}"), '}'),
+        JsonMap map => Listed(
+            '{',
+            map.Where(entry => !(Normalizes && entry.Value is List<object?> and []))
+                .Select(entry => $"{entry.Key}: {Value(entry.Value)}"),
+            '}'),
         List<object?> and [var only] when Normalizes => Value(only),
         List<object?> list => Listed('[', list.Select(Value), ']'),
-        BareWord word when Normalizes && ProtoLexer.IntegerOf(word.Text) is { } number => JsonText.ScalarText(number)!,
+        BareWord word when Normalizes => NormalNumber(word.Text),
         _ => JsonText.ScalarText(value)!,
     };
 }

@@ -28,6 +28,10 @@ internal sealed record JsonNumber(string Text)
         return new JsonNumber(FormattableString.Invariant($"{sign}{digits[0]}.{fraction}E{digits.Length - 1 - scale}"));
     }
 
+    /// <summary>Spells a float by its own shortest digits, which keeps 0.1 from becoming 0.10000000149.</summary>
+    public static object Of(float value) =>
+        Of(double.Parse(value.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture));
+
     /// <summary>Spells this number as Java's BigDecimal.toString does.</summary>
     public JsonNumber AsDecimal()
     {

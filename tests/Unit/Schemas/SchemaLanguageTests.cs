@@ -11,6 +11,7 @@ public sealed class SchemaLanguageTests
 {
     private const string Modern = "{'$schema':'https://json-schema.org/draft/2020-12/schema',";
     private const string Proto3 = "syntax='proto3';";
+    private const string Fields = "{'type':'record','name':'R','fields':[";
 
     [Theory]
     [MemberData(nameof(Types), MemberType = typeof(SampleSchemas))]
@@ -55,6 +56,83 @@ public sealed class SchemaLanguageTests
     [InlineData("PROTOBUF", "syntax='proto2';enum E{B=1;A=0;}", "\nenum E {\n  A = 0;\n  B = 1;\n}\n")]
     public void Print_Normalized_HasConfluentsSpelling(string type, string text, string expected) =>
         Assert.Equal(expected.Replace('\'', '"'), Parse(type, text).Print(normalize: true));
+
+    [Theory]
+    [InlineData("'double'", "0", "0.0")]
+    [InlineData("['float','null']", "0.123456789", "0.12345679")]
+    [InlineData("{'type':'map','values':{'type':'array','items':'double'}}", "{'k':[1]}", "{'k':[1.0]}")]
+    public void Print_NormalizedAvroDefault_IsSpelledAsItsType(string type, string given, string expected)
+    {
+        string Text(string value) => Fields + $"{{'name':'a','type':{type},'default':{value}}}]}}";
+        ParsedSchema schema = Parse("AVRO", Text(given));
+
+        Assert.Equal(Text(expected).Replace('\'', '"'), schema.Print(normalize: true));
+        Assert.NotEqual(Parse("AVRO", Text(expected)).Meaning(), schema.Meaning());
+    }
+
+    [Theory]
+    [InlineData(false, "reserved 5 to 5;", "reserved 5 to 5;")]
+    [InlineData(true, "reserved 5 to 5;", "reserved 5;")]
+    [InlineData(false, "extensions 7 [verification=UNVERIFIED];", "extensions 7 [verification = UNVERIFIED];")]
+    [InlineData(false, "option (m).tags=['a'];", "option (m).tags = ['a'];")]
+    [InlineData(true, "option (missing).a.b=1.0;", "option (missing).a.b = 1;")]
+    [InlineData(true, "option (m)={a:[]};", "option (m) = {\n  };")]
+    [InlineData(true, "optional double d=1[default=2.50];", "optional double d = 1 [default = 2.5];")]
+    public void Print_ProtobufStatement_HasConfluentsSpelling(bool normalize, string given, string expected) =>
+        Assert.Equal(
+            $"\nmessage M {{\n  {expected.Replace('\'', '"')}\n}}\n",
+            Parse("PROTOBUF", $"message M {{\r\n{given} // note\r\n}}").Print(normalize));
+
+    [Theory]
+    [InlineData("JSON", "{'definitions':{'a':{'type':'string'}},'items':{'$ref':'#/$defs/a'}}")]
+    [InlineData("PROTOBUF", Proto3 + "import 'confluent/type/variant.proto';message M{confluent.type.Variant v=1;}")]
+    public void Parse_NameThatConfluentResolves_IsAccepted(string type, string text) =>
+        Assert.NotEmpty(Parse(type, text).Print());
+
+    [Fact]
+    public void Print_Edition_KeepsReservedNamesUnquoted() => Assert.Contains(
+        "reserved a, _b;", Parse("PROTOBUF", "edition='2023';message M{reserved a,_b;}").Print());
+
+    [Theory]
+    [InlineData(@"^\Qa.[\E$", "a.[", "ab[")]
+    [InlineData(@"^[a-z+]++\++\p{L}+$", "a++é", "ab")]
+    [InlineData(@"^[\x{4e00}-\x{9fa5}]\x{41}\é$", "人Aé", "aAé")]
+    [InlineData(@"^\pL\PL\R\p{IsLatin}[\p{IsAlphabetic}_]$", "a1\r\nñж", "a1\r\nжж")]
+    public void Encode_PatternInJavasSyntax_IsApplied(string pattern, string right, string wrong)
+    {
+        ParsedSchema schema = Parse("JSON", $"{{'pattern':{JsonText.Print(pattern)}}}");
+
+        Assert.NotEmpty(Encode(schema, JsonText.Print(right)));
+        Assert.Throws<FormatException>(() => Encode(schema, JsonText.Print(wrong)));
+    }
+
+    [Fact]
+    public void Parse_AvroTypeDefinedTwice_IsAcceptedOnlyIfEqual()
+    {
+        const string Inner = "{'type':'record','name':'I','fields':[{'name':'x','type':['null','I']}]}";
+        static string Text(string second) =>
+            Fields + $"{{'name':'a','type':{Inner}}},{{'name':'b','type':{second}}}]}}";
+
+        Assert.Equal(Parse("AVRO", Text("'I'")).Print(), Parse("AVRO", Text(Inner)).Print());
+        Assert.Throws<FormatException>(() => Parse("AVRO", Text(Inner.Replace("null", "int"))));
+        Assert.Throws<FormatException>(() => Parse("AVRO", Fields + $"{{'name':'a','type':{Fields}]}}}}]}}"));
+    }
+
+    [Fact]
+    public void Parse_AvroNameBeyondAscii_IsRejectedOnlyIfStrict()
+    {
+        const string Text = """{"type":"enum","name":"Größe","symbols":["S"]}""";
+
+        Assert.Contains("validateNewSchemas", Assert.Throws<FormatException>(() => Parse("AVRO", Text)).Message);
+        Assert.Equal(Text, SchemaLanguages.Parse("AVRO", Text, [], isStrict: false).Print());
+    }
+
+    [Theory]
+    [InlineData("{'name':'b','type':'int','aliases':['a']}", "matches multiple fields")]
+    [InlineData("{'name':'e','type':{'type':'enum','name':'E','symbols':['A'],'default':'A'}}", "TYPE_MISMATCH")]
+    public void CheckReads_AvroFieldWithoutOneSource_IsReportedAsInJava(string field, string expected) =>
+        Assert.Contains(expected, Assert.Single(Parse("AVRO", Fields + field + "]}").CheckReads(
+            Parse("AVRO", Fields + "{'name':'a','type':'int'},{'name':'b','type':'int'}]}"), default)));
 
     [Theory]
     [InlineData("JSON", "{'allOf':[{'const':1}@]}", "", ",{'const':1}", "")]

@@ -25,7 +25,7 @@ internal static class ScopeRoutes
     /// <summary>True for the scopes that report the server's default when nothing is stored.</summary>
     private static bool IsTop(string scope) => scope is "" or SubjectNames.Global;
 
-    private static JsonMap Mode(string mode) => new() { ["mode"] = mode };
+    private static JsonMap Mode(string? mode) => new JsonMap().Set("mode", mode);
 
     private static JsonMap? OwnConfig(RegistryCall call)
     {
@@ -98,7 +98,7 @@ internal static class ScopeRoutes
                 42204, "Invalid mode. Valid values are READWRITE, READONLY, IMPORT and FORWARD.");
         }
 
-        if (mode == "FORWARD" && !IsTop(scope))
+        if (mode == "FORWARD" && scope != SubjectNames.Global)
         {
             throw new RegistryException(42204, "Forward mode only supported on global level");
         }
@@ -122,7 +122,7 @@ internal static class ScopeRoutes
 
     private static JsonMap DeleteMode(RegistryCall call)
     {
-        string mode = OwnMode(call) ?? throw RegistryException.NoSubject(call.Scope);
+        string? mode = OwnMode(call) ?? (call.Flag("recursive") ? null : throw RegistryException.NoSubject(call.Scope));
         foreach (string scope in call.State.Modes.Keys
             .Where(one => call.Flag("recursive") && SubjectNames.ScopeOf(one) == call.Scope).Union([call.Scope]))
         {

@@ -75,6 +75,35 @@ public sealed class RegistryRulesTests
     }
 
     [Fact]
+    public async Task Avro_TypeFromInsideAReference_IsEmbeddedAndReadsBack()
+    {
+        const string Uses = "'references':[{'name':'L','subject':'l','version':1}]";
+        await _registry.ExpectAsync("'id':1", "POST /subjects/l/versions", Body(
+            $"{{'type':'record','name':'L','fields':[{{'name':'p','type':{Point}}}]}}"));
+
+        await _registry.ExpectAsync($"'schema':'['L',{Point}]'", Register, Body("['L','P']", Uses));
+        await _registry.ExpectAsync("'id':2", Register, Body($"['L',{Point}]", Uses));
+        await _registry.ExpectAsync("'id':3", Register, Body("['L','P','int']", Uses));
+    }
+
+    [Fact]
+    public async Task Mode_DeletedRecursivelyInAContextWithoutOne_LeavesItsSubjectsNone()
+    {
+        await _registry.ExpectAsync("READONLY", "PUT /mode/:.c:s", "{'mode':'READONLY'}");
+
+        await _registry.ExpectAsync("40401", "DELETE /mode/:.c:");
+        await _registry.ExpectAsync("{}", "DELETE /mode/:.c:?recursive=true");
+        await _registry.ExpectAsync("40409", "GET /mode/:.c:s");
+    }
+
+    [Fact]
+    public async Task Mode_Forward_IsOnlyForAllContexts()
+    {
+        await _registry.ExpectAsync("42204", "PUT /mode", "{'mode':'FORWARD'}");
+        await _registry.ExpectAsync("'mode':'FORWARD'", "PUT /mode/:.__GLOBAL:", "{'mode':'FORWARD'}");
+    }
+
+    [Fact]
     public async Task LookUp_JsonWithKeysInAnotherOrder_NeedsNormalize()
     {
         string body = Body("{'type':'string','title':'t'}", "'schemaType':'JSON'");

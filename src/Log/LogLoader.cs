@@ -7,11 +7,12 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log;
 
-/// <summary>Loads and recovers a log, keeping exactly the valid prefix of its records.</summary>
+/// <summary>Loads and recovers a log, keeping its flushed segments and the valid prefix of the others.</summary>
 /// <remarks>
 /// After an unclean shutdown, all segments from the recovery point on are scanned for valid checksums and increasing
 /// offsets, and their indexes are rebuilt. The log is truncated at the first invalid batch. For all other segments only
-/// the tails of the file and its indexes are checked. A segment that fails this check is scanned too.
+/// the tails of the file and its indexes are checked. A segment that fails this check is scanned too, and as in
+/// Kafka loses only its own invalid end.
 /// </remarks>
 internal sealed class LogLoader(LogOpenOptions openOptions)
 {
@@ -164,8 +165,11 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             bool isLast = i == _segments.Count - 1;
             long limit = isLast ? long.MaxValue : _segments[i + 1].BaseOffset;
             LogSegment segment = _segments[i];
-            bool isGood = i < firstToRecover && TryAccept(segment, limit, isLast);
-            if (!isGood && Recover(segment, limit, setsEpochs: i >= firstToRecover) && !isLast)
+            if (i < firstToRecover)
+            {
+                CheckFlushed(segment, limit, isLast);
+            }
+            else if (Recover(segment, limit, setsEpochs: true) && !isLast)
             {
                 DiscardFrom(i + 1);
                 isLast = true;
@@ -177,6 +181,24 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
                 segment.Seal();
                 segment.MarkSealed(limit);
             }
+        }
+    }
+
+    /// <summary>Repairs a segment that no crash can have torn. Its damage says nothing about later segments.</summary>
+    private void CheckFlushed(LogSegment segment, long limitOffset, bool isLast)
+    {
+        if (TryAccept(segment, limitOffset, isLast))
+        {
+            return;
+        }
+
+        long length = segment.File.Length;
+        Recover(segment, limitOffset, setsEpochs: false);
+        long end = isLast ? openOptions.RecoveryPoint : limitOffset;
+        if (segment.SizeBytes < length && segment.NextOffset < end)
+        {
+            openOptions.Damaged?.Invoke($"{SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.Log)} is "
+                + $"damaged and was cut: this replica has lost offsets {segment.NextOffset} to {end - 1}.");
         }
     }
 

@@ -59,6 +59,9 @@ public sealed record LogOpenOptions
     /// <summary>Called with the duration of each flush, on any thread.</summary>
     public Action<TimeSpan>? Flushed { get; init; }
 
+    /// <summary>Called with a description when loading finds that flushed records are lost. Any thread.</summary>
+    internal Action<string>? Damaged { get; init; }
+
     /// <summary>Called when a truncation has moved the recovery point back, before anything is appended.</summary>
     internal Action<PartitionLog>? RecoveryPointLowered { get; init; }
 }

@@ -30,6 +30,10 @@ public static class OffsetCheckpoint
         return offsets;
     }
 
+    /// <summary>Tests that the file exists and is well formed.</summary>
+    internal static bool IsValid(IStorage storage, string directory, string name) =>
+        CheckpointText.TryRead(storage, $"{directory}/{name}", Fields) is not null;
+
     public static void Write(
         IStorage storage,
         string directory,

@@ -7,7 +7,8 @@ namespace KRaftSharp.Log.Directories;
 /// <summary>The subdirectories and checkpoints of a log directory, as a start finds them.</summary>
 internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
 {
-    private readonly bool _hasCheckpoints = storage.FileExists($"{directory.Path}/{OffsetCheckpoint.RecoveryPoints}");
+    private readonly bool _hasCheckpoints =
+        OffsetCheckpoint.IsValid(storage, directory.Path, OffsetCheckpoint.RecoveryPoints);
 
     private readonly Dictionary<TopicPartition, long> _recoveryPoints =
         OffsetCheckpoint.Read(storage, directory.Path, OffsetCheckpoint.RecoveryPoints);
@@ -49,8 +50,8 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
         if (!_recoveryPoints.TryGetValue(partition, out long recoveryPoint)
             && (!_hasCheckpoints || all.Exists(other => other._recoveryPoints.GetValueOrDefault(partition) > 0)))
         {
-            // An operator moved the log here. Recovery from offset 0 would take the first gap that compaction left
-            // for a lost write, and delete all later segments.
+            // The checkpoint is lost, or an operator moved the log here. Recovery from offset 0 would take the first
+            // gap that compaction left for a lost write, and delete all later segments.
             recoveryPoint = SegmentFiles.BaseOffsets(storage, log.Directory).LastOrDefault();
         }
 

@@ -13,6 +13,7 @@ public sealed class LogDirectoriesTests : IDisposable
 {
     private static readonly Uuid TopicId = new(1, 2);
     private readonly LogFixture _fixture = new();
+    private readonly List<string> _warnings = [];
 
     private string First => $"{_fixture.Root}/a";
 
@@ -193,6 +194,52 @@ public sealed class LogDirectoriesTests : IDisposable
         Assert.Equal(30, again.Logs[0].LogEndOffset);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("\0\0\0\0")]
+    public async Task CompactedLog_CheckpointIsMalformed_KeepsTheSegmentsAfterAGap(string checkpoint)
+    {
+        await StoreThreeSegmentsAsync(isClean: false);
+        File.Delete($"{First}/t-0/{10:D20}.log");
+        await File.WriteAllTextAsync($"{First}/recovery-point-offset-checkpoint", checkpoint);
+
+        using LogManager again = Open();
+        Assert.Equal(30, again.Logs[0].LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(true, 0, 1)]
+    [InlineData(false, 10, 1)]
+    [InlineData(true, 10, 10)]
+    [InlineData(true, 20, 1)]
+    public async Task FlushedSegment_EndIsDamaged_LosesOnlyThatEndAndWarns(bool isClean, int segment, int lost)
+    {
+        await StoreThreeSegmentsAsync(isClean);
+        using (FileStream file = File.OpenWrite($"{First}/t-0/{segment:D20}.log"))
+        {
+            file.SetLength(file.Length - (lost * _fixture.Batch().Length) + 5);
+        }
+
+        using LogManager again = Open();
+        Assert.Equal(
+            Enumerable.Range(0, 30).Except(Enumerable.Range(segment + 10 - lost, lost)),
+            LogFixture.AllOffsets(again.Logs[0]).Select(offset => (int)offset));
+        Assert.Contains($"lost offsets {segment + 10 - lost} to {segment + 9}", Assert.Single(_warnings));
+        Assert.Equal(-1, again.CleanShutdownBrokerEpoch);
+    }
+
+    [Fact]
+    public async Task FlushedSegment_HasTrailingZeros_LosesNothing()
+    {
+        await StoreThreeSegmentsAsync(isClean: true);
+        await File.AppendAllBytesAsync($"{First}/t-0/{0:D20}.log", new byte[100]);
+
+        using LogManager again = Open();
+        Assert.Equal(30, LogFixture.AllOffsets(again.Logs[0]).Count);
+        Assert.Empty(_warnings);
+        Assert.Equal(5, again.CleanShutdownBrokerEpoch);
+    }
+
     [Fact]
     public async Task CleanShutdown_LogRemovedAfterwards_IsReportedAsUnclean()
     {
@@ -231,6 +278,19 @@ public sealed class LogDirectoriesTests : IDisposable
         Assert.Equal(ErrorCode.None, log.AppendAsLeader(_fixture.Batch(1, 600), 0).Error);
     }
 
+    private async Task StoreThreeSegmentsAsync(bool isClean)
+    {
+        LogManager manager = Open();
+        Fill(manager, First).Roll();
+        Fill(manager, First).Roll();
+        Fill(manager, First);
+        await manager.CleanShutdownAsync(brokerEpoch: 5);
+        if (!isClean)
+        {
+            File.Delete($"{First}/.kafka_cleanshutdown");
+        }
+    }
+
     private PartitionLog Fill(LogManager manager, string directory)
     {
         PartitionLog log = manager.GetOrCreate(new TopicPartition("t", 0), TopicId, LogOptions.Default, directory);
@@ -255,5 +315,6 @@ public sealed class LogDirectoriesTests : IDisposable
         Directories = [First, Second],
         Time = _fixture.Clock,
         Random = new Prng(1),
+        Warn = _warnings.Add,
     });
 }

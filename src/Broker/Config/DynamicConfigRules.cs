@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Broker.Config;
@@ -34,14 +36,56 @@ internal static class DynamicConfigRules
         try
         {
             // The resulting config must also pass all startup rules.
-            return Validate(running, NodeConfig.Parse(
-                running.Properties.Where(entry => !values.ContainsKey(entry.Key)).Concat(values)));
+            return Validate(running, Apply(running, values));
         }
         catch (NodeConfigException error)
         {
             return error.Message;
         }
     }
+
+    /// <summary>Finds the stored values that break a startup rule on this node, each with the error.</summary>
+    /// <remarks>A controller stores values without these rules, and the static config can change afterwards.</remarks>
+    /// <param name="inherited">The valid values that <paramref name="values"/> override.</param>
+    public static Dictionary<string, string> FindInvalid(
+        NodeConfig running, ImmutableSortedDictionary<string, string> inherited,
+        IReadOnlyDictionary<string, string> values)
+    {
+        ImmutableSortedDictionary<string, string> valid = inherited.Clear().AddRange(inherited.Where(Applies));
+        List<KeyValuePair<string, string>> open = [.. values.Where(Applies)];
+        if (open.Count == 0 || ErrorOf(valid.SetItems(open)) is null)
+        {
+            return [];
+        }
+
+        // One value can be valid only together with a later one, so each success starts the search again.
+        while (open.FindIndex(entry => ErrorOf(valid.SetItems([entry])) is null) is >= 0 and int at)
+        {
+            valid = valid.SetItems([open[at]]);
+            open.RemoveAt(at);
+        }
+
+        return open.ToDictionary(entry => entry.Key, entry => ErrorOf(valid.SetItems([entry]))!);
+
+        bool Applies(KeyValuePair<string, string> entry) =>
+            !ConfigVariables.ContainsVariable(entry.Value) && IgnoredKeys.ReasonForDynamic(running, entry.Key) is null;
+
+        string? ErrorOf(IReadOnlyDictionary<string, string> changes)
+        {
+            try
+            {
+                _ = Apply(running, changes);
+                return null;
+            }
+            catch (NodeConfigException error)
+            {
+                return error.Message;
+            }
+        }
+    }
+
+    private static NodeConfig Apply(NodeConfig running, IReadOnlyDictionary<string, string> values) =>
+        NodeConfig.Parse(running.Properties.Where(entry => !values.ContainsKey(entry.Key)).Concat(values));
 
     private static string? Validate(NodeConfig running, NodeConfig after)
     {

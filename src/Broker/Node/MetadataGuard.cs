@@ -50,7 +50,7 @@ internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber repli
         ?? CheckResolved(image.Configs, ConfigResource.Broker(config.NodeId));
 
     private static string? CheckResolved(ConfigsImage configs, ConfigResource resource) =>
-        configs.Written(resource).Keys.Except(configs.For(resource).Keys).FirstOrDefault() is { } key
+        DynamicVariables.KeysIn(configs.Written(resource)).Except(configs.For(resource).Keys).ToArray() is [var key, ..]
             ? $"The variable in the dynamic configuration {key} cannot be resolved; an earlier warning has the cause. "
                 + "Provide its file or environment variable on this node."
             : null;

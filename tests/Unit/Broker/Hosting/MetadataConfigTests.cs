@@ -83,6 +83,30 @@ public sealed class MetadataConfigTests
             record.Value, ImageWriter.Records(_image).Select(one => one.Record).OfType<ConfigRecord>().Single().Value);
     }
 
+    [Theory]
+    [InlineData("log.retention.ms", "-1", "0")]
+    [InlineData("log.roll.ms", "5", "0")]
+    [InlineData("log.cleaner.threads", "2", "0")]
+    [InlineData("log.cleaner.max.compaction.lag.ms", "100", "99")]
+    public void Resolver_StoredValueBreaksAStartupRule_IsNotApplied(string key, string valid, string invalid)
+    {
+        const string Other = "log.cleaner.min.compaction.lag.ms";
+        NodeConfig config = TestConfigs.Parse($"{Other}=100");
+        VariableResolver running = new(config, new(config, null), _log);
+        Publish(new Counter(), Set(ConfigResource.DefaultBroker, "log.retention.bytes", "7"));
+        Publish(new Counter(), Set(ConfigResource.DefaultBroker, key, valid));
+        _image = running.Resolve(_image);
+        Publish(new Counter(), Set(ConfigResource.DefaultBroker, key, invalid));
+
+        Assert.Equal(valid, running.Resolve(_image).Configs.For(ConfigResource.DefaultBroker)[key]);
+        Assert.Contains($"{key} is not applied", Assert.Single(_log.Messages));
+
+        MetadataImage restarted = new VariableResolver(config, new(config, null), _log).Resolve(_image);
+        Assert.Equal(["log.retention.bytes"], restarted.Configs.For(ConfigResource.DefaultBroker).Keys);
+        new MetadataGuard(config, new Counter(), error => Assert.Fail(error.Message))
+            .OnMetadataUpdate(MetadataDelta.Between(MetadataImage.Empty, restarted), restarted);
+    }
+
     [Fact]
     public async Task Limits_HostNamesAndLongAddresses_ApplyToTheAddresses()
     {

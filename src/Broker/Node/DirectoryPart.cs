@@ -149,7 +149,7 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
             Volatile.Write(ref _wasCordoned, true);
         }
 
-        return [.. paths.Select(static path => path.TrimEnd('/'))];
+        return [.. paths.Select(static path => path == "*" ? path : StorageDirectory.Absolute(path))];
     }
 
     /// <summary>Stops the node if a failure is still unreported, because the controller would keep trusting lost

@@ -11,7 +11,7 @@ internal sealed class StorageDirectory
 {
     public StorageDirectory(IStorage storage, string path)
     {
-        Path = path.TrimEnd('/');
+        Path = Absolute(path);
         FullPath = Normalize(path);
         try
         {
@@ -30,6 +30,7 @@ internal sealed class StorageDirectory
         }
     }
 
+    /// <summary>The path that the node uses and reports.</summary>
     public string Path { get; }
 
     /// <summary>The path in a form that can be compared.</summary>
@@ -52,6 +53,12 @@ internal sealed class StorageDirectory
     public bool HasMetadataLog => Names.Contains(DirectoryNames.MetadataLog);
 
     public IEnumerable<string> Logs => Names.Where(static name => DirectoryNames.TryParse(name, out _));
+
+    /// <summary>Spells a configured path as Kafka reports it: absolute, without repeated or trailing slashes.</summary>
+    public static string Absolute(string path) =>
+        (path.Length == 0 || (System.IO.Path.IsPathRooted(path) && !path.Contains("//", StringComparison.Ordinal))
+            ? path
+            : System.IO.Path.GetFullPath(path)).TrimEnd('/');
 
     public static string Normalize(string path) =>
         System.IO.Path.GetFullPath(path.Length == 0 ? "." : path).Replace('\\', '/').TrimEnd('/');

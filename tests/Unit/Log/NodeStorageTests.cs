@@ -52,6 +52,17 @@ public sealed class NodeStorageTests : IDisposable
     }
 
     [Fact]
+    public void Start_RelativePathOrRepeatedSlash_UsesAbsolutePaths()
+    {
+        RunOnce();
+        Dictionary<string, string> keys = Keys("a", null);
+        keys["log.dirs"] = $"{Path.GetRelativePath(".", $"{Root}/a")},{Root}//b";
+
+        using NodeStorage storage = NodeStorage.Open(_fixture.Storage, NodeConfig.Parse(keys), new Prng(1));
+        Assert.Equal([$"{Root}/a", $"{Root}/b"], storage.LogDirectories);
+    }
+
+    [Fact]
     public void Start_TwoCopies_IsRefusedUnlessTheNodeMadeOne()
     {
         RunOnce("a/t-0", "b/t-0");
@@ -120,6 +131,14 @@ public sealed class NodeStorageTests : IDisposable
         using NodeStorage storage = Open("a");
         Assert.Equal(id, storage.Properties.ClusterId);
     }
+
+    [Fact]
+    public async Task Command_ProviderPathIsMissing_NamesTheKey() => Assert.Contains(
+        $"config.providers: Path {Root}/none",
+        await ToolAsync(
+            1, "strays", "list", "--override", "config.providers=f",
+            "--override", "config.providers.f.class=org.apache.kafka.common.config.provider.FileConfigProvider",
+            "--override", $"config.providers.f.param.allowed.paths={Root}/none"));
 
     [Fact]
     public async Task Forget_LostDirectory_LetsTheNodeStart()

@@ -1,3 +1,4 @@
+using System.Text;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Cli.Server;
 using KRaftSharp.Protocol.Properties;
@@ -68,6 +69,18 @@ public sealed class DeploymentConfigTests
         Assert.Equal(voters, string.Join(',', config.Voters.Select(one => $"{one.NodeId}@{one.Host}:{one.Port}")));
         Assert.Equal(replicas, config.GetInt("offsets.topic.replication.factor"));
         Assert.Equal(Math.Min(replicas, 2), config.GetInt("transaction.state.log.min.isr"));
+    }
+
+    [Theory]
+    [InlineData("iso-8859-1", false)]
+    [InlineData("utf-8", false)]
+    [InlineData("utf-8", true)]
+    [InlineData("utf-16", true)]
+    public void File_SavedOnWindows_KeepsItsText(string name, bool hasByteOrderMark)
+    {
+        Encoding encoding = Encoding.GetEncoding(name);
+        byte[] bytes = encoding.GetBytes((hasByteOrderMark ? "\uFEFF" : "") + "broker.rack=Z\u00fcrich\r\n");
+        Assert.Equal("Z\u00fcrich", PropertyText.Parse(ServerConfigOptions.Decode(bytes))["broker.rack"]);
     }
 
     [Fact]

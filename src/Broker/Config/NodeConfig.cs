@@ -168,7 +168,8 @@ public sealed class NodeConfig
     {
         if (!condition)
         {
-            bool isSecret = Declared(key) is { IsSensitive: true };
+            bool isSecret = Declared(key) is { IsSensitive: true }
+                || key.EndsWith(".sasl.jaas.config", StringComparison.Ordinal);
             throw NodeConfigException.InvalidValue(
                 key, isSecret ? "[hidden]" : _properties.GetValueOrDefault(key, "(not set)"), allowed);
         }

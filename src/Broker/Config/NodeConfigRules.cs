@@ -11,8 +11,9 @@ internal static class NodeConfigRules
 
     private const long MinDedupeBytes = 1024 * 1024;
 
-    // A literal ${...} would put data into a wrong folder, or be a token that is easy to guess.
-    private static readonly string[] NeverLiteral = ["log.dirs", "log.dir", "metadata.log.dir", OwnConfigs.AdminTokens];
+    // A literal ${...} would put data into a wrong folder, or be a secret that is easy to guess.
+    private static readonly string[] NeverLiteral =
+        ["log.dirs", "log.dir", "metadata.log.dir", OwnConfigs.AdminTokens, "delegation.token.secret.key"];
 
     // Keys for one value: the first that is set overrides the others.
     private static readonly string[] Retention = ["log.retention.ms", "log.retention.minutes", "log.retention.hours"];
@@ -50,7 +51,7 @@ internal static class NodeConfigRules
         foreach ((string name, string value) in config.Properties)
         {
             config.Require(
-                !NeverLiteral.Contains(name) || !ConfigVariables.ContainsVariable(value), name, UnresolvedVariable);
+                !ConfigVariables.ContainsVariable(value) || !IsNeverLiteral(config, name), name, UnresolvedVariable);
 
             // Kafka loads these classes even if it does not use them, and has only its own.
             bool isClass = BrokerConfigs.All.TryGet(name, out ConfigKey? key) && key.Type == ConfigType.Class;
@@ -64,6 +65,10 @@ internal static class NodeConfigRules
                 config.GetInt(key) is >= 0 and <= 4, key, "0 (none), 1 (gzip), 2 (snappy), 3 (lz4) or 4 (zstd)");
         }
     }
+
+    private static bool IsNeverLiteral(NodeConfig config, string name) => NeverLiteral.Contains(name)
+        || (name.EndsWith(".sasl.jaas.config", StringComparison.Ordinal)
+            && (IgnoredKeys.ReasonFor(config, name) ?? SecurityConfigRules.ReasonFor(config, name)) is null);
 
     private static void CheckLog(NodeConfig config)
     {

@@ -7,6 +7,7 @@ namespace KRaftSharp.Tests.Unit.Broker.Config;
 public sealed class NodeConfigRulesTests
 {
     private const string Map = "listener.security.protocol.map=";
+    private const string Jaas = "listener.name.plaintext.plain.sasl.jaas.config=M required user_a=\"${env:secret}\";";
 
     private static readonly string[] Values = ["", "-2", "-1", "0", "1", "1000", "2147483647", "x", "true"];
 
@@ -34,12 +35,16 @@ public sealed class NodeConfigRulesTests
     [InlineData("listener.name.plaintext.max.connections=many", "plaintext.max.connections: it must be a number")]
     [InlineData("log.dirs=${env:MISSING}/a", "log.dirs: it has a variable")]
     [InlineData("kraftsharp.admin.tokens=reader:secret,admin:${env:MISSING}", "Invalid value [hidden]")]
+    [InlineData("delegation.token.secret.key=${env:MISSING}", "secret.key: it has a variable")]
+    [InlineData(Map + "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT~" + Jaas,
+        "[hidden] for configuration listener.name.plaintext.plain.sasl.jaas.config: it has a variable")]
     public void Parse_UnsafeValue_NamesKeyAndCause(string changes, string expected) =>
         Assert.Contains(expected, TestConfigs.Error(changes));
 
     [Theory]
     [InlineData("ssl.client.auth=required", "ssl.client.auth has no effect")]
     [InlineData("listener.name.plaintext.ssl.key.password=secret", "no listener uses TLS")]
+    [InlineData(Jaas, "no listener uses SASL")]
     [InlineData("listener.name.PLAINTEXT.max.connections=1", "no such listener")]
     [InlineData("listener.name.plaintext.socket.request.max.bytes=1", "not read per listener")]
     [InlineData("broker.rack=${env:secret}", "broker.rack is used literally")]

@@ -48,7 +48,10 @@ public sealed class KafkaServer : IAsyncDisposable
 
         AdminOptions admin = AdminOptions.From(config);
         ITransport transport = NewTransport(Security.ToBrokers);
-        _monitor = new StartMonitor(config, NewTransport(Security.ToControllers), _logger);
+        _monitor = new StartMonitor(config, NewTransport(Security.ToControllers), _logger)
+        {
+            Image = () => Node!.Image,
+        };
         Prng random = new((ulong)Random.Shared.NextInt64());
         NodeEnvironment environment = new(services.Storage, transport, time, random, loggers)
         {

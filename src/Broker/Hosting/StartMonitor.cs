@@ -1,6 +1,8 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -21,9 +23,14 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, (RpcStatus Status, bool IsForeign)> _peers = new(StringComparer.Ordinal);
     private ErrorCode? _registration;
+    private long _brokerEpoch;
     private bool _leaderHasOwnId;
+    private bool _hasLaterEpoch;
     private long _nextReportMs = ReportIntervalMs / 2;
     private volatile bool _isStopped;
+
+    /// <summary>Returns the node's current metadata.</summary>
+    public Func<MetadataImage> Image { get; init; } = static () => MetadataImage.Empty;
 
     public IRpcChannel Open(PeerEndpoint target, string purpose) =>
         _isStopped ? transport.Open(target, purpose) : new Channel(this, transport.Open(target, purpose));
@@ -77,7 +84,7 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
         {
             // As in Kafka, a controller waits for the other voters. It gives up only if it can never join.
             bool isStuck = config.IsBroker
-                ? _registration != ErrorCode.None
+                ? _registration != ErrorCode.None || HasOtherHistory()
                 : _leaderHasOwnId || _peers.Values.Count(peer => peer.IsForeign) * 2
                     >= Math.Max(config.Voters.Count, config.BootstrapServers.Count);
             string key = isStuck && elapsedMs >= config.GetLong(RegistrationTimeout)
@@ -117,15 +124,22 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
                 // A broker listener serves Fetch too, but does not know the metadata log.
                 status = partition.ErrorCode == ErrorCode.UnknownTopicId ? RpcStatus.UnsupportedVersion : status;
                 _leaderHasOwnId = partition.CurrentLeader.LeaderId == config.NodeId;
+                _hasLaterEpoch = partition.ErrorCode == ErrorCode.UnknownLeaderEpoch;
             }
 
             _peers[address] = (status, isForeign);
             if (result.Response is BrokerRegistrationResponse { ErrorCode: not ErrorCode.NotController } response)
             {
-                _registration = response.ErrorCode;
+                (_registration, _brokerEpoch) = (response.ErrorCode, response.BrokerEpoch);
             }
         }
     }
+
+    /// <summary>Tests if a broker's copy of the metadata log is no prefix of the controllers' log.</summary>
+    /// <remarks>A broker epoch is the offset of the registration, so a copy that reaches beyond it has it.</remarks>
+    private bool HasOtherHistory() => !config.IsController && (_hasLaterEpoch
+        || (_registration == ErrorCode.None && Image() is var image && image.Provenance.EndOffset > _brokerEpoch
+            && image.Cluster.Broker(config.NodeId)?.Epoch != _brokerEpoch));
 
     private string Cause()
     {
@@ -134,6 +148,10 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
             .DefaultIfEmpty("no controller has responded"));
         return _registration switch
         {
+            _ when HasOtherHistory() => "the controllers lack metadata that this broker has: they have lost their "
+                + $"data or were formatted again. Restore it; {config.MetadataDirectory}/{DirectoryNames.MetadataLog} "
+                + "may be the last copy. To join them without it, move that directory away; unknown partitions then "
+                + "become stray logs.",
             ErrorCode.None => "the broker is registered and is still reading the metadata.",
             ErrorCode.DuplicateBrokerRegistration => $"another running broker has node.id {config.NodeId} "
                 + "(DUPLICATE_BROKER_REGISTRATION), or it has just stopped and its session will expire in seconds. "

@@ -1,7 +1,9 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Tests.Unit.Broker.Config;
 using KRaftSharp.Tests.Unit.Client;
@@ -31,6 +33,7 @@ public sealed class StartMonitorTests
     [Theory]
     [InlineData(ErrorCode.FencedLeaderEpoch, 5, "node.id 5 is taken by the active controller")]
     [InlineData(ErrorCode.UnknownTopicId, -1, "c1:9093 is not a controller listener")]
+    [InlineData(ErrorCode.UnknownLeaderEpoch, -1, "the controllers lack metadata")]
     public void Broker_MetadataFetchFails_NamesTheCause(ErrorCode error, int leader, string cause)
     {
         StartMonitor monitor = Create(TestConfigs.BrokerOnly);
@@ -49,6 +52,27 @@ public sealed class StartMonitorTests
         Respond(monitor, 1, new BrokerRegistrationResponse());
         monitor.Check(899_999);
         Assert.Throws<NodeConfigException>(() => monitor.Check(900_000));
+    }
+
+    [Theory]
+    [InlineData(7, null, false)]
+    [InlineData(8, 7, false)]
+    [InlineData(8, 3, true)]
+    [InlineData(8, null, true)]
+    public void Broker_RegisteredAtOffsetSeven_EndsIfItsMetadataSkipsThat(int endOffset, int? epoch, bool ends)
+    {
+        MetadataDelta delta = new(MetadataImage.Empty);
+        if (epoch is not null)
+        {
+            delta.Replay(new RegisterBrokerRecord { BrokerId = 5, BrokerEpoch = epoch.Value });
+        }
+
+        MetadataImage image = delta.Apply(new LogPoint(1, endOffset), 0);
+        StartMonitor monitor = new(TestConfigs.Parse(TestConfigs.BrokerOnly), _transport, _log) { Image = () => image };
+        Respond(monitor, 1, new BrokerRegistrationResponse { BrokerEpoch = 7 });
+
+        Exception? error = Record.Exception(() => monitor.Check(60_000));
+        Assert.Equal(ends ? true : null, error?.Message.Contains("lack metadata", StringComparison.Ordinal));
     }
 
     [Fact]

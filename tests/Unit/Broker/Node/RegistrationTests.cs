@@ -1,0 +1,59 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Testing.Storage;
+using KRaftSharp.Tests.Unit.Client;
+
+namespace KRaftSharp.Tests.Unit.Broker.Node;
+
+public sealed class RegistrationTests
+{
+    [Fact]
+    public void Broker_NodeIdIsTaken_WarnsOnceAndBacksOff()
+    {
+        ManualCluster cluster = new();
+        (MemoryStorage disk, ManualTime time, RecordingLoggers log) = (new(), new(), new());
+        NodeConfig config = cluster.Nodes[1].Config;
+        StorageFormatter.Format(
+            disk, config, new StorageFormat(cluster.Nodes[1].ClusterId, Bootstrap.LatestProduction));
+        Transport transport = new(cluster);
+        cluster.Run(() =>
+            _ = new KafkaNode(new NodeEnvironment(disk, transport, time, new Prng(9), log), config).StartAsync());
+
+        for (int elapsedMs = 0; elapsedMs < 10_000; elapsedMs += 50)
+        {
+            cluster.Advance(50);
+            cluster.Run(() => time.Advance(50));
+        }
+
+        Assert.InRange(transport.Registrations, 10, 25);
+        Assert.Single(log.Messages, line => line.Contains("DuplicateBrokerRegistration", StringComparison.Ordinal));
+    }
+
+    private sealed class Transport(ManualCluster cluster) : ITransport
+    {
+        public int Registrations { get; set; }
+
+        public IRpcChannel Open(PeerEndpoint target, string purpose) =>
+            new Channel(this, cluster.OpenChannel(1, target.NodeId));
+    }
+
+    private sealed class Channel(Transport owner, IRpcChannel inner) : IRpcChannel
+    {
+        public PeerEndpoint Target => inner.Target;
+
+        public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
+        {
+            owner.Registrations += request.Key == ApiKey.BrokerRegistration ? 1 : 0;
+            inner.Send(request, maxVersion, timeout, completion);
+        }
+
+        public void Disconnect() => inner.Disconnect();
+
+        public void Dispose() => inner.Dispose();
+    }
+}

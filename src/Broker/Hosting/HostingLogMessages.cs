@@ -8,6 +8,9 @@ internal static partial class HostingLogMessages
     [LoggerMessage(4060, LogLevel.Warning, "{Warning}")]
     public static partial void ConfigWarning(ILogger logger, string warning);
 
+    [LoggerMessage(4296, LogLevel.Warning, "SIGQUIT is ignored: there is no thread dump, and SIGTERM stops the node")]
+    public static partial void QuitIgnored(ILogger logger);
+
     [LoggerMessage(4297, LogLevel.Information, "node {Node}: Transitioning from RECOVERY to RUNNING")]
     public static partial void BrokerRunning(ILogger logger, int node);
 

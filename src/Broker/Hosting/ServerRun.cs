@@ -35,6 +35,7 @@ public static class ServerRun
         using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
+        using PosixSignalRegistration quit = IgnoreQuit(logger);
         try
         {
             KafkaServer server = new(config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels)
@@ -81,6 +82,14 @@ public static class ServerRun
         ThreadPool.GetMinThreads(out int workers, out int completions);
         ThreadPool.SetMinThreads(Math.Max(workers, count), Math.Max(completions, count));
     }
+
+    // Operators send SIGQUIT to Kafka for a thread dump. By default it would kill this process.
+    private static PosixSignalRegistration IgnoreQuit(ILogger logger) =>
+        PosixSignalRegistration.Create(PosixSignal.SIGQUIT, context =>
+        {
+            context.Cancel = true;
+            HostingLogMessages.QuitIgnored(logger);
+        });
 
     private static void LogStarted(ILogger logger, KafkaServer server)
     {

@@ -50,6 +50,12 @@ internal static class ServerCommand
         {
             bool hasFile = source.HasFile(arguments);
             config = Load(arguments, source, data);
+            if (data is not null && !config.LogDirectories.Contains(data.FullName))
+            {
+                await Console.Error.WriteLineAsync("kraftsharp server: --data has no effect with --config, log.dirs "
+                    + $"or log.dir; the data is in {string.Join(',', config.LogDirectories)}");
+            }
+
             string? clusterId =
                 Environment.GetEnvironmentVariable("CLUSTER_ID")?.Trim() is { Length: > 0 } id ? id : null;
             if (!hasFile || clusterId is not null || (formatSingleNode && FirstStart.IsSingleNode(config)))

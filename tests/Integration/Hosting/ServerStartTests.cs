@@ -100,14 +100,15 @@ public sealed class ServerStartTests : IDisposable
     }
 
     [Fact]
-    public async Task Process_ConfiguredByVariables_StartsAndShutsDownOnHangUp()
+    public async Task Process_ConfiguredByVariables_SurvivesQuitAndShutsDownOnHangUp()
     {
-        // env resets the signal, which the tests may have inherited as ignored (nohup).
+        // env resets the signals, which the tests may have inherited as ignored (nohup).
         string tool = typeof(Cli.Tool).Assembly.Location;
         using Process process = Process.Start(
-            new ProcessStartInfo("env", ["--default-signal=HUP", "dotnet", tool, "server"])
+            new ProcessStartInfo("env", ["--default-signal=HUP,QUIT", "dotnet", tool, "server", "--data", "unused"])
             {
                 RedirectStandardOutput = true,
+                RedirectStandardError = true,
                 Environment =
                 {
                     ["CLUSTER_ID"] = "my-cluster",
@@ -119,22 +120,31 @@ public sealed class ServerStartTests : IDisposable
             })!;
         try
         {
-            string output = "";
-            while (!output.Contains("Kafka Server started", StringComparison.Ordinal))
-            {
-                output += await process.StandardOutput.ReadLineAsync().WaitAsync(WaitLimit)
-                    ?? throw new EndOfStreamException(output);
-            }
-
+            string output = await ReadUntilAsync(process, "Kafka Server started");
+            using Process quit = Process.Start("sh", ["-c", $"kill -QUIT {process.Id}"]);
+            await ReadUntilAsync(process, "SIGQUIT is ignored");
             using Process kill = Process.Start("sh", ["-c", $"kill -HUP {process.Id}"]);
             Assert.Contains("node 1: shut down", await process.StandardOutput.ReadToEndAsync().WaitAsync(WaitLimit));
             Assert.Contains("num.io.threads has no effect", output);
+            Assert.Contains("--data has no effect", await process.StandardError.ReadToEndAsync().WaitAsync(WaitLimit));
             Assert.Contains("cluster.id=my-cluster", File.ReadLines(Path.Combine(_directory, "meta.properties")));
         }
         finally
         {
             process.Kill();
         }
+    }
+
+    private static async Task<string> ReadUntilAsync(Process process, string text)
+    {
+        string output = "";
+        while (!output.Contains(text, StringComparison.Ordinal))
+        {
+            output += await process.StandardOutput.ReadLineAsync().WaitAsync(WaitLimit)
+                ?? throw new EndOfStreamException(output);
+        }
+
+        return output;
     }
 
     private static async Task<string> StartErrorAsync(KafkaServer server) =>

@@ -9,6 +9,7 @@ namespace KRaftSharp.Broker.Config;
 internal static class UnsupportedFeatures
 {
     private const string PrincipalBuilder = "principal.builder.class";
+    private const string ClientAuth = "ssl.client.auth";
     private const string NoTieredStorage =
         "tiered storage is not supported, so records in remote storage would be unreadable and could be deleted";
 
@@ -44,7 +45,7 @@ internal static class UnsupportedFeatures
             .FirstOrDefault(one => protocols.GetValueOrDefault(one.Name, one.Protocol) != one.Protocol) is { } listener
             ? $"Unsupported dynamic broker configuration. {listener.Name} uses {protocols[listener.Name]} in the "
                 + $"dynamic {SecurityProtocolMap.Key}, but only the file's value applies. Put it into the file."
-            : null;
+            : CheckClientAuth(config, values);
     }
 
     /// <summary>Checks the configs of a topic in the metadata (KIP-405). Returns the error, or null.</summary>
@@ -53,6 +54,15 @@ internal static class UnsupportedFeatures
             ? $"Topic {topic} has remote.storage.enable=true: {NoTieredStorage}. "
                 + "Keep this broker on Apache Kafka until no topic uses remote storage."
             : null;
+
+    private static string? CheckClientAuth(NodeConfig config, IReadOnlyDictionary<string, string> values) => (
+        from address in config.Listeners
+        let listener = new ListenerConfig(config, address.Name)
+        let name = (listener with { Dynamic = values }).NameOf(ClientAuth)
+        where listener.Protocol == "SSL" || (listener.UsesTls && name != ClientAuth)
+        where values.GetValueOrDefault(name)?.Trim() == "required" && listener.GetString(ClientAuth) != "required"
+        select $"Unsupported dynamic broker configuration. {name} is required, but only the file's value applies, so "
+            + "clients would need no certificate. Put it into the file.").FirstOrDefault();
 
     private static IEnumerable<string> ChangedKeys(NodeConfig config) =>
         from row in Keys

@@ -51,6 +51,22 @@ public sealed class MetadataConfigTests
         Assert.Equal(updates, replicas.Updates);
     }
 
+    [Theory]
+    [InlineData("SSL", "ssl.client.auth", "none", 0)]
+    [InlineData("SSL", "ssl.client.auth", "required", 1)]
+    [InlineData("SASL_SSL", "listener.name.plaintext.ssl.client.auth", "none", 0)]
+    [InlineData("SASL_SSL", "ssl.client.auth", "none", 1)]
+    [InlineData("PLAINTEXT", "listener.name.plaintext.ssl.client.auth", "none", 1)]
+    public void Guard_DynamicClientAuthAtStart_AbortsIfTheFileAdmitsMore(
+        string protocol, string key, string inFile, int updates)
+    {
+        Counter replicas = new();
+        NodeConfig config = TestConfigs.Parse(
+            $"{SecurityProtocolMap.Key}=PLAINTEXT:{protocol},CONTROLLER:PLAINTEXT~{key}={inFile}");
+        Publish(new MetadataGuard(config, replicas, _ => { }), Set(ConfigResource.Broker(1), key, "required"));
+        Assert.Equal(updates, replicas.Updates);
+    }
+
     [Fact]
     public void Warnings_DynamicKeyWithoutEffect_IsNamedOnce()
     {

@@ -57,6 +57,24 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
+    public async Task Commands_BrokerStopped_NameTheCause()
+    {
+        await using TestServer node = await TestServer.StartAsync(("offsets.topic.replication.factor", "1"));
+        string bootstrap = $"--bootstrap-server 127.0.0.1:{node.ClientPort}";
+        await using (await TestServer.StartBrokerAsync(2, node))
+        {
+            await CommandCluster.RunAsync($"kafka-topics {bootstrap} --create --topic lost --replica-assignment 2");
+        }
+
+        await Wait.UntilAsync(async () => (await CommandCluster.RunAsync(
+            $"kafka-topics {bootstrap} --describe --unavailable-partitions")).Output.Contains("lost"));
+
+        ToolRun reset = await CommandCluster.RunAsync(
+            $"kafka-consumer-groups {bootstrap} --reset-offsets --group g --topic lost --to-earliest --dry-run");
+        Assert.Contains("The partitions \"lost-0\" have no leader", reset.Output);
+    }
+
+    [Fact]
     public void Parse_RandomWords_SucceedsOrExplains()
     {
         foreach (KafkaCommand command in KafkaTools.Names.Select(KafkaTools.Create))

@@ -86,7 +86,7 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
     public T? Number<T>(string name)
         where T : struct, INumber<T> =>
         this[name] is not { } text ? null
-        : T.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out T number) ? number
+        : T.TryParse(text, CultureInfo.InvariantCulture, out T number) ? number
         : throw (isArgparse
             ? Error($"argument {Label(name)}: could not convert '{text}' to a number")
             : new CommandException($"Cannot parse argument '{text}' of option {name}"));
@@ -109,6 +109,16 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
             throw Error(isArgparse
                 ? $"argument {Label(other)}: not allowed with argument {Label(name)}"
                 : $"Option \"[{name}]\" can't be used with option \"[{other}]\"");
+        }
+    }
+
+    /// <summary>Rejects options that apply only to other actions.</summary>
+    public void AllowOnlyIf(bool isAllowed, params string[] names)
+    {
+        if (!isAllowed && Has(names))
+        {
+            throw Error($"Option(s) [{names.Where(name => Has(name)).Joined(", ")}] are unavailable given other "
+                + "options on the command line");
         }
     }
 

@@ -82,6 +82,7 @@ internal static class KafkaErrors
     private static string? ClientSummary(ErrorCode code) => code switch
     {
         ErrorCode.UnknownTopicOrPartition => ErrorCodes.KafkaMessage(code),
+        ErrorCode.OffsetOutOfRange => "Undefined or out of range offset with no reset policy for partitions.",
         ErrorCode.InvalidTopic => "Metadata response reported invalid topics.",
         ErrorCode.MessageTooLarge => "The message is larger than the configuration allows when serialized.",
         _ => null,

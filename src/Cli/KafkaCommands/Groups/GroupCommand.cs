@@ -51,6 +51,9 @@ internal abstract class GroupCommand(string kind) : KafkaCommand
 
     protected override async Task RunAsync()
     {
+        Args.AllowOnlyIf(Args.Has("describe"), "members", "offsets", "verbose");
+        Args.AllowOnlyIf(Args.Has("describe", "list"), "state");
+        Args.AllowOnlyIf(Args.Has("list"), "type");
         Args.Require("bootstrap-server");
         string action = Args.Action("list", "describe", "delete", "reset-offsets", "delete-offsets");
         Check(

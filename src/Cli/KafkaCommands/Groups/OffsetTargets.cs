@@ -96,8 +96,18 @@ internal sealed class OffsetTargets(KafkaAdmin admin, KafkaArguments args, ToolC
         });
     }
 
-    private async Task<Dictionary<TopicPartition, long>> OffsetsAsync(IEnumerable<TopicPartition> all, OffsetSpec spec)
+    private async Task<Dictionary<TopicPartition, long>> OffsetsAsync(ICollection<TopicPartition> all, OffsetSpec spec)
     {
+        // A partition without a leader would delay the error until the timeout.
+        var topics = await admin.Topics.DescribeAsync(all.Select(one => one.Topic));
+        string offline =
+            all.Where(one => topics[one.Topic].IsOk && topics[one.Topic].Value.Find(one.Partition)?.LeaderId < 0)
+                .Joined();
+        if (offline != "")
+        {
+            throw new KafkaException(ErrorCode.LeaderNotAvailable, $"The partitions \"{offline}\" have no leader");
+        }
+
         var found = await admin.Logs.ListOffsetsAsync(all, spec);
         string missing = found.Keys.Where(one => found[one].Error == ErrorCode.UnknownTopicOrPartition).Joined();
         return missing == ""

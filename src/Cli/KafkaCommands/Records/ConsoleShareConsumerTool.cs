@@ -39,9 +39,9 @@ internal sealed class ConsoleShareConsumerTool : ConsoleReader
         while (Remaining > 0)
         {
             IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(PollTime, Stopping);
-            AcknowledgeType[] results = [.. records.Select(record => Remaining == 0 ? AcknowledgeType.Release
-                : Append(new PrintedRecord(record), record.TimestampType) ? type
-                : AcknowledgeType.Reject)];
+            // Closing releases the records after the limit, as in Kafka's tool.
+            AcknowledgeType[] results = [.. records.TakeWhile(_ => Remaining > 0).Select(
+                record => Append(new PrintedRecord(record), record.TimestampType) ? type : AcknowledgeType.Reject)];
             Flush();
             foreach ((ConsumerRecord record, AcknowledgeType result) in records.Zip(results))
             {

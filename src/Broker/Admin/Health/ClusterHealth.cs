@@ -20,12 +20,13 @@ internal static class ClusterHealth
             reasons.Add(new HealthReason(HealthStatus.Red, "no-controller", "The quorum has no leader", []));
         }
 
-        Add(reasons, HealthStatus.Red, "leaderless", "partitions have no leader", census.Offline);
-        Add(reasons, HealthStatus.Red, "under-min-isr",
-            "partitions have fewer in-sync replicas than min.insync.replicas", census.UnderMinIsr);
-        Add(reasons, HealthStatus.Yellow, "under-replicated",
-            "partitions have replicas that are not in sync", census.UnderReplicated);
-        Add(reasons, HealthStatus.Yellow, "offline-replicas", "replicas are offline", census.OfflineReplicas);
+        Add(reasons, HealthStatus.Red, "leaderless", census.Offline, "partition has", "partitions have", "no leader");
+        Add(reasons, HealthStatus.Red, "under-min-isr", census.UnderMinIsr, "partition has", "partitions have",
+            "fewer in-sync replicas than min.insync.replicas");
+        Add(reasons, HealthStatus.Yellow, "under-replicated", census.UnderReplicated, "partition has",
+            "partitions have", "replicas that are not in sync");
+        Add(reasons, HealthStatus.Yellow, "offline-replicas", census.OfflineReplicas, "replica is", "replicas are",
+            "offline");
         List<string> fenced = [.. image.Cluster.Brokers.Values.Where(broker => broker.IsFenced)
             .Select(broker => $"{broker.Id}")];
         if (fenced.Count > 0)
@@ -64,9 +65,12 @@ internal static class ClusterHealth
         }
 
         List<HealthReason> reasons = [];
-        string cause = unreplicated > 0 ? $", {unreplicated} of them because this broker has the only replica" : "";
-        Add(reasons, HealthStatus.Red, "leaderless", "partitions would have no leader" + cause, leaderless);
-        Add(reasons, HealthStatus.Red, "under-min-isr", "partitions would reject acks=all writes", underMinIsr);
+        string share = leaderless.Count > 1 ? $"{unreplicated} of them " : "";
+        string cause = unreplicated > 0 ? $", {share}because this broker has the only replica" : "";
+        Add(reasons, HealthStatus.Red, "leaderless", leaderless, "partition", "partitions",
+            "would have no leader" + cause);
+        Add(reasons, HealthStatus.Red, "under-min-isr", underMinIsr, "partition", "partitions",
+            "would reject acks=all writes");
         return reasons;
     }
 
@@ -90,12 +94,14 @@ internal static class ClusterHealth
     }
 
     private static void Add(
-        List<HealthReason> reasons, HealthStatus status, string code, string what, IReadOnlyList<string> partitions)
+        List<HealthReason> reasons, HealthStatus status, string code, IReadOnlyList<string> partitions,
+        string singular, string plural, string what)
     {
         if (partitions.Count > 0)
         {
             reasons.Add(new HealthReason(
-                status, code, $"{partitions.Count} {what}", [.. partitions.Take(MaxExamples)]));
+                status, code, $"{partitions.Count} {(partitions.Count == 1 ? singular : plural)} {what}",
+                [.. partitions.Take(MaxExamples)]));
         }
     }
 }

@@ -94,6 +94,7 @@ public sealed class ClusterHealthTests
         var reasons = ClusterHealth.CheckRestart(Image, Configs, broker: 1);
 
         Assert.Equal(expected, reasons.Select(reason => $"{reason.Code} {reason.Examples[0]}").SingleOrDefault());
+        Assert.All(reasons, reason => Assert.StartsWith("1 partition would ", reason.Message));
     }
 
     [Theory]

@@ -147,6 +147,7 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
         string size = await RowsAsync("topics?name=list-b", "size_bytes");
         await SearchCluster.UntilAsync(async () =>
             $"{(await cluster.GetAsync("/v1/topics/list-b/history?minutes=1"))["series"]!["size_bytes"]?[5]}" == size);
+        Assert.Equal("[3]", (await cluster.GetAsync("/v1/topics/list-b/history"))["missing_nodes"]!.ToJsonString());
         Assert.Equal([1, 2], (await cluster.GetAsync("/v1/history")).AsArray().Select(node => (int)node!["node"]!));
         await SearchCluster.UntilAsync(async () =>
         {

@@ -24,13 +24,13 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
         new("GET", "/v1/history", AdminRole.Reader, "Each broker's throughput, latency, lag and disks over time.",
             call => CollectAsync(
                 call, "/v1", UsageJson.Default.NodeHistoryDataArray, (end, minutes) => [history.OfNode(end, minutes)],
-                parts => [.. parts.SelectMany(part => part).OrderBy(node => node.Node)]))
+                (parts, _) => [.. parts.SelectMany(part => part).OrderBy(node => node.Node)]))
         { Response = UsageJson.Default.NodeHistoryDataArray, Query = Period },
         new("GET", "/v1/topics/{topic_name}/history", AdminRole.Reader, "A topic's throughput and size over time.",
             call => CollectAsync(
                 call, $"/v1/topics/{services.In(call).Topic(services.Image).Name}", UsageJson.Default.HistoryData,
                 (end, minutes) => history.OfTopic(call.Route("topic_name"), end, minutes),
-                parts => Combine(parts, (left, right) => left + right, series =>
+                (parts, missing) => Combine(parts, missing, (left, right) => left + right, series =>
                     series == "records_in" || call.Caller.MaySeeSizeOf(call.Route("topic_name")))))
         { Response = UsageJson.Default.HistoryData, Query = Period },
         new("GET", "/v1/groups/{group_id}/history", AdminRole.Reader, "A group's lag and rate over time.",
@@ -47,28 +47,32 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
                 .SelectMany(group => group.Topics).All(part => call.Caller.MayDescribeTopic(part.Topic));
         return await CollectAsync(
             call, $"/v1/groups/{V3Scope.Escape(id)}", UsageJson.Default.HistoryData,
-            (end, minutes) => history.OfGroup(id, end, minutes), parts => Combine(parts, Math.Max, _ => isVisible));
+            (end, minutes) => history.OfGroup(id, end, minutes),
+            (parts, missing) => Combine(parts, missing, Math.Max, _ => isVisible));
     }
 
     private async ValueTask<AdminResponse> CollectAsync<T>(
-        AdminCall call, string path, JsonTypeInfo<T> type, Func<long, int, T> read, Func<T[], T> combine)
+        AdminCall call, string path, JsonTypeInfo<T> type, Func<long, int, T> read, Func<T[], int[], T> combine)
         where T : class
     {
         int self = services.Node.Config.NodeId;
         int minutes = (int)call.QueryLong("minutes", 60, 1, TimeSeries.MaxMinutes);
         long endMs = call.QueryLong("end_ms", services.Time.GetUtcNow().ToUnixTimeMilliseconds() - SettleMs);
         bool isLocal = call.QueryLong("broker", -1, self, self) == self;
-        T?[] others = await Task.WhenAll(services.Kafka.AliveBrokers.Where(id => id != self && !isLocal).Select(id =>
-            services.Peers.TryGetAsync(
-                id, $"{path}/history?broker={id}&minutes={minutes}&end_ms={endMs}", type, PeerTimeout, call.Aborted)));
-        return AdminResponse.Ok(combine([read(endMs, minutes), .. others.OfType<T>()]), type);
+        int[] peers = [.. services.Kafka.AliveBrokers.Where(id => id != self && !isLocal)];
+        T?[] others = await Task.WhenAll(peers.Select(id => services.Peers.TryGetAsync(
+            id, $"{path}/history?broker={id}&minutes={minutes}&end_ms={endMs}", type, PeerTimeout, call.Aborted)));
+        int[] missing = [.. peers.Where((_, i) => others[i] is null)];
+        return AdminResponse.Ok(combine([read(endMs, minutes), .. others.OfType<T>()], missing), type);
     }
 
-    private static HistoryData Combine(HistoryData[] parts, Func<float, float, float> combine, Func<string, bool> shows)
+    private static HistoryData Combine(
+        HistoryData[] parts, int[] missing, Func<float, float, float> combine, Func<string, bool> shows)
     {
         var byName = parts.SelectMany(part => part.Series).GroupBy(one => one.Key, one => one.Value);
         return parts[0] with
         {
+            MissingNodes = missing,
             Series = byName.ToDictionary(
                 one => one.Key, one => shows(one.Key) ? one.Aggregate(Merge) : new float?[one.First().Length]),
         };

@@ -46,7 +46,12 @@ internal sealed record ReplicaSize(int Partition, int Broker, long? SizeBytes, s
 internal sealed record DeletedRecords(long Records);
 
 /// <param name="Series">One value for each step, or null where there was no sample.</param>
-internal sealed record HistoryData(long StartMs, int StepMs, Dictionary<string, float?[]> Series);
+internal sealed record HistoryData(long StartMs, int StepMs, Dictionary<string, float?[]> Series)
+{
+    /// <summary>The brokers whose samples are absent from a combined history.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int[]? MissingNodes { get; init; }
+}
 
 internal sealed record NodeHistoryData(int Node, HistoryData History, DiskHistoryData[] Disks);
 

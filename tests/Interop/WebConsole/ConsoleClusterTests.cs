@@ -22,6 +22,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
 
     [ChromiumTheory]
     [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups operations")]
+    [InlineData(ColorScheme.Light, 1024, "cluster/1/connections groups")]
     [InlineData(ColorScheme.Dark, 360, "cluster topics?layout=map ~?record=0-0 ~/configs?show=set groups/@ metadata")]
     public async Task Pages_EachThemeAndWidth_AreAccessibleAndFit(ColorScheme scheme, int width, string addresses)
     {
@@ -35,6 +36,8 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         {
             await page.GoAsync(address.Replace("~", $"topics/{topic}").Replace("@", console.Busy));
             await page.AuditAsync($"{scheme} {address}");
+            Assert.Empty(await page.Page.Locator(".scroll:not(.story *)").EvaluateAllAsync<string[]>(
+                "tables => tables.filter(one => one.scrollWidth > one.clientWidth).map(one => one.ariaLabel)"));
         }
     }
 
@@ -146,6 +149,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
             await page.ShowsAsync($"Broker {victim} is fenced", ".log");
             await page.ShowsAsync("is the active controller", ".log");
             await page.Expect(".chart:first-child path[d*=L] >> nth=0").ToBeAttachedAsync();
+            await page.ShowsAsync($"no response from broker {victim}", "section:has(.charts)");
             await page.AuditAsync("killed");
         }
         finally

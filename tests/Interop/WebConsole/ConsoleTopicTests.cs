@@ -80,6 +80,10 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.FillAsync("retention.bytes", "9007199254740993");
         await page.ClickAsync("Save");
         await page.ShowsAsync("9007199254740993", "[data-key='retention.bytes']");
+        await page.GoAsync("topics/console-life/configs?filter=min.insync&edit=min.insync.replicas");
+        await page.FillAsync("min.insync.replicas", "1");
+        await page.ClickAsync("Save");
+        await page.ShowsAsync("Cluster: 2", "td.default");
         await page.GoAsync("topics/console-life/story");
         await page.ShowsAsync("cleanup.policy = compact,delete");
         await page.GoAsync("topics/console-life/partitions");

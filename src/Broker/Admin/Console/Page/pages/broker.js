@@ -35,10 +35,10 @@ export function brokerPage(view, id, tab) {
 }
 
 const connections = (view, rows) => pagedTable(view, 'Connections', [
-  ['Client id', row => row.client_id, 'grow'], ['Principal', row => row.principal],
-  ['Address', row => `${row.host}:${row.port}`, 'wide'], ['Listener', row => row.listener, 'wide'],
+  ['Client id', row => row.client_id, 'grow'], ['Principal', row => row.principal, 'wrap'],
+  ['Address', row => `${row.host}:${row.port}`, 'wide'], ['Listener', row => row.listener, 'extra'],
   ['Software', row => `${row.software} ${row.software_version}`, 'wide'],
-  ['Requests', row => exact(row.requests), 'num'], ['Received', row => bytes(row.bytes_in), 'num.wide'],
+  ['Requests', row => exact(row.requests), 'num'], ['Received', row => bytes(row.bytes_in), 'num.extra'],
   ['Idle', row => duration(row.idle_ms), 'num.wide'],
 ], rows.filter(row => view.matches(`${row.client_id} ${row.principal} ${row.host} ${row.software}`)),
   'No connections.');

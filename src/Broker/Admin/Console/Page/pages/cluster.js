@@ -5,6 +5,7 @@ import { live, overview } from '../lib/live.js';
 import { loadEvents } from '../lib/sentences.js';
 import { chart, historySection, timeAxis } from '../ui/charts.js';
 import { actionButton } from '../ui/dialogs.js';
+import { incomplete } from '../ui/lists.js';
 import { showTour } from '../ui/tour.js';
 import {
   button, colour, dot, empty, figures, heading, hint, link, meter, nodeTag, note, pill, section, soft, table,
@@ -42,7 +43,7 @@ export function clusterPage(view) {
         return !events.length ? empty('No events yet.') : h('ol.log.short', { tabindex: 0, 'aria-label': 'Events' },
           events.map(event => h('li', h('time', dateTime(event.ms)), h(`span.${event.tone}`, event.text))));
       }, { events: ['committed', 'connected', 'noted'] }))),
-    historySection(view, '/v1/history', nodes => nodeHistory(nodes, events)),
+    historySection(view, '/v1/history', nodes => [withoutHistory(nodes), nodeHistory(nodes, events)]),
   ];
 }
 
@@ -70,12 +71,12 @@ export function brokerTable(now, brokers) {
   return table('Brokers', [
     ['Broker', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Broker ${row.id}`)],
     ['State', row => [state(row), ' ', row.id === now.controller && pill('Controller')]],
-    ['Address', row => row.host && `${row.host}:${row.port}`, 'wide'],
-    rows.some(row => row.rack) && ['Rack', row => row.rack, 'wide'],
+    ['Address', row => row.host && `${row.host}:${row.port}`, 'wrap.wide'],
+    rows.some(row => row.rack) && ['Rack', row => row.rack, 'extra'],
     ['Leaders', row => [exact(row.leads), meter(row.leads / now.partitions.partitions, colour(row.id))], 'num'],
-    ['Replicas', row => exact(row.keeps), 'num.wide'],
+    ['Replicas', row => exact(row.keeps), 'num.extra'],
     ['In', row => byteRate(row.bytes_in), 'num.wide'], ['Out', row => byteRate(row.bytes_out), 'num.wide'],
-    ['Connections', row => exact(row.connections), 'num.wide'],
+    ['Connections', row => exact(row.connections), 'num.extra'],
     ['Disk free', ({ disks }) => !disks?.length ? '–' : disks.some(disk => !disk.is_online) ? pill('Offline', 'bad')
       : bytes(Math.min(...disks.map(disk => Number(disk.free_bytes)))), 'num.wide'],
     ['', row => /^https?:/.test(row.admin) && link(`${row.admin}/`, 'Console'), 'wide'],
@@ -90,7 +91,7 @@ function quorum({ quorum, time_ms, nodes }) {
     ['Node', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Node ${row.id}`)],
     ['Role', row => row.id === quorum.leader ? 'Leader' : isVoter(row) ? 'Voter' : 'Observer'],
     ['Log end', row => row.log_end_offset < 0 ? '–' : exact(row.log_end_offset), 'num.wide'],
-    ['Behind', row => row.log_end_offset < 0 ? '–' : exact(Math.max(0, row.lag)), 'num'],
+    ['Behind', row => row.log_end_offset < 0 ? '–' : exact(Math.max(0, row.lag)), 'num.wide'],
     ['Last fetch', ({ id, last_fetch_ms: ms }) => id === quorum.leader ? '–' : !ms ? 'never'
       : time_ms - ms > 3000 ? h('span.bad', `${duration(time_ms - ms)} ago`) : 'now'],
     ['', row => isVoter(row) && actionButton('Remove', removeVoter(row.id))],
@@ -106,6 +107,9 @@ function fullOn({ full_at_ms: ms, growth_bytes_per_day: growth }) {
   return h(left < 7 * DAY ? 'b.bad' : 'span', `${dateTime(ms).slice(0, 10)}, in ${duration(left)}`);
 }
 
+const withoutHistory = nodes => incomplete({ missing_nodes: (live.overview?.brokers ?? []).map(broker => broker.id)
+  .filter(id => !nodes.some(({ node }) => node === id)) });
+
 export function nodeHistory(nodes, events) {
   if (!nodes.length) return empty('No history: the node is not a running broker.');
   nodes.sort((a, b) => a.node - b.node);
@@ -120,7 +124,7 @@ export function nodeHistory(nodes, events) {
       ['Used', disk => [`${bytes(used(disk))} of ${bytes(disk.total_bytes)}`,
         meter(used(disk) / Number(disk.total_bytes))], 'num'],
       ['Growth per day', ({ growth_bytes_per_day: n }) => n < 0 ? `-${bytes(-n)}` : bytes(n), 'num.wide'],
-      ['Full on', fullOn],
+      ['Full on', fullOn, 'wrap'],
     ], nodes.flatMap(({ node, disks }) => disks.map(disk => ({ ...disk, node }))))),
   ];
 }

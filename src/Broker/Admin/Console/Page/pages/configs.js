@@ -55,6 +55,13 @@ export function configsTab(view, resource, owner) {
   (isOwn(row) || isShared(row)) && button('Reset', ({ target }) => save(row, target.form, null)),
   h('div.full', failure ? note('bad', failure) : row.allowed && soft(`Allowed: ${row.allowed}`)));
 
+  // A reset leads to the next source, which need not be the default.
+  function inherited(row) {
+    const next = isOwn(row) && row.synonyms.find(({ source }) => source !== row.source && SOURCES[source]);
+    return next && !row.is_sensitive && h('p', h('small', `${SOURCES[next.source]}: `,
+      next.name !== row.name && `${next.name}=`, next.value));
+  }
+
   async function load() {
     schema ??= new Map((await get('/v1/config-schema')).map(key => [`${key.resource} ${key.name}`, key]));
     return (await getAll(path)).map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config }))
@@ -73,7 +80,7 @@ export function configsTab(view, resource, owner) {
       ['Config', row => [h('b', row.name), h('p.soft', row.doc)], 'prose'],
       ['Value', row => isEdited(row) ? editor(row) : row.is_sensitive ? soft('hidden') : display(row.name, row.value),
         'wrap'],
-      ['Default', row => display(row.name, row.default), 'wrap.soft.default'],
+      ['Default', row => [display(row.name, row.default), inherited(row)], 'wrap.soft.default'],
       ['Set by', row => SOURCES[row.source] && pill(SOURCES[row.source], isOwn(row) ? 'accent' : '')],
       ['', row => row.is_read_only ? soft('Read-only')
         : changeButton(isEdited(row) ? 'Cancel' : 'Edit', () => edit(row, !isEdited(row)))],

@@ -26,11 +26,11 @@ export const groupList = (view, topic) => [
   toolbar(view.filter('Filter groups'), view.select('State', 'show', STATES)),
   view.panel(() => loadPage(view, 'groups', { topic, state: view.query.show }), page => sortedTable(view, 'Groups', [
     ['Name', group => link(url`#/groups/${group.id}`, group.id), 'grow', 'name'],
-    ['State', groupState, 'wide'], ['Type', group => group.type.toLowerCase(), 'wide'],
+    ['State', groupState, 'wide'], ['Type', group => group.type.toLowerCase(), 'extra'],
     !topic && ['Topics', ({ topics }) =>
-      [topics.slice(0, 1).map(topicLink), topics.length > 1 && soft(` +${topics.length - 1}`)], 'clip.wide'],
+      [topics.slice(0, 1).map(topicLink), topics.length > 1 && soft(` +${topics.length - 1}`)], 'clip.extra'],
     ['Members', group => exact(group.members), 'num.wide'],
-    ['Partitions', group => exact(group.partitions), 'num.wide', 'size'],
+    ['Partitions', group => exact(group.partitions), 'num.extra', 'size'],
     ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', group => exact(group.lag), 'num', 'lag'],
     ['Catches up in', catchUp, 'num'],
     ['', group => actionButton('Reset offsets', resetOffsets(group.id, topic)), 'wide'],

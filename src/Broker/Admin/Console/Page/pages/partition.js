@@ -36,8 +36,8 @@ export function partitionsTab(view, topic) {
           link(url`#/topics/${topic}/partitions/${partition}`, `Partition ${partition}`)],
         ['Leader', state => state.leader === null ? pill('Offline', 'bad') : nodeTag(state.leader)],
         ['Replicas', state => state.replicas.map(id => h('span.replica', { title: bytes(size(state, id)) },
-          replicaDot(state, id), id, !state.isr.includes(id) && soft(` ${roleOf(state, id)}`)))],
-        ['Start offset', state => exact(state.log_start_offset), 'num.wide'],
+          replicaDot(state, id), id, !state.isr.includes(id) && soft(` ${roleOf(state, id)}`))), 'wrap'],
+        ['Start offset', state => exact(state.log_start_offset), 'num.extra'],
         ['High watermark', state => exact(state.high_watermark), 'num.wide'],
         ['Size', state => [bytes(size(state)), meter(size(state) / largest)], 'num'],
         ['', state => actions(topic, state), 'wide'],
@@ -61,8 +61,9 @@ export function partitionDetail(view, topic, partition) {
     ], { every: 1500 }),
     section('Producers', view.panel(() => get(`${base}/${partition}/producers`), rows =>
       !rows.length ? empty('No idempotent producer has written recently.') : table('Producers', [
-        ['Producer id', row => row.producer_id], ['Epoch', row => row.producer_epoch, 'num'],
-        ['Last sequence', row => row.last_sequence, 'num'], ['Last write', row => dateTime(row.last_timestamp_ms)],
+        ['Producer id', row => row.producer_id], ['Epoch', row => row.producer_epoch, 'num.wide'],
+        ['Last sequence', row => row.last_sequence, 'num.wide'],
+        ['Last write', row => dateTime(row.last_timestamp_ms), 'wrap'],
         ['Open transaction at', row => exact(row.open_since), 'num'],
       ], rows), { every: 5000 })),
   ];

@@ -141,7 +141,8 @@ function preview(data, needle) {
   if (!data?.size) return soft(data ? 'empty' : 'null');
   if (data.format === 'base64') return [pill('hex'), ' ', hex(fromBase64(data.text))];
   const visible = Math.max(24, (innerWidth - 850) / 8); // an estimate of the characters that fit before a match
-  const at = needle ? data.text.indexOf(needle) : -1, start = at > visible ? at - visible / 2 : 0;
+  const at = needle ? data.text.indexOf(needle) : -1;
+  const start = at > visible ? Math.min(at - visible / 2, data.text.length - visible) : 0;
   return [data.schema && [pill(data.schema.type, 'accent'), ' '], start > 0 && '…',
     at < 0 ? data.text : [data.text.slice(start, at), h('mark', needle), data.text.slice(at + needle.length)],
     data.is_cut && '…'];
@@ -158,6 +159,6 @@ function recordTable(view, records, open, deadLetterTopic) {
     ['Key', record => preview(record.key, needle), 'mono.clip'],
     deadLetterTopic && ['Reason', record => deadLetterReason(deadLetterTopic, record), 'clip'],
     ['Value', record => preview(record.value, needle), 'mono.clip.value'],
-    ['Bytes', record => record.value?.size, 'num.soft.wide'],
+    ['Bytes', record => record.value?.size, 'num.soft.extra'],
   ], records, { key: idOf, onclick: open });
 }

@@ -35,11 +35,11 @@ export function topicsPage(view) {
     view.panel(load, page => page.isMap ? map(view, page) : sortedTable(view, 'Topics', [
       ['Name', title, 'grow', 'name'],
       ['Partitions', topic => exact(topic.partitions), 'num.wide', 'partitions'],
-      ['Replicas', topic => topic.replication_factor, 'num.wide'],
+      ['Replicas', topic => topic.replication_factor, 'num.extra'],
       ['Records', topic => exact(topic.records), 'num.wide', 'records'],
       ['Size', topic => bytes(topic.size_bytes), 'num', 'size'],
       ['Rate', topic => rate(topic.records_in), 'num', 'rate'],
-      ['In', topic => byteRate(topic.bytes_in), 'num.wide'], ['Out', topic => byteRate(topic.bytes_out), 'num.wide'],
+      ['In', topic => byteRate(topic.bytes_in), 'num.wide'], ['Out', topic => byteRate(topic.bytes_out), 'num.extra'],
       ['Groups', topic => exact(topic.groups), 'num.wide'], ['Lag', topic => exact(topic.lag), 'num', 'lag'],
     ], page, NO_TOPICS), { every: 2000, watch: [...LIST_QUERY, 'layout'] }),
   ];

@@ -2,6 +2,7 @@
 import { fill, h } from '../lib/dom.js';
 import { get } from '../lib/api.js';
 import { clock } from '../lib/format.js';
+import { incomplete } from './lists.js';
 import { dot, empty, hint, section } from './widgets.js';
 
 const RANGES = [[15, 'Last 15 minutes'], ['', 'Last hour'], [360, 'Last 6 hours'], [1440, 'Last 24 hours']];
@@ -13,10 +14,12 @@ export const historySection = (view, path, render) => section(['History', view.s
     { every: 10_000, watch: ['minutes'] }));
 
 /** The charts of one topic or group, each given as [title, series, format]. */
-export const seriesSection = (view, path, charts) => historySection(view, path, history =>
+export const seriesSection = (view, path, charts) => historySection(view, path, history => [
+  incomplete(history),
   Object.keys(history.series).length === 0 ? empty('No history yet. Each broker records its 100 busiest.')
     : h('div.charts', charts.map(([title, name, format]) =>
-      chart(title, format, timeAxis([history]), [{ tone: 'c0', series: [history.series[name] ?? []] }]))));
+      chart(title, format, timeAxis([history]), [{ tone: 'c0', series: [history.series[name] ?? []] }]))),
+]);
 
 /** The common axis of several charts. It starts at the first value of any series. */
 export function timeAxis(histories) {

@@ -30,7 +30,7 @@ export function loadPage(view, list, query, limit = PAGE_SIZE) {
   return get(withQuery(`/v1/lists/${list}`, { filter, sort, order, offset, limit, ...query }), view.signal);
 }
 
-export const incomplete = page => h('div', page.missing_nodes.length > 0
+export const incomplete = page => h('div', page.missing_nodes?.length > 0
   && note('warn', `The figures are incomplete: no response from broker ${page.missing_nodes.join(', ')}.`));
 
 export function sortedTable(view, label, columns, page, emptyText) {

@@ -48,7 +48,10 @@ export const facts = (...items) =>
 export const scroller = (label, content) =>
   h('div.scroll', { tabindex: 0, role: 'group', 'aria-label': label }, content);
 
-/** A column is [title, cell of a row, classes, sort key]. Classes: "num", "grow", and "wide" to hide it on phones. */
+/**
+ * A column is [title, cell of a row, classes, sort key]. Classes: "num", "grow", "wrap", "clip", "wide" to hide it on
+ * phones, and "extra" to hide it on tablets too.
+ */
 export function table(label, columns, rows, { key, header, onclick } = {}) {
   columns = columns.filter(Boolean);
   const head = ([title, , classes = '', sort]) => sort && header ? header(title, classes, sort)

@@ -11,6 +11,15 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups) : I
 {
     public bool IsEnabled => groups.ServesConsumerProtocol;
 
-    public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request) =>
-        await groups.ConsumerHeartbeatAsync((ConsumerGroupHeartbeatRequest)request, GroupClients.Of(context));
+    public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
+    {
+        var heartbeat = (ConsumerGroupHeartbeatRequest)request;
+        return heartbeat.SubscribedTopicRegex is { } regex && PatternCost.Check(regex) is { } reason
+            ? new ConsumerGroupHeartbeatResponse
+            {
+                ErrorCode = ErrorCode.InvalidRegularExpression,
+                ErrorMessage = $"SubscribedTopicRegex is too complex: {reason}.",
+            }
+            : await groups.ConsumerHeartbeatAsync(heartbeat, GroupClients.Of(context));
+    }
 }

@@ -14,7 +14,8 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
     {
         var list = (ListTransactionsRequest)request;
         Regex? pattern = null;
-        if (list.TransactionalIdPattern is { Length: > 0 } text && !TryParse(text, out pattern))
+        if (list.TransactionalIdPattern is { Length: > 0 } text
+            && (PatternCost.Check(text) is not null || !TryParse(text, out pattern)))
         {
             return new ListTransactionsResponse { ErrorCode = ErrorCode.InvalidRegularExpression };
         }
@@ -38,11 +39,12 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
             }
         }
 
+        HashSet<long> producerIds = [.. list.ProducerIdFilters];
         long now = time.WallClockMs();
         foreach (TransactionMetadata known in all)
         {
             bool isWanted = known.Status != TransactionStatus.Dead
-                && (list.ProducerIdFilters.Count == 0 || list.ProducerIdFilters.Contains(known.ProducerId))
+                && (producerIds.Count == 0 || producerIds.Contains(known.ProducerId))
                 && (list.StateFilters.Count == 0 || wanted.Contains(known.Status))
                 && (list.DurationFilter < 0 || now - known.StartTimestampMs > list.DurationFilter)
                 && pattern?.IsMatch(known.TransactionalId) != false;

@@ -21,7 +21,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         var fetch = (OffsetFetchRequest)request;
         if (context.Version < WithSeveralGroups)
         {
-            return await SingleAsync(fetch, context.Version);
+            return await SingleAsync(context, fetch);
         }
 
         OffsetFetchResponse response = new();
@@ -33,7 +33,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         return response;
     }
 
-    private async Task<OffsetFetchResponse> SingleAsync(OffsetFetchRequest fetch, short version)
+    private async Task<OffsetFetchResponse> SingleAsync(RequestContext context, OffsetFetchRequest fetch)
     {
         List<TopicPartition>? partitions = fetch.Topics is { } topics
             ? [.. topics.SelectMany(topic => topic.PartitionIndexes.Select(
@@ -46,7 +46,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         if (result.Error != ErrorCode.None)
         {
             response.ErrorCode = result.Error;
-            if (version >= WithGroupError)
+            if (context.Version >= WithGroupError)
             {
                 return response;
             }
@@ -58,7 +58,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         foreach ((string topic, IEnumerable<OffsetQueryResult.PartitionOffset> offsets) in ByTopic(
             result.Offsets, fetch.Topics?.ConvertAll(static topic => (topic.Name, topic.PartitionIndexes.Count))))
         {
-            response.Topics.Add(new OffsetFetchResponse.OffsetFetchResponseTopic
+            response.Topics.Add(context.Counted(new OffsetFetchResponse.OffsetFetchResponseTopic
             {
                 Name = topic,
                 Partitions = [.. offsets.Select(offset => new OffsetFetchResponse.OffsetFetchResponsePartition
@@ -69,7 +69,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
                     Metadata = offset.Metadata,
                     ErrorCode = offset.Error,
                 })],
-            });
+            }));
         }
 
         return response;

@@ -44,6 +44,8 @@ internal readonly record struct RequestCost(long Bytes, Lane Lane)
             ListOffsetsRequest list when list.Topics.Exists(static topic => topic.Partitions.Exists(
                 static partition => partition.Timestamp is >= 0 or -3)) => new(TurnBytes, Lane.Heavy),
 
+            ListTransactionsRequest { TransactionalIdPattern.Length: > 0 } => new(TurnBytes, Lane.Heavy),
+
             // Each partition can cost a read and a send. Followers never wait behind clients.
             FetchRequest { ReplicaId: < 0, ReplicaState.ReplicaId: < 0 } when decodedBytes > WideFetchBytes =>
                 new(BaseBytes + decodedBytes, Lane.Shared),

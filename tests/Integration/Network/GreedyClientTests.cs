@@ -61,6 +61,30 @@ public sealed class GreedyClientTests
     }
 
     [Fact]
+    public async Task OffsetFetch_PartitionWithLongMetadataRepeated_ClosesTheConnection()
+    {
+        await using TestServer server = await TestServer.StartAsync(
+            ("offsets.topic.num.partitions", "1"), ("offsets.topic.replication.factor", "1"));
+        using RawConnection connection = await RawConnection.OpenAsync(server.ClientPort);
+        await connection.CreateTopicAsync("t");
+        OffsetCommitRequest commit = new() { GroupId = "g" };
+        commit.Topics.Add(new() { Name = "t", Partitions = [new() { CommittedMetadata = new string('m', 4096) }] });
+        do
+        {
+            await Task.Delay(10);
+            await connection.CallAsync<FindCoordinatorResponse>(new FindCoordinatorRequest { Key = "g" }, 2);
+        }
+        while ((await connection.CallAsync<OffsetCommitResponse>(commit, 8)).Topics[0].Partitions[0].ErrorCode
+            != ErrorCode.None);
+
+        OffsetFetchRequest fetch = new() { GroupId = "g" };
+        fetch.Topics = [new() { Name = "t", PartitionIndexes = [.. new int[50_000]] }];
+        await connection.SendAsync(RawConnection.Encode(fetch, 5));
+
+        Assert.True(await connection.ReceiveAsync() is null);
+    }
+
+    [Fact]
     public async Task RequestsSentAhead_WhileAnotherClientExhaustsTheMemory_AreAllServedInOrder()
     {
         await using TestServer server = await TestServer.StartAsync(

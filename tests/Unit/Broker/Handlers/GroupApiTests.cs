@@ -22,6 +22,21 @@ public sealed class GroupApiTests
     }
 
     [Fact]
+    public void ConsumerGroupHeartbeat_RegexWithManyDifferentCharacters_IsRejected()
+    {
+        ConsumerGroupHeartbeatRequest request = new()
+        {
+            GroupId = "g",
+            MemberId = "m",
+            RebalanceTimeoutMs = 1000,
+            TopicPartitions = [],
+            SubscribedTopicRegex = string.Concat(Enumerable.Range(0x4E00, 100).Select(code => (char)code)),
+        };
+
+        Assert.Equal(ErrorCode.InvalidRegularExpression, Call<ConsumerGroupHeartbeatResponse>(request).ErrorCode);
+    }
+
+    [Fact]
     public void OffsetDelete_GroupWithoutMembers_RemovesTheOffset()
     {
         Commit(5);

@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 
@@ -69,5 +70,16 @@ public sealed class OpenTransactionTests
 
         Assert.Equal([0], result.Offsets());
         Assert.Equal((1, 2), (result.LastStableOffset, result.HighWatermark));
+    }
+
+    [Theory]
+    [InlineData(10, ErrorCode.None)]
+    [InlineData(100, ErrorCode.InvalidRegularExpression)]
+    public void ListTransactions_PatternWithManyDifferentCharacters_IsRejected(int count, ErrorCode expected)
+    {
+        ListTransactionsRequest request =
+            new() { TransactionalIdPattern = string.Concat(Enumerable.Range(0x4E00, count).Select(c => (char)c)) };
+
+        Assert.Equal(expected, _cluster.Call<ListTransactionsResponse>(request, _coordinator).ErrorCode);
     }
 }

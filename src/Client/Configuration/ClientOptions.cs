@@ -83,7 +83,7 @@ public record ClientOptions
     public SecurityProtocol SecurityProtocol { get; init; } = SecurityProtocol.Plaintext;
 
     /// <summary>The TLS options, for <see cref="SecurityProtocol.Ssl"/> and
-    /// <see cref="SecurityProtocol.SaslSsl"/>.</summary>
+    /// <see cref="SecurityProtocol.SaslSsl"/>. Default: the system's trust store, no client certificate.</summary>
     public TlsOptions Tls { get; init; } = new();
 
     /// <summary>The SASL options, required for <see cref="SecurityProtocol.SaslPlaintext"/> and

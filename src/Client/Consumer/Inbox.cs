@@ -12,6 +12,10 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
     private ITimer? _timer;
     private volatile bool _isClosed;
 
+    /// <summary>Returns the end of a poll, which has none for <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
+    public static long DeadlineMs(long nowMs, TimeSpan timeout) =>
+        nowMs + (long)(timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout).TotalMilliseconds;
+
     /// <summary>Registers a handler that <see cref="Drain"/> runs for the response. The handler disposes it.</summary>
     public void Expect(Task<BrokerResponse> pending, Action<BrokerResponse> handle) =>
         _ = ReceiveAsync(pending, handle);

@@ -182,7 +182,7 @@ public sealed class KafkaConsumer : IAsyncDisposable
         cancellation.ThrowIfCancellationRequested();
         using ExclusiveUse.Scope poll = _polls.Enter();
         long beganMs = _runtime.NowMs;
-        long deadlineMs = beganMs + (long)timeout.TotalMilliseconds;
+        long deadlineMs = Inbox.DeadlineMs(beganMs, timeout);
         string? errorType = null;
         _group?.OnPollStarted();
         try
@@ -274,10 +274,10 @@ public sealed class KafkaConsumer : IAsyncDisposable
         IEnumerable<TopicPartition> partitions, DateTimeOffset time, CancellationToken cancellation = default) =>
         OffsetsAsync(partitions, time.ToUnixTimeMilliseconds(), cancellation);
 
-    /// <summary>Returns the metadata of a topic.</summary>
+    /// <summary>Returns the current metadata of a topic.</summary>
     /// <exception cref="KafkaException">The topic does not exist.</exception>
     public ValueTask<TopicView> TopicAsync(string topic, CancellationToken cancellation = default) =>
-        _cluster.TopicAsync(topic, DeadlineMs(), cancellation);
+        _cluster.CurrentTopicAsync(topic, DeadlineMs(), cancellation);
 
     /// <summary>Calls <see cref="CloseAsync"/>. A static member stays in its group until its session expires.</summary>
     public ValueTask DisposeAsync() => CloseAsync(leavesGroup: _options.GroupInstanceId is null);

@@ -45,8 +45,16 @@ internal static class PartitionOffsets
                 throw new KafkaException(last);
             }
 
-            await cluster.BackOffAsync(attempt, deadlineMs, ErrorCodes.Message(last), cancellation);
-            await cluster.RefreshAsync();
+            TopicPartition missing = partitions.First(partition => !found.ContainsKey(partition));
+            await cluster.BackOffAsync(attempt, deadlineMs, $"{missing}: {ErrorCodes.Message(last)}", cancellation);
+            try
+            {
+                await cluster.RefreshAsync().WaitAsync(cancellation);
+            }
+            catch (KafkaException error) when (error.IsRetriable)
+            {
+                // The cluster may be restarting; the next round tries again.
+            }
         }
     }
 

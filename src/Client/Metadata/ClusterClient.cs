@@ -154,6 +154,17 @@ internal sealed class ClusterClient : IAsyncDisposable
         }
     }
 
+    /// <summary>Like <see cref="TopicAsync"/>, but refreshes cached metadata first, if a broker responds.</summary>
+    public async ValueTask<TopicView> CurrentTopicAsync(string topic, long deadlineMs, CancellationToken cancellation)
+    {
+        if (IsKnown(topic))
+        {
+            await TryRefreshAsync(topic, long.MaxValue, cancellation);
+        }
+
+        return await TopicAsync(topic, deadlineMs, cancellation);
+    }
+
     /// <summary>Includes a topic in future metadata requests.</summary>
     public void TrackTopic(string topic)
     {
@@ -292,14 +303,18 @@ internal sealed class ClusterClient : IAsyncDisposable
     public async Task RefreshOnceAsync(IBrokerChannel? channel = null)
     {
         List<MetadataRequest.MetadataRequestTopic>? topics;
+        bool creates;
         lock (_gate)
         {
             topics = _wantsAll
                 ? null
                 : [.. _topics.Select(topic => new MetadataRequest.MetadataRequestTopic { Name = topic })];
+
+            // Without a topic to wait for, the request could only bring back a deleted one.
+            creates = AllowAutoTopicCreation && !_topics.All(IsKnown);
         }
 
-        MetadataRequest request = new() { Topics = topics, AllowAutoTopicCreation = AllowAutoTopicCreation };
+        MetadataRequest request = new() { Topics = topics, AllowAutoTopicCreation = creates };
         // Version 4 is the first that can forbid topic creation. Version 7 adds epochs, and 10 topic ids.
         VersionRange versions = new(4, short.MaxValue);
         TimeSpan timeout = Shorter(_options.RequestTimeout, RefreshTimeout);
@@ -320,6 +335,13 @@ internal sealed class ClusterClient : IAsyncDisposable
         lock (_gate)
         {
             isFirst = _view.ClusterId is null;
+            if (AllowAutoTopicCreation)
+            {
+                // The next record for a deleted topic tracks it again.
+                _topics.ExceptWith(result.Topics.Where(topic => topic.ErrorCode == ErrorCode.UnknownTopicOrPartition)
+                    .Select(topic => topic.Name ?? "").Where(IsKnown));
+            }
+
             Volatile.Write(ref _view, ClusterViewBuilder.Merge(_view, result, isFull: topics is null));
             RefreshedAtMs = _runtime.NowMs;
         }
@@ -330,6 +352,8 @@ internal sealed class ClusterClient : IAsyncDisposable
             ClientLogMessages.ClusterFound(_logger, result.ClusterId, result.Brokers.Count);
         }
     }
+
+    private bool IsKnown(string topic) => View.Topics.GetValueOrDefault(topic) is { Partitions.Count: > 0 };
 
     private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 

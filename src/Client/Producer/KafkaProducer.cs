@@ -193,9 +193,11 @@ public sealed class KafkaProducer : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the metadata of a topic.</summary>
+    /// <summary>Returns the metadata of a topic, cached for up to <c>metadata.max.age.ms</c>.</summary>
     public async ValueTask<TopicView> TopicAsync(string topic, CancellationToken cancellation = default) =>
-        await _cluster.TopicAsync(topic, DeadlineMs(), cancellation);
+        _runtime.NowMs - _cluster.RefreshedAtMs < _options.MetadataMaxAge.TotalMilliseconds
+            ? await _cluster.TopicAsync(topic, DeadlineMs(), cancellation)
+            : await _cluster.CurrentTopicAsync(topic, DeadlineMs(), cancellation);
 
     /// <summary>Waits until every record, awaited or not, is acknowledged or has failed, then closes.</summary>
     public ValueTask DisposeAsync() =>

@@ -124,6 +124,7 @@ internal sealed class Sender
             }
             else
             {
+                _cluster.TrackTopic(queue.Partition.Topic);
                 _wantsRefresh = true;
                 nextMs = Math.Min(nextMs, nowMs + (long)_options.RetryBackoff.TotalMilliseconds);
             }

@@ -223,7 +223,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
         }
 
         long beganMs = _runtime.NowMs;
-        long deadlineMs = beganMs + (long)timeout.TotalMilliseconds;
+        long deadlineMs = Inbox.DeadlineMs(beganMs, timeout);
         string? errorType = null;
         _group.OnPollStarted();
         try

@@ -1,10 +1,12 @@
 using System.Text.RegularExpressions;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Producer;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Client;
 
-/// <summary>Topics that are created after a consumer has joined its group.</summary>
+/// <summary>Topics that are created or deleted after a client has started.</summary>
 public sealed class LateTopicTests
 {
     private static readonly ConsumerOptions Options = new()
@@ -68,6 +70,27 @@ public sealed class LateTopicTests
 
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => leading);
+    }
+
+    [Fact]
+    public async Task Send_EarlierTopicWasDeleted_CreatesItAgainOnlyForItsOwnRecord()
+    {
+        await using KafkaTestCluster cluster = await StartAsync();
+        await using KafkaAdmin admin = cluster.CreateAdmin();
+        await using KafkaProducer producer = cluster.CreateProducer(new() { MetadataMaxAge = TimeSpan.Zero });
+        await producer.SendAsync(new() { Topic = "old" });
+        await producer.SendAsync(new() { Topic = "gone" });
+        await admin.Topics.DeleteAsync("gone");
+        while ((await admin.Topics.ListAsync()).Any(topic => topic.Name == "gone"))
+        {
+            await Task.Delay(10);
+        }
+
+        await producer.TopicAsync("old");
+        await producer.SendAsync(new() { Topic = "new" });
+
+        Assert.Equal(["new", "old"], (await admin.Topics.ListAsync()).Select(topic => topic.Name).Order());
+        Assert.Equal(0, (await producer.SendAsync(new() { Topic = "gone" })).Offset);
     }
 
     private static async Task<KafkaTestCluster> StartAsync()

@@ -60,11 +60,13 @@ public sealed class ClientLifetimeTests
         Assert.Equal(1, (await consumer.ReadAsync().FirstAsync()).Offset);
     }
 
-    [Fact]
-    public async Task Poll_InProgress_RejectsAnotherAndEndsWithDispose()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Poll_InProgress_RejectsAnotherAndEndsWithDispose(bool isInfinite)
     {
         KafkaConsumer consumer = KafkaConsumer.Create(Options, _cluster.Runtime);
-        Task poll = consumer.PollAsync(TimeSpan.MaxValue).AsTask();
+        Task poll = consumer.PollAsync(isInfinite ? Timeout.InfiniteTimeSpan : TimeSpan.MaxValue).AsTask();
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => consumer.PollAsync(TimeSpan.Zero).AsTask());
         await consumer.DisposeAsync();

@@ -36,6 +36,9 @@ internal sealed class ModelCluster : IConnector
 
     public int MaxMessageBytes { get; set; } = int.MaxValue;
 
+    /// <summary>The number of coming requests that break their connection.</summary>
+    public int LostRequests { get; set; }
+
     /// <summary>Runs before each request is handled.</summary>
     public Action<IApiMessage>? OnRequest { get; set; }
 
@@ -55,6 +58,12 @@ internal sealed class ModelCluster : IConnector
         lock (_gate)
         {
             OnRequest?.Invoke(request);
+            if (LostRequests > 0)
+            {
+                LostRequests--;
+                return null;
+            }
+
             return request switch
             {
                 MetadataRequest => Metadata(),

@@ -3,8 +3,9 @@ using System.Text;
 namespace KRaftSharp.Cli.Input;
 
 /// <summary>Splits a stream into lines without making strings of them.</summary>
-/// <remarks>Lines end with LF or CRLF; in an input that has no LF and ends with CR, they end with CR. A byte order mark
-/// is dropped, and UTF-16 with such a mark becomes UTF-8. All other bytes are unchanged.</remarks>
+/// <remarks>Lines end with LF or CRLF; in an input that has no LF, they end with CR. A byte order mark is dropped, and
+/// then also those that begin later lines, as in joined files. UTF-16 with such a mark becomes UTF-8. All other
+/// bytes are unchanged.</remarks>
 /// <param name="maxBytes">The limit of a line without its end.</param>
 /// <param name="limitReason">The origin of the limit, for the error message.</param>
 internal sealed class LineReader(Stream source, int maxBytes, string limitReason)
@@ -15,12 +16,14 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
     private int _to;
     private byte _lineEnd = (byte)'\n';
     private bool _ended;
+    private bool _hasMark;
 
     /// <summary>The number of the line that was read last, from 1.</summary>
     public long Number { get; private set; }
 
     /// <summary>Reads the next line, which is valid until the next call; null after the last.</summary>
-    /// <exception cref="InvalidDataException">The line is longer than the limit.</exception>
+    /// <exception cref="InvalidDataException">The line is longer than the limit, or the encoding is broken.
+    /// </exception>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellation)
     {
         if (Number == 0)
@@ -43,7 +46,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
                 return null;
             }
 
-            if (_ended && Number == 0 && _buffer[_to - 1] == '\r')
+            if (_ended && Number == 0 && _lineEnd != '\r')
             {
                 (_lineEnd, searched) = ((byte)'\r', 0);
             }
@@ -54,7 +57,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
             else
             {
                 MakeRoom();
-                Advance(await _source.ReadAsync(_buffer.AsMemory(_to), cancellation));
+                await FillAsync(cancellation);
             }
         }
     }
@@ -65,6 +68,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         _from += length + endBytes;
         Number++;
         line = line.Span.EndsWith((byte)'\r') ? line[..^1] : line;
+        line = _hasMark && line.Span.StartsWith(Encoding.UTF8.Preamble) ? line[Encoding.UTF8.Preamble.Length..] : line;
         return line.Length <= maxBytes
             ? line
             : throw new InvalidDataException($"line {Number} is longer than {maxBytes} bytes: {limitReason}");
@@ -82,11 +86,24 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         {
             UnicodeEncoding utf16 = new(bigEndian: _buffer[0] == 0xFE, byteOrderMark: false, throwOnInvalidBytes: true);
             _source = Encoding.CreateTranscodingStream(_source, utf16, Encoding.UTF8, leaveOpen: true);
-            _to = 0;
+            (_to, _hasMark) = (0, true);
         }
         else if (_buffer.AsSpan(0, _to) is [0xEF, 0xBB, 0xBF])
         {
-            _to = 0;
+            (_to, _hasMark) = (0, true);
+        }
+    }
+
+    private async ValueTask FillAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            Advance(await _source.ReadAsync(_buffer.AsMemory(_to), cancellation));
+        }
+        catch (DecoderFallbackException error)
+        {
+            throw new InvalidDataException(
+                $"line {Number + 1} or a later one is not valid UTF-16", error);
         }
     }
 

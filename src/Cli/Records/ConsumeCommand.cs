@@ -185,7 +185,7 @@ internal sealed class ConsumeCommand
         await using KafkaAdmin admin = context.Admin(warns: false);
         List<TopicPartition> partitions = await PartitionsAsync(consumer, context, cancellation);
         Dictionary<TopicPartition, long> ends = [];
-        if (context.Value(_untilEnd) || context.Value(_offset) is ['-', ..])
+        if (context.Value(_untilEnd) || context.Value(_offset) is [not '@', ..])
         {
             ends = await TopicLookup.OffsetsAsync(context, admin, partitions, OffsetSpec.Latest, cancellation);
             partitions.RemoveAll(partition => !ends.ContainsKey(partition));
@@ -254,8 +254,8 @@ internal sealed class ConsumeCommand
             throw new ArgumentException($"--offset must be a number or @time, not '{offset}'");
         }
 
-        // An offset before the start of the log is reset to the start.
-        partitions.ForEach(
-            partition => consumer.Seek(partition, number >= 0 ? number : Math.Max(ends[partition] + number, 0)));
+        // Any offset outside the log is reset to its start, which is right only for those before it.
+        partitions.ForEach(partition => consumer.Seek(
+            partition, Math.Clamp(number >= 0 ? number : ends[partition] + number, 0, ends[partition])));
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.CommandLine;
 using System.Text;
+using System.Text.Unicode;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.SchemaRegistry;
 
@@ -49,7 +50,11 @@ internal sealed class ProduceSchemaOptions
         return json =>
         {
             ArrayBufferWriter<byte> output = new();
-            serializer.Serialize(Encoding.UTF8.GetString(json.Span), output);
+            serializer.Serialize(
+                Utf8.IsValid(json.Span)
+                    ? Encoding.UTF8.GetString(json.Span)
+                    : throw new FormatException("the text is not valid UTF-8; save the input as UTF-8"),
+                output);
             return output.WrittenMemory;
         };
     }

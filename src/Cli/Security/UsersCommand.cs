@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using System.Text.Unicode;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
@@ -184,7 +185,9 @@ internal static class UsersCommand
 
         LineReader input = new(context.Configuration.InputStream, 64 * 1024, "the first line must be the password");
         return await input.ReadAsync(cancellation) is { Length: > 0 } line
-            ? Encoding.UTF8.GetString(line.Span)
+            ? Utf8.IsValid(line.Span)
+                ? Encoding.UTF8.GetString(line.Span)
+                : throw new ArgumentException("the password is not valid UTF-8; save the input as UTF-8")
             : throw new ArgumentException($"no password: set {PasswordVariable} or write it to standard input");
     }
 

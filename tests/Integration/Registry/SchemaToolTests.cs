@@ -41,6 +41,9 @@ public sealed class SchemaToolTests(RegistryFixture three)
 
         await ExpectAsync(0, "1 record", $"{produce} --schema {Write("r", schema)} --reference E=e-{format}", Line);
         await ExpectAsync(2, "line 2", produce, Line + Line.Replace('B', 'C'));
+        string latin1 = Path.Combine(three.Folder, "latin1");
+        await File.WriteAllBytesAsync(latin1, [.. "{\"e\":\"B\",\"x\":\""u8, 0xFC, .. "\"}"u8]);
+        await ExpectAsync(2, "line 1: the text is not valid UTF-8", $"{produce} --file {latin1}");
 
         await ExpectAsync(0, Line + Line, $"consume {format} -f {format} --from-beginning --until-end");
     }

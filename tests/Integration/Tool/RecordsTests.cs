@@ -27,6 +27,20 @@ public sealed class RecordsTests(ToolCluster cluster)
     }
 
     [Fact]
+    public async Task Consume_OffsetBeyondTheEnd_PrintsOnlyNewRecords()
+    {
+        await cluster.CreateTopicAsync("beyond", 1, "old");
+
+        Task<ToolRun> consume = cluster.RunAsync("consume", "beyond", "-o", "100000", "-n", "1");
+        while (!consume.IsCompleted)
+        {
+            await cluster.RunAsync(["produce", "beyond"], "new\n");
+        }
+
+        Assert.Equal("new\n", (await consume).Output);
+    }
+
+    [Fact]
     public async Task Json_WhatWasReadCanBeSentAgain()
     {
         await cluster.CreateTopicAsync("from");

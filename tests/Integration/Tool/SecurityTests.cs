@@ -15,6 +15,9 @@ public sealed class SecurityTests(ToolCluster cluster)
             (await cluster.RunAsync("users", "list")).Rows, row => row is ["alice", "SCRAM-SHA-256", "4096"]);
         JsonElement json = (await cluster.RunAsync("users", "list", "alice", "--output", "json")).Json;
         Assert.Equal(4096, json[0].GetProperty("iterations").GetInt32());
+        ToolRun latin1 = await ToolCluster.RunAsync(
+            ["users", "set", "alice"], cluster.Bootstrap, [(byte)'a', 0xFC], terminalWidth: null);
+        Assert.Contains("not valid UTF-8", latin1.Error, StringComparison.Ordinal);
         ToolRun few = await cluster.RunAsync(["users", "set", "alice", "--iterations", "1"], "secret\n");
         Assert.Contains("UNACCEPTABLE_CREDENTIAL", few.Error, StringComparison.Ordinal);
         ToolRun none = await cluster.RunAsync("users", "set", "alice");

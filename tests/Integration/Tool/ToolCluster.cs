@@ -52,15 +52,19 @@ public sealed class ToolCluster : IAsyncLifetime
         }
     }
 
+    internal static Task<ToolRun> RunAsync(
+        string[] arguments, string bootstrap, string input, int? terminalWidth, Func<bool>? isOutputClosed = null) =>
+        RunAsync(arguments, bootstrap, Encoding.UTF8.GetBytes(input), terminalWidth, isOutputClosed);
+
     internal static async Task<ToolRun> RunAsync(
-        string[] arguments, string bootstrap, string input, int? terminalWidth, Func<bool>? isOutputClosed = null)
+        string[] arguments, string bootstrap, byte[] input, int? terminalWidth, Func<bool>? isOutputClosed = null)
     {
         using MemoryStream output = new();
         await using StreamWriter writer = new(output, new UTF8Encoding(false)) { AutoFlush = true, NewLine = "\n" };
         await using StringWriter error = new() { NewLine = "\n" };
         ToolConfiguration configuration = new()
         {
-            InputStream = new MemoryStream(Encoding.UTF8.GetBytes(input)),
+            InputStream = new MemoryStream(input),
             OutputStream = output,
             IsOutputClosed = isOutputClosed ?? (() => false),
             Output = writer,

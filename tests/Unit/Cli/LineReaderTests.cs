@@ -16,6 +16,9 @@ public sealed class LineReaderTests
     [InlineData("\uFEFFone\r\n\r\ntwo\r\n", new[] { "one", "", "two" })]
     [InlineData("\uFEFF", new string[0])]
     [InlineData("one\rtwo\r", new[] { "one", "two" })]
+    [InlineData("one\rtwo", new[] { "one", "two" })]
+    [InlineData("\uFEFFone\r\n\uFEFFtwo\r\n", new[] { "one", "two" })]
+    [InlineData("one\n\uFEFFtwo\n", new[] { "one", "\uFEFFtwo" })]
     [InlineData("one\rtwo\n", new[] { "one\rtwo" })]
     public async Task Read_GivesEveryLineAndThenEnds(string text, string[] expected) =>
         Assert.Equal(expected, await ReadAllAsync(new MemoryStream(Encoding.UTF8.GetBytes(text))));
@@ -54,6 +57,16 @@ public sealed class LineReaderTests
 
         Assert.Equal($"line 2 is longer than {Limit} bytes: reason", error.Message);
         Assert.InRange(input.Position, 2 * Limit, (2 * Limit) + 4);
+    }
+
+    [Fact]
+    public async Task Read_TruncatedUtf16_NamesTheLine()
+    {
+        MemoryStream input = new([.. Encoding.Unicode.GetBytes("\uFEFFone\ntw"), (byte)'o']);
+
+        InvalidDataException error = await Assert.ThrowsAsync<InvalidDataException>(() => ReadAllAsync(input));
+
+        Assert.Equal("line 2 or a later one is not valid UTF-16", error.Message);
     }
 
     private static async Task<List<string>> ReadAllAsync(Stream stream)

@@ -61,6 +61,21 @@ public sealed class OpenTransactionTests
     }
 
     [Fact]
+    public void ListTransactions_PatternThatNeedsManyStatesForALongId_IsRejected()
+    {
+        string id = new Random(1).GetString("ab", 4000);
+        int node = _cluster.Coordinator(id, keyType: 1);
+        InitProducerIdRequest init = new() { TransactionalId = id, TransactionTimeoutMs = 60_000 };
+        _cluster.AdvanceUntil(() => _cluster.Call<InitProducerIdResponse>(init, node, 5).ProducerId >= 0);
+
+        Assert.Equal(id, List("[ab]+").TransactionStates.Single().TransactionalId);
+        Assert.Equal(ErrorCode.InvalidRegularExpression, List("(.*a.{20}){40}x").ErrorCode);
+
+        ListTransactionsResponse List(string pattern) => _cluster.Call<ListTransactionsResponse>(
+            new ListTransactionsRequest { TransactionalIdPattern = pattern }, node);
+    }
+
+    [Fact]
     public void Fetch_ReadCommitted_StopsAtTheLastStableOffset()
     {
         FetchRequest request = Orders.From(0);

@@ -30,6 +30,7 @@ internal sealed class BatchResultHandler(
             if (response.Status != ResponseStatus.Ok)
             {
                 isStale = true;
+                batch.UnsentAttempts += response.Status == ResponseStatus.Unreachable ? 1 : 0;
                 OnError(batch, response.TransportError, response.Reason, nowMs);
             }
             else if (options.Acks == Acks.None)
@@ -122,7 +123,7 @@ internal sealed class BatchResultHandler(
         {
             FailParts(batch, error);
         }
-        else if (batch.Attempts - batch.SplitDepth > options.Retries || nowMs >= batch.DeadlineMs
+        else if (batch.Attempts - batch.SplitDepth - batch.UnsentAttempts > options.Retries || nowMs >= batch.DeadlineMs
             || !CanRetry(batch, error))
         {
             Fail(batch, error, message);

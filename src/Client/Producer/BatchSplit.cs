@@ -37,6 +37,7 @@ internal sealed class BatchSplit(ProducerBatch original)
                     FirstIndex = batch.FirstIndex + index,
                     SplitDepth = batch.SplitDepth + 1,
                     Attempts = batch.Attempts,
+                    UnsentAttempts = batch.UnsentAttempts,
                     IsSealed = true,
                 });
                 if (batch.IsStamped)

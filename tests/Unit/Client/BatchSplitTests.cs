@@ -91,6 +91,21 @@ public sealed class BatchSplitTests
     }
 
     [Fact]
+    public async Task Send_WithoutRetries_WaitsForAnUnreachableLeader()
+    {
+        int attempts = 0;
+        ModelCluster cluster = new(1, 1, faulty: false)
+        {
+            IsUnreachable = request => request is ProduceRequest && ++attempts <= 3,
+        };
+        await using KafkaProducer producer = KafkaProducer.Create(Quick with { Retries = 0 }, cluster.Runtime);
+
+        await SendAsync(producer, ["a"]);
+
+        Assert.Equal(["a"], cluster.Partitions[0].Values);
+    }
+
+    [Fact]
     public async Task Send_LimitLoweredAfterAnUnacknowledgedWrite_WritesNothingTwice()
     {
         ModelCluster cluster = new(1, 1, faulty: false);

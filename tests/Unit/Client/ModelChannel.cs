@@ -19,6 +19,11 @@ internal sealed class ModelChannel(ModelCluster cluster, BrokerAddress address) 
         IApiMessage request, VersionRange versions, TimeSpan timeout, bool expectsResponse = true,
         bool endsInline = false)
     {
+        if (cluster.IsUnreachable?.Invoke(request) == true)
+        {
+            return Task.FromResult(BrokerResponse.Failed(ResponseStatus.Unreachable, "refused"));
+        }
+
         Call call = new(
             request, new TaskCompletionSource<BrokerResponse>(TaskCreationOptions.RunContinuationsAsynchronously));
         lock (_gate)

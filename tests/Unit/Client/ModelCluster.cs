@@ -42,6 +42,9 @@ internal sealed class ModelCluster : IConnector
     /// <summary>Runs before each request is handled.</summary>
     public Action<IApiMessage>? OnRequest { get; set; }
 
+    /// <summary>Returns true for a request that finds no connection.</summary>
+    public Func<IApiMessage, bool>? IsUnreachable { get; set; }
+
     public static Uuid TopicId { get; } = new(7, 7);
 
     public IReadOnlyList<ModelPartition> Partitions => _partitions;

@@ -64,6 +64,8 @@ public sealed class CommandLineTests : IDisposable
         await using (await TestServer.StartBrokerAsync(2, node))
         {
             await CommandCluster.RunAsync($"kafka-topics {bootstrap} --create --topic lost --replica-assignment 2");
+            await CommandCluster.RunAsync($"kafka-topics {bootstrap} --create --topic few --replica-assignment 1:2 "
+                + "--config min.insync.replicas=2");
         }
 
         await Wait.UntilAsync(async () => (await CommandCluster.RunAsync(
@@ -72,6 +74,11 @@ public sealed class CommandLineTests : IDisposable
         ToolRun reset = await CommandCluster.RunAsync(
             $"kafka-consumer-groups {bootstrap} --reset-offsets --group g --topic lost --to-earliest --dry-run");
         Assert.Contains("The partitions \"lost-0\" have no leader", reset.Output);
+
+        ToolRun send = await CommandCluster.RunAsync(
+            $"kafka-console-producer {bootstrap} --topic few --sync --command-property retry.backoff.max.ms=1 "
+            + "--retry-backoff-ms 1", "a\n").WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Contains("fewer in-sync replicas than required", send.Error);
     }
 
     [Fact]

@@ -98,6 +98,8 @@ internal sealed class ConsoleProducerTool : KafkaCommand
             properties[key] = $"{Args.Number<long>(option)}";
         }
 
+        // Kafka's tool gives up after 3. This one starts so fast that a new topic may not have its leader by then.
+        properties.TryAdd("retries", "10");
         if (Args["request-required-acks"] is { } acks)
         {
             properties["acks"] = acks;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Client.SchemaRegistry;
@@ -17,6 +18,7 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         SslOptions = options.Tls ?? new(),
+        Proxy = new TunnelProxy(),
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
     })
     { Timeout = Timeout.InfiniteTimeSpan };

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Security;
+using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Protocol.Security;
 
@@ -52,7 +53,8 @@ public sealed class OAuthHttp
             ? "the TLS handshake failed; check the host name, and the JAAS option ssl.truststore.location"
             : error.Message;
 
-    public HttpClient NewClient() => new(new SocketsHttpHandler { ConnectTimeout = _connectTimeout, SslOptions = _tls })
+    public HttpClient NewClient() => new(
+        new SocketsHttpHandler { ConnectTimeout = _connectTimeout, SslOptions = _tls, Proxy = new TunnelProxy() })
     {
         Timeout = _connectTimeout + _readTimeout,
         MaxResponseContentBufferSize = MaxResponseBytes,

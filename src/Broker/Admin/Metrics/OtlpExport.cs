@@ -154,8 +154,7 @@ internal sealed class OtlpExport : IAsyncDisposable
         exporter.Protocol =
             _endpoint.AbsolutePath.Length > 1 ? OtlpExportProtocol.HttpProtobuf : OtlpExportProtocol.Grpc;
 
-        // A proxy would read plain HTTP with its credentials. A remote https collector may need the tunnel.
-        if (_endpoint.Scheme == Uri.UriSchemeHttp || _endpoint.IsLoopback)
+        if (!TunnelProxy.Allows(_endpoint))
         {
             exporter.HttpClientFactory = () => new HttpClient(
                 new SocketsHttpHandler { UseProxy = false, ConnectCallback = Dialer.DialHttpAsync })

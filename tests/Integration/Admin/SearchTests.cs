@@ -28,6 +28,7 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
     [Theory]
     [InlineData("regex=(", "Invalid regex")]
     [InlineData("regex=(a)%5C1", "backreference")]
+    [InlineData("regex=абвгдеёжзийклмнопрстуфхцчшщъыьэюяαβγδεζηθικλμνξοπρστυφχψωàáâãäåæçèé", "too complex")]
     [InlineData("partitions=3", "partitions 0 to 2")]
     [InlineData("before=x", "Invalid before")]
     [InlineData("txt=a", "Unknown parameter txt")]

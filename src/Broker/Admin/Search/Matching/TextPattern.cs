@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using KRaftSharp.Broker.Network;
 
 namespace KRaftSharp.Broker.Admin.Search.Matching;
 
@@ -16,7 +17,8 @@ internal sealed class TextPattern
     private readonly byte[]? _exact;
     private readonly RegexOptions? _options;
 
-    /// <exception cref="FormatException">The regular expression is invalid, or needs backtracking.</exception>
+    /// <exception cref="FormatException">The regular expression is invalid, too complex, or needs backtracking.
+    /// </exception>
     public TextPattern(string text, bool isRegex, bool ignoresCase)
     {
         _text = text;
@@ -24,6 +26,11 @@ internal sealed class TextPattern
         if (!isRegex)
         {
             return;
+        }
+
+        if (PatternCost.Check(text) is { } reason)
+        {
+            throw new FormatException($"the regular expression is too complex: {reason}");
         }
 
         _options = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant

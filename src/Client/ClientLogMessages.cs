@@ -45,7 +45,7 @@ internal static partial class ClientLogMessages
 
     [LoggerMessage(31, LogLevel.Warning, "Batch of {Records} records for {Partition} failed: {Error}: {Reason}")]
     public static partial void BatchFailed(
-        ILogger logger, int records, TopicPartition partition, ErrorCode error, string? reason);
+        ILogger logger, int records, TopicPartition partition, ErrorCode error, string reason);
 
     [LoggerMessage(32, LogLevel.Error, "Delivery callback for {Partition} threw; other callbacks still run")]
     public static partial void CallbackThrew(ILogger logger, TopicPartition partition, Exception mistake);

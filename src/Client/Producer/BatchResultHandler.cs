@@ -87,7 +87,7 @@ internal sealed class BatchResultHandler(
 
             foreach (ProducerBatch batch in open)
             {
-                ClientLogMessages.BatchFailed(_logger, batch.Count, queue.Partition, error, message);
+                LogFailure(batch, error, message);
                 batch.ReportResult(
                     new BatchResult(error, message, -1, -1), batch.Count, _logger, accumulator.Unobserved);
                 batch.Release();
@@ -175,9 +175,12 @@ internal sealed class BatchResultHandler(
         // The batch may or may not be written, so the following sequences are unreliable.
         batch.Queue.NeedsNewEpoch |= batch.IsStamped;
         transaction?.BatchFailed(error, message, batch.IsStamped);
-        ClientLogMessages.BatchFailed(_logger, batch.Count, batch.Queue.Partition, error, message);
+        LogFailure(batch, error, message);
         Finish(batch, new BatchResult(error, message, -1, -1));
     }
+
+    private void LogFailure(ProducerBatch batch, ErrorCode error, string? message) => ClientLogMessages.BatchFailed(
+        _logger, batch.Count, batch.Queue.Partition, error, message ?? ErrorCodes.Message(error));
 
     private void Finish(ProducerBatch batch, in BatchResult result)
     {

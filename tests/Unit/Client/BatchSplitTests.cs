@@ -91,6 +91,19 @@ public sealed class BatchSplitTests
     }
 
     [Fact]
+    public async Task Send_RejectedWithoutAMessage_LogsTheTextOfTheCode()
+    {
+        ModelCluster cluster = new(1, 1, faulty: false) { MaxMessageBytes = 10 };
+        using RecordingLoggers loggers = new();
+        await using KafkaProducer producer = KafkaProducer.Create(Quick with { Loggers = loggers }, cluster.Runtime);
+
+        await Assert.ThrowsAsync<KafkaException>(
+            () => producer.SendAsync(new() { Topic = ModelCluster.Topic, Value = new byte[100] }).AsTask());
+
+        Assert.Contains(loggers.Messages, line => line.Contains(ErrorCodes.Message(ErrorCode.MessageTooLarge)));
+    }
+
+    [Fact]
     public async Task Send_WithoutRetries_WaitsForAnUnreachableLeader()
     {
         int attempts = 0;

@@ -24,11 +24,13 @@ const kafka = new Kafka({
 async function produce() {
   const producer = kafka.producer();
   await producer.connect();
-  let rest = '';
+  let rest = '', sends = 0;
   for await (const chunk of process.stdin) {
     const lines = (rest + chunk).split('\n');
     rest = lines.pop();
-    await producer.send({ topic, messages: lines.map(value => ({ value })) });
+    // One partition for each send: see docs/compatibility.md, "Bugs of other clients".
+    const partition = sends++ % 3;
+    await producer.send({ topic, messages: lines.map(value => ({ value, partition })) });
   }
 }
 
@@ -36,12 +38,15 @@ async function read() {
   const consumer = kafka.consumer({ groupId: topic }), values = [];
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
-  await new Promise(done => consumer.run({
-    eachBatch: async ({ batch }) => {
-      batch.messages.forEach(message => values.push(`${message.value}\n`));
-      if (new Set(values).size >= count) process.stdout.write(values.join(''), done);
-    },
-  }));
+  await new Promise((done, fail) => {
+    consumer.on(consumer.events.CRASH, ({ payload }) => (payload.restart ? console.error(payload.error) : fail(payload.error)));
+    consumer.run({
+      eachBatch: async ({ batch }) => {
+        batch.messages.forEach(message => values.push(`${message.value}\n`));
+        if (new Set(values).size >= count) process.stdout.write(values.join(''), done);
+      },
+    }).catch(fail);
+  });
 }
 
 (count ? read() : produce()).then(() => process.exit(0), error => { console.error(error); process.exit(1); });

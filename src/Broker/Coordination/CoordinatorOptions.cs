@@ -28,4 +28,7 @@ internal sealed record CoordinatorOptions<TState>
     public required long WriteTimeoutMs { get; init; }
 
     public CompressionCodec Compression { get; init; }
+
+    /// <summary>Runs a shard on another thread while it has many pending responses. Null keeps it inline.</summary>
+    public Action<Action>? Offload { get; init; }
 }

@@ -13,6 +13,8 @@ namespace KRaftSharp.Broker.Coordination;
 internal sealed class CoordinatorShard<TState>
     where TState : class, ICoordinatorState
 {
+    private const int MaxInlineResponses = 32;
+
     private readonly CoordinatorOptions<TState> _options;
     private readonly Strand _strand;
     private readonly ShardTimers _timers;
@@ -32,7 +34,11 @@ internal sealed class CoordinatorShard<TState>
         _options = options;
         Partition = partition;
         LeaderEpoch = leaderEpoch;
-        _strand = new Strand { OnFatalError = options.OnFatalError };
+        _strand = new Strand
+        {
+            OnFatalError = options.OnFatalError,
+            Dispatcher = options.Offload is null ? null : Dispatch,
+        };
         _timers = new ShardTimers(options.Time, operation => Run(null, _ => operation()));
         _commits = new CommitQueue(options.Time, options.WriteTimeoutMs, () => _strand.Post(ExpireCommits));
         _writer = new BatchWriter(options.Compression);
@@ -80,6 +86,20 @@ internal sealed class CoordinatorShard<TState>
     {
         Volatile.Write(ref _status, (int)ErrorCode.NotCoordinator);
         _strand.Post(() => OnClosed(error));
+    }
+
+    // One callback can complete all pending responses, as at the end of a rebalance. The posting thread would then
+    // keep producers or replication waiting. Offloading every callback would cost each heartbeat a wake-up.
+    private void Dispatch(Action drain)
+    {
+        if (_pendingResponses.Count > MaxInlineResponses)
+        {
+            _options.Offload!(drain);
+        }
+        else
+        {
+            drain();
+        }
     }
 
     private void LoadLog()

@@ -42,6 +42,7 @@ internal sealed class GroupPart
             OnFatalError = environment.OnFatalError,
             WriteTimeoutMs = core.Config.GetInt("offsets.commit.timeout.ms"),
             Compression = (CompressionCodec)core.Config.GetInt("offsets.topic.compression.codec"),
+            Offload = environment.Offload,
         });
         replicas.Observe(_runtime);
         Coordinator = new GroupCoordinator(

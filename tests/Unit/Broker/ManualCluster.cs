@@ -23,6 +23,7 @@ internal sealed class ManualCluster : SynchronizationContext
     private readonly ManualTime _time = new();
     private readonly Queue<Action> _work = new();
     private readonly Dictionary<(int Node, bool IsMetadata), List<Action>> _pausedFollowers = [];
+    private readonly Action<Action>? _offload;
     private long _connections;
     private Exception? _fault;
 
@@ -32,8 +33,10 @@ internal sealed class ManualCluster : SynchronizationContext
     {
     }
 
-    public ManualCluster(ILoggerFactory loggers, string[] configs)
+    /// <param name="offload">Receives the work that a server would pass to the thread pool.</param>
+    public ManualCluster(ILoggerFactory loggers, string[] configs, Action<Action>? offload = null)
     {
+        _offload = offload;
         Task started = Task.CompletedTask;
         Run(() =>
         {
@@ -137,7 +140,7 @@ internal sealed class ManualCluster : SynchronizationContext
             Disks[id], config, new StorageFormat(new Prng(1).NextUuid().ToString(), Bootstrap.LatestProduction));
         NodeEnvironment environment = new(
             Disks[id], new Transport(this, id), _time, new Prng((ulong)id + 2), loggers);
-        return new KafkaNode(environment with { OnFatalError = error => _fault ??= error }, config);
+        return new KafkaNode(environment with { OnFatalError = error => _fault ??= error, Offload = _offload }, config);
     }
 
     private sealed class Transport(ManualCluster cluster, int node) : ITransport

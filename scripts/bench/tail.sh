@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Measures the latency of single records on three nodes, alone and beside other work. Needs curl and python3.
-#   bench.sh tail [--rate 3000] [--seconds 6] [--rounds 5] [--cases "alone roll cleaner search rebalance restart"]
+#   bench.sh tail [--rate 3000] [--seconds 6] [--rounds 5] [--cases "alone roll cleaner search restart rebalance"]
 #     roll        the measured topic has segments of 1 MiB
 #     cleaner     each node compacts 300,000 records
 #     search      searches of 600 MB follow each other
-#     rebalance   1,000 members join a classic group, then seven more one by one
 #     restart     a node that leads a third of the partitions stops in order and starts again
+#     rebalance   1,000 members join a classic group, then seven more one by one
 # Records have 1,000 bytes and acks=all, and count from the time when they were due. A first round warms up.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -13,7 +13,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=scripts/lib/sides.sh
 source "$root/scripts/lib/sides.sh"
 
-rate=3000 seconds=6 rounds=5 cases='alone roll cleaner search rebalance restart' warmup=2
+rate=3000 seconds=6 rounds=5 cases='alone roll cleaner search restart rebalance' warmup=2
 while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
@@ -46,8 +46,9 @@ beside_alone() { :; }
 beside_roll() { :; }
 beside_cleaner() { configure "$1-keys" cleanup.policy compact; }
 beside_search() { while kill -0 "$measuring" 2>/dev/null; do admin '/v1/topics/large/search?text=needle&limit=0'; done; }
-beside_rebalance() { python3 "$root/scripts/bench/groups.py" --seed "$(address ours 1)" --protocol classic; }
 beside_restart() { side ours stop 3; side ours start 3; }
+# Only the first round creates the group's topic, which has 2,000 partitions.
+beside_rebalance() { python3 "$root/scripts/bench/groups.py" --seed "$(address ours 1)" --protocol classic --topic members; }
 
 for case in $cases; do declare -F "beside_$case" >/dev/null || fail "unknown case $case (see --help)"; done
 build_tool

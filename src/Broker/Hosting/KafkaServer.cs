@@ -177,6 +177,8 @@ public sealed class KafkaServer : IAsyncDisposable
             _services.Time, _logger)
         {
             WrapStream = _services.Connection,
+            Scheduler = NodeScheduler.Create(
+                _services.Time, () => Node.Image.Topics.ById.Values.Sum(static topic => 1 + topic.Partitions.Count)),
         };
     }
 

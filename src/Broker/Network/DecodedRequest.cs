@@ -9,6 +9,6 @@ namespace KRaftSharp.Broker.Network;
 internal readonly record struct DecodedRequest(
     HandlerEntry Entry, RequestHeader Header, IApiMessage? Body, short Version, long Bytes)
 {
-    /// <summary>True when decoding stopped because it belongs in the heavy lane.</summary>
+    /// <summary>True when decoding stopped because it belongs in a lane for larger requests.</summary>
     public bool IsHeavy { get; init; }
 }

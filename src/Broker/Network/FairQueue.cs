@@ -5,10 +5,12 @@ namespace KRaftSharp.Broker.Network;
 /// Start-time fair queuing: a member is queued behind the virtual time by the duration of its last turn. Members with
 /// short turns overtake those with long ones, and busy members get equal time.
 /// </remarks>
-internal sealed class FairQueue(TimeProvider time, Action<Action> start, int maxThreads)
+/// <param name="budget">Makes the thread rest between turns. Only for a queue with one thread.</param>
+internal sealed class FairQueue(TimeProvider time, Action<Action> start, int maxThreads, PauseBudget? budget = null)
 {
     private readonly Lock _lock = new();
     private readonly PriorityQueue<Member, (long Start, long Sequence)> _waiting = new();
+    private ITimer? _rest;
     private long _virtualTime;
     private long _sequence;
     private long _dequeuedAt = time.GetTimestamp();
@@ -36,8 +38,23 @@ internal sealed class FairQueue(TimeProvider time, Action<Action> start, int max
     {
         while (Dequeue() is { } member)
         {
-            member.Turn();
+            TimeSpan rest = TimeSpan.Zero;
+            if (budget is null)
+            {
+                member.Turn();
+            }
+            else
+            {
+                rest = budget.Run(member.Turn);
+            }
+
             member.EndTurn(time.GetTimestamp());
+            if (rest > TimeSpan.Zero)
+            {
+                _rest ??= time.CreateTimer(_ => start(Work), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+                _rest.Change(rest, Timeout.InfiniteTimeSpan);
+                return;
+            }
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed record ListenerServices(
     /// <summary>Wraps the stream of every connection.</summary>
     public Func<IConnectionStream, IConnectionStream> WrapStream { get; init; } = static stream => stream;
 
-    public NodeScheduler Scheduler { get; init; } = NodeScheduler.Create(Time);
+    public NodeScheduler Scheduler { get; init; } = NodeScheduler.Create(Time, static () => 0);
 
     public long NextConnectionId() => Interlocked.Increment(ref _lastConnectionId);
 }

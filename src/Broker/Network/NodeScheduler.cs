@@ -5,7 +5,9 @@ namespace KRaftSharp.Broker.Network;
 
 /// <summary>Chooses the threads on which a node works; see docs/internals/threads.md. Thread-safe.</summary>
 /// <param name="start">Runs a callback on another thread.</param>
-internal sealed class NodeScheduler(TimeProvider time, Action<Action> start, int sharedThreads, int heavyThreads)
+/// <param name="pauses">Null for a paced lane that never rests.</param>
+internal sealed class NodeScheduler(
+    TimeProvider time, Action<Action> start, int sharedThreads, int heavyThreads, PauseBudget? pauses = null)
 {
     // 600 KiB saves a tenth of the CPU time for replicated 64 KB batches, but large writes then block socket threads.
     private const int BulkBytes = 32 * 1024;
@@ -17,7 +19,11 @@ internal sealed class NodeScheduler(TimeProvider time, Action<Action> start, int
 
     private readonly FairQueue _shared = new(time, start, sharedThreads);
     private readonly FairQueue _heavy = new(time, start, heavyThreads);
+    private readonly FairQueue _paced = new(time, start, maxThreads: 1, pauses);
     private readonly FairQueue _logins = new(time, start, LoginThreads);
+
+    /// <summary>Returns the number of topics and partitions in the cluster.</summary>
+    public Func<int> CountElements { get; init; } = static () => 0;
 
     public static int LoginThreads => Math.Max(1, Environment.ProcessorCount / 2);
 
@@ -25,11 +31,12 @@ internal sealed class NodeScheduler(TimeProvider time, Action<Action> start, int
     public static Lane CurrentLane => Thread.CurrentThread.IsThreadPoolThread ? Lane.Pool : Lane.Inline;
 
     /// <summary>Creates a scheduler for the cores and the heap of this process.</summary>
-    public static NodeScheduler Create(TimeProvider time)
+    public static NodeScheduler Create(TimeProvider time, Func<int> countElements)
     {
         int threads = Math.Clamp(Environment.ProcessorCount / 2, 1, MaxLaneThreads);
-        return new NodeScheduler(
-            time, RunInPool, threads, (int)Math.Clamp(BytePool.HeapLimitBytes / HeapBytesPerHeavyThread, 1, threads));
+        int heavyThreads = (int)Math.Clamp(BytePool.HeapLimitBytes / HeapBytesPerHeavyThread, 1, threads);
+        PauseBudget pauses = new(time, GC.GetTotalPauseDuration);
+        return new NodeScheduler(time, RunInPool, threads, heavyThreads, pauses) { CountElements = countElements };
     }
 
     public static void RunInPool(Action action) =>
@@ -68,6 +75,15 @@ internal sealed class NodeScheduler(TimeProvider time, Action<Action> start, int
         });
     }
 
+    /// <summary>Notes that a request starts in a lane.</summary>
+    public void OnRequest(Lane lane)
+    {
+        if (lane != Lane.Paced)
+        {
+            pauses?.OnOtherRequest();
+        }
+    }
+
     /// <summary>Runs one turn of a connection in a lane other than <see cref="Lane.Inline"/>.</summary>
     public void Schedule(Lane lane, FairQueue.Member connection)
     {
@@ -77,7 +93,7 @@ internal sealed class NodeScheduler(TimeProvider time, Action<Action> start, int
         }
         else
         {
-            (lane == Lane.Shared ? _shared : _heavy).Enqueue(connection);
+            (lane == Lane.Shared ? _shared : lane == Lane.Heavy ? _heavy : _paced).Enqueue(connection);
         }
     }
 }

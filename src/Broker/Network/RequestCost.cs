@@ -27,6 +27,10 @@ internal readonly record struct RequestCost(long Bytes, Lane Lane)
 
     public static bool CarriesRecords(ApiKey key) => key is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch;
 
+    /// <summary>Returns the decoded size above which a request belongs in the paced lane.</summary>
+    /// <param name="elements">The number of topics and partitions, which followers and tools name at once.</param>
+    public static long PacedBytes(int elements) => TurnBytes + ((long)WireReader.ElementBytes * elements);
+
     public static RequestCost Of(IApiMessage request, long decodedBytes)
     {
         if (request is ProduceRequest produce)

@@ -98,7 +98,7 @@ public sealed class RequestPipeline
     private void Pump()
     {
         _pumpIsPosted = false;
-        Pump(Scheduler is null ? Lane.Heavy : NodeScheduler.CurrentLane);
+        Pump(Scheduler is null ? Lane.Paced : NodeScheduler.CurrentLane);
     }
 
     private void Pump(Lane current)
@@ -195,16 +195,21 @@ public sealed class RequestPipeline
     /// request holds only its frame.</summary>
     private Lane? Start(in ReceivedFrame frame, Lane current)
     {
-        DecodedRequest decoded = _processor.Decode(Connection, frame.Bytes, mayBeHeavy: current == Lane.Heavy);
+        DecodedRequest decoded = Decode(frame.Bytes, current);
         if (decoded.IsHeavy)
         {
-            return Lane.Heavy;
+            return current < Lane.Heavy ? Lane.Heavy : Lane.Paced;
         }
 
         if (decoded.Body is not { } body)
         {
             CloseConnection();
             return null;
+        }
+
+        if (current < Lane.Paced && decoded.Bytes > RequestCost.TurnBytes && decoded.Bytes > PacedBytes(frame.Bytes))
+        {
+            return Lane.Paced;
         }
 
         RequestCost cost = RequestCost.Of(body, decoded.Bytes);
@@ -233,6 +238,7 @@ public sealed class RequestPipeline
         _turnCost += cost.Bytes;
         _onlyOverlappingRun = decoded.Entry.MayOverlap;
         _running++;
+        Scheduler?.OnRequest(current);
         if (request.Start())
         {
             Finish(request);
@@ -241,6 +247,19 @@ public sealed class RequestPipeline
 
         return null;
     }
+
+    private DecodedRequest Decode(ReadOnlyMemory<byte> frame, Lane current)
+    {
+        DecodedRequest decoded = _processor.Decode(
+            Connection, frame, current == Lane.Paced ? long.MaxValue : RequestCost.HeavyBytes);
+        return decoded.IsHeavy && current == Lane.Heavy
+            ? _processor.Decode(Connection, frame, PacedBytes(frame))
+            : decoded;
+    }
+
+    // Copies of the frame are a few large objects, which lengthen no garbage collection.
+    private long PacedBytes(ReadOnlyMemory<byte> frame) => RequestCost.PacedBytes(Scheduler!.CountElements())
+        + RequestProcessor.CopiedBytes(RequestProcessor.KeyOf(frame), frame.Length);
 
     private void Flush()
     {

@@ -39,8 +39,8 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
     internal static long CopiedBytes(short key, int frameBytes) =>
         key is < 0 or (short)ApiKey.Produce ? 0 : (long)frameBytes * CopiesOfFrame;
 
-    /// <param name="mayBeHeavy">False to stop at <see cref="RequestCost.HeavyBytes"/>.</param>
-    internal DecodedRequest Decode(ConnectionContext connection, ReadOnlyMemory<byte> frame, bool mayBeHeavy)
+    /// <param name="laneBytes">The decoded size at which to stop with <see cref="DecodedRequest.IsHeavy"/>.</param>
+    internal DecodedRequest Decode(ConnectionContext connection, ReadOnlyMemory<byte> frame, long laneBytes)
     {
         if (frame.Length < FixedHeaderBytes)
         {
@@ -62,10 +62,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         }
 
         long limit = connection.MaxRequestBytes;
-        WireReader reader = new(frame)
-        {
-            MaxDecodedBytes = mayBeHeavy ? limit : Math.Min(limit, RequestCost.HeavyBytes),
-        };
+        WireReader reader = new(frame) { MaxDecodedBytes = Math.Min(limit, laneBytes) };
         reader.TryCount(CopiedBytes(key, frame.Length));
         if (RequestFrame.TryDecode(ref reader, frame, out RequestHeader header, out IApiMessage? body, out var error))
         {

@@ -63,7 +63,7 @@ internal sealed class SaslSession(
 
         DecodedRequest request = key is ApiKey.SaslAuthenticate or ApiKey.SaslHandshake or ApiKey.ApiVersions
             || frame.Length <= MaxOtherRequestBytes
-            ? processor.Decode(connection, frame, mayBeHeavy: false)
+            ? processor.Decode(connection, frame, RequestCost.HeavyBytes)
             : default;
         if (request.Body is null && _server is not null && frame.Length <= MaxOtherRequestBytes
             && RequestFrame.TryDecode(frame, out var header, out IApiMessage? other, out short version, out _))

@@ -24,7 +24,7 @@ public sealed class LargeRequestTests
         using EncodedFrame encoded = RequestFrame.Encode(request, request.HighestVersion, 1, "test");
         byte[] frame = encoded.ToArray()[sizeof(int)..];
 
-        Assert.True(listener.Processor.Decode(connection, frame, mayBeHeavy: false).IsHeavy);
-        Assert.Equal(key, listener.Processor.Decode(connection, frame, mayBeHeavy: true).Body?.Key);
+        Assert.True(listener.Processor.Decode(connection, frame, RequestCost.HeavyBytes).IsHeavy);
+        Assert.Equal(key, listener.Processor.Decode(connection, frame, long.MaxValue).Body?.Key);
     }
 }

@@ -14,11 +14,14 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
     private static readonly MetadataRequest Small = new() { Topics = [] };
 
     private readonly Queue<Action> _threads = new();
+    private readonly ManualTime _time = new();
     private readonly RequestMemory _memory;
     private readonly RequestPipeline _pipeline;
     private Func<RequestContext, Task<IApiMessage?>> _respond =
         static _ => Task.FromResult<IApiMessage?>(new MetadataResponse());
 
+    private TimeSpan _gcPause;
+    private int _partitions;
     private int _maxUnsent = int.MaxValue;
     private int _started;
     private int _sent;
@@ -27,15 +30,18 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
 
     public RequestPipelineTests()
     {
-        ManualTime time = new();
-        _memory = new RequestMemory(ListenerKind.Broker, time, heapBytes: 120 << 20);
+        _memory = new RequestMemory(ListenerKind.Broker, _time, heapBytes: 120 << 20);
         HandlerTable table = new HandlerTable(ListenerKind.Broker, static (_, handler) => handler)
             .Add(ApiKey.Fetch, this)
             .Add(ApiKey.Metadata, this).Add(ApiKey.OffsetCommit, this).Add(ApiKey.Produce, this, mayOverlap: true);
         ConnectionContext connection = new(1, "A", ListenerKind.Broker, "host") { Memory = _memory.Open(Assert.Fail) };
-        _pipeline = new RequestPipeline(new RequestProcessor(table, time, NullLogger.Instance), connection, this)
+        PauseBudget pauses = new(_time, () => _gcPause);
+        _pipeline = new RequestPipeline(new RequestProcessor(table, _time, NullLogger.Instance), connection, this)
         {
-            Scheduler = new NodeScheduler(time, _threads.Enqueue, sharedThreads: 1, heavyThreads: 1),
+            Scheduler = new NodeScheduler(_time, _threads.Enqueue, sharedThreads: 1, heavyThreads: 1, pauses)
+            {
+                CountElements = () => _partitions,
+            },
         };
     }
 
@@ -107,6 +113,35 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
 
         RunThreads();
         Assert.Equal(1, _sent);
+    }
+
+    /// <summary>Each request pauses the process for 60 ms. Two of them exceed the credit by 20 ms.</summary>
+    [Theory]
+    [InlineData(30_000, 0, true, 2)]
+    [InlineData(5000, 0, true, 2)]
+    [InlineData(3000, 0, true, 3)]
+    [InlineData(30_000, 0, false, 3)]
+    [InlineData(30_000, 30_000, true, 3)]
+    public void ManyElements_CausePauses_WaitOnlyBeyondTheClusterAndBesideOthers(
+        int names, int partitions, bool hasOthers, int sentAtOnce)
+    {
+        _partitions = partitions;
+        _respond = _ =>
+        {
+            _gcPause += TimeSpan.FromMilliseconds(60);
+            _pipeline.Scheduler!.OnRequest(hasOthers ? Lane.Inline : Lane.Paced);
+            return Task.FromResult<IApiMessage?>(new MetadataResponse());
+        };
+
+        Receive(MetadataOf(names), 3);
+        RunThreads();
+        _time.Advance(7990);
+        RunThreads();
+        Assert.Equal(sentAtOnce, _sent);
+
+        _time.Advance(20);
+        RunThreads();
+        Assert.Equal(3, _sent);
     }
 
     [Fact]

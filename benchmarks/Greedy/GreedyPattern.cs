@@ -35,7 +35,7 @@ internal sealed record GreedyPattern(string Name, int Connections, Func<byte[]> 
         },
         new("arrays", 4, static () => ListOffsets(WideTopic, partitions: 150_000, timestamp: -1)),
         new("arrays-15k", 4, static () => ListOffsets(WideTopic, partitions: 15_000, timestamp: -1, times: 10)),
-        new("arrays-8k", 4, static () => ListOffsets(WideTopic, partitions: 8_000, timestamp: -1, times: 10)),
+        new("arrays-5k", 4, static () => ListOffsets(WideTopic, partitions: 5_000, timestamp: -1, times: 10)),
         new("oversized", 10, static () => ListOffsets(WideTopic, partitions: 8_000_000, timestamp: -1)),
         new("stalled", 10, static () => Produce(WideTopic, 0, new byte[95 << 20])[..^1]) { Stalls = true },
         new("recompress", 8, static () => Produce(GzipTopic, 0, Batch(200 << 20, CompressionCodec.Zstd))),

@@ -15,7 +15,7 @@ internal enum Lane
     /// <summary>A few threads for work that can take seconds or much memory.</summary>
     Heavy,
 
-    /// <summary>One thread for requests with far more elements than the cluster has partitions. It rests between
-    /// turns; see <see cref="PauseBudget"/>.</summary>
+    /// <summary>One thread for requests with thousands of elements, more than the cluster has partitions. It rests
+    /// between turns; see <see cref="PauseBudget"/>.</summary>
     Paced,
 }

@@ -19,6 +19,7 @@ internal readonly record struct RequestCost(long Bytes, Lane Lane)
     /// <summary>The factor between the encoded size of a response and the cost of building it.</summary>
     public const int ResponseFactor = 16;
 
+    private const long NamedElementBytes = WireReader.ElementBytes + 64;
     private const int BaseBytes = 8 * 1024;
     private const int HeavyListingBytes = 32 * 1024;
     private const int WideFetchBytes = 32 * 1024;
@@ -29,7 +30,7 @@ internal readonly record struct RequestCost(long Bytes, Lane Lane)
 
     /// <summary>Returns the decoded size above which a request belongs in the paced lane.</summary>
     /// <param name="elements">The number of topics and partitions, which followers and tools name at once.</param>
-    public static long PacedBytes(int elements) => TurnBytes + ((long)WireReader.ElementBytes * elements);
+    public static long PacedBytes(int elements) => Math.Max(TurnBytes, elements * NamedElementBytes);
 
     public static RequestCost Of(IApiMessage request, long decodedBytes)
     {

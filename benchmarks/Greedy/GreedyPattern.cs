@@ -88,7 +88,7 @@ internal sealed record GreedyPattern(string Name, int Connections, Func<byte[]> 
     private static byte[] ListOffsets(string name, int partitions, long timestamp, int times = 1)
     {
         ListOffsetsRequest.ListOffsetsTopic topic = new() { Name = name };
-        topic.Partitions.AddRange(Enumerable.Range(0, partitions).Select(
+        topic.Partitions.AddRange(Enumerable.Range(0, partitions).Reverse().Select( // sorted ones cost the node less
             index => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = index, Timestamp = timestamp }));
         return Encode(new ListOffsetsRequest { ReplicaId = -1, Topics = [topic] }, 1, times);
     }

@@ -16,14 +16,16 @@ public static class RequestTopics
         HashSet<(TKey Topic, int Partition)>? repeated = null)
         where TKey : notnull
     {
-        if (topics is [var only] && partitionsOf(only).Count == 1)
+        if (topics is [var only] && IsAscending(partitionsOf(only), indexOf))
         {
             return topics;
         }
 
         List<TTopic> merged = new(topics.Count);
-        Dictionary<TKey, List<TPartition>> keptOf = [];
-        Dictionary<(TKey, int), int> placeOf = [];
+        Dictionary<TKey, int> ordinalOf = [];
+
+        // The keys hold no references. Young garbage collections would scan a large table for them, even a dead one.
+        Dictionary<(int Topic, int Partition), int> placeOf = [];
         foreach (TTopic topic in topics)
         {
             List<TPartition> named = partitionsOf(topic);
@@ -33,31 +35,45 @@ public static class RequestTopics
             }
 
             TKey key = keyOf(topic);
-            if (!keptOf.TryGetValue(key, out List<TPartition>? kept))
+            if (!ordinalOf.TryGetValue(key, out int ordinal))
             {
-                kept = named;
-                named = [.. named];
-                kept.Clear();
-                keptOf.Add(key, kept);
+                ordinalOf.Add(key, ordinal = merged.Count);
                 merged.Add(topic);
+                named = [.. named];
+                partitionsOf(topic).Clear();
             }
 
+            List<TPartition> kept = partitionsOf(merged[ordinal]);
             foreach (TPartition partition in named)
             {
-                (TKey, int) name = (key, indexOf(partition));
-                if (placeOf.TryGetValue(name, out int place))
+                int index = indexOf(partition);
+                if (placeOf.TryGetValue((ordinal, index), out int place))
                 {
                     kept[place] = partition;
-                    repeated?.Add(name);
+                    repeated?.Add((key, index));
                 }
                 else
                 {
-                    placeOf.Add(name, kept.Count);
+                    placeOf.Add((ordinal, index), kept.Count);
                     kept.Add(partition);
                 }
             }
         }
 
         return merged;
+    }
+
+    /// <summary>True for at least one partition, in ascending order and so without a repetition.</summary>
+    private static bool IsAscending<TPartition>(List<TPartition> partitions, Func<TPartition, int> indexOf)
+    {
+        for (int i = 1; i < partitions.Count; i++)
+        {
+            if (indexOf(partitions[i - 1]) >= indexOf(partitions[i]))
+            {
+                return false;
+            }
+        }
+
+        return partitions.Count > 0;
     }
 }

@@ -1,14 +1,16 @@
 using KRaftSharp.Protocol.Topics;
 
-namespace KRaftSharp.Tests.Unit.Broker.Handlers;
+namespace KRaftSharp.Tests.Unit.Protocol;
 
-public sealed class NamedOnceTests
+public sealed class RequestTopicsTests
 {
     [Theory]
     [InlineData("a:0=1", "a:0=1", "")]
     [InlineData("a:0=1 b:0=1 a:1=1", "a:0=1,1=1 b:0=1", "")]
     [InlineData("a:0=1 b:0=1 a:0=2", "a:0=2 b:0=1", "a-0")]
     [InlineData("a:0=1,1=1,0=2", "a:0=2,1=1", "a-0")]
+    [InlineData("a:0=1,1=1,2=1", "a:0=1,1=1,2=1", "")]
+    [InlineData("a:0=1,1=1,1=2", "a:0=1,1=2", "a-1")]
     [InlineData("a: b:0=1", "b:0=1", "")]
     [InlineData("a:", "", "")]
     public void Merge_Topics_AreThereOnceWithWhatWasSaidLast(string named, string expected, string repeated)

@@ -8,7 +8,7 @@ internal static class TextFile
 {
     private const int MaxBytes = 32 * 1024 * 1024;
 
-    /// <summary>Reads the encoding that a byte order mark names, else UTF-8, else ISO 8859-1.</summary>
+    /// <summary>Reads a file and decodes it with <see cref="Decode"/>.</summary>
     /// <exception cref="InvalidDataException">The file is larger than 32 MiB.</exception>
     public static string Read(string path)
     {
@@ -25,9 +25,13 @@ internal static class TextFile
             bytes.Write(chunk, 0, read);
         }
 
-        bytes.Position = 0;
-        bool isUtf8 = Utf8.IsValid(bytes.GetBuffer().AsSpan(0, (int)bytes.Length));
-        using StreamReader reader = new(bytes, isUtf8 ? Encoding.UTF8 : Encoding.Latin1);
+        return Decode(bytes.ToArray());
+    }
+
+    /// <summary>Decodes the encoding that a byte order mark names, else UTF-8, else ISO 8859-1.</summary>
+    public static string Decode(byte[] bytes)
+    {
+        using StreamReader reader = new(new MemoryStream(bytes), Utf8.IsValid(bytes) ? Encoding.UTF8 : Encoding.Latin1);
         return reader.ReadToEnd();
     }
 

@@ -1,9 +1,8 @@
 using System.Collections;
 using System.CommandLine;
-using System.Text;
-using System.Text.Unicode;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Cli.Input;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
 
@@ -78,18 +77,11 @@ internal sealed class ServerConfigOptions
         }
     }
 
-    /// <summary>Follows a byte order mark. Text that is not UTF-8 is ISO 8859-1, which Kafka reads.</summary>
-    internal static string Decode(byte[] bytes)
-    {
-        using StreamReader reader = new(new MemoryStream(bytes), Utf8.IsValid(bytes) ? Encoding.UTF8 : Encoding.Latin1);
-        return reader.ReadToEnd();
-    }
-
     private static Dictionary<string, string> ReadFile(FileInfo file)
     {
         try
         {
-            return PropertyText.Parse(Decode(File.ReadAllBytes(file.FullName)));
+            return PropertyText.Parse(TextFile.Decode(File.ReadAllBytes(file.FullName)));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
         {

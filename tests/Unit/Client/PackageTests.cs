@@ -12,7 +12,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace KRaftSharp.Tests.Unit.Client;
 
-/// <summary>What the client's package gives to an editor.</summary>
+/// <summary>The global usings and the API documentation in the client's package.</summary>
 public sealed class PackageTests
 {
     [Fact]

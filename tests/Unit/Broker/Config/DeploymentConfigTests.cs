@@ -1,5 +1,6 @@
 using System.Text;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Server;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Testing.Storage;
@@ -80,7 +81,7 @@ public sealed class DeploymentConfigTests
     {
         Encoding encoding = Encoding.GetEncoding(name);
         byte[] bytes = encoding.GetBytes((hasByteOrderMark ? "\uFEFF" : "") + "broker.rack=Z\u00fcrich\r\n");
-        Assert.Equal("Z\u00fcrich", PropertyText.Parse(ServerConfigOptions.Decode(bytes))["broker.rack"]);
+        Assert.Equal("Z\u00fcrich", PropertyText.Parse(TextFile.Decode(bytes))["broker.rack"]);
     }
 
     [Fact]

@@ -8,6 +8,9 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>A malformed or missing response causes an error and has no other effect.</summary>
+// Runs alone, because one test counts the allocations of the whole process.
+[Collection(nameof(SocketChannelTests))]
+[CollectionDefinition(nameof(SocketChannelTests), DisableParallelization = true)]
 public sealed class SocketChannelTests
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(10);

@@ -7,6 +7,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Apis;
@@ -15,7 +16,7 @@ namespace KRaftSharp.Broker.Apis;
 /// </summary>
 /// <remarks>Other brokers see this node's principal, so the rule of the API is applied here. Requests for the
 /// controller carry the user in an Envelope.</remarks>
-internal sealed class UserRequests(NodeApiServices node, ControllerChannel controller)
+internal sealed class UserRequests(NodeApiServices node, ControllerChannel controller, MetadataLoader loader)
 {
     /// <summary>Sends the allowed part of a request, and returns the response that the user would get from a broker.
     /// The caller disposes the result.</summary>
@@ -35,7 +36,7 @@ internal sealed class UserRequests(NodeApiServices node, ControllerChannel contr
         RequestContext context = new(connection, header, version, node.Time.MonotonicMs(), new ReceiveBatch());
         RemoteHandler remote = new(channel, timeout);
         IRequestHandler handler =
-            BrokerApis.IsForwarded(key) ? new ForwardingHandler(new Forwarder(controller, timeout))
+            BrokerApis.IsForwarded(key) ? new ForwardingHandler(new Forwarder(controller, loader, timeout))
             : key == ApiKey.DescribeDelegationToken ? CommonApis.DescribeTokens(node)
             : remote;
         if (node.Access.Authorizer.IsEnabled)

@@ -2,14 +2,20 @@ using KRaftSharp.Broker.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.ControllerClient;
 
 /// <summary>Forwards client requests to the active controller in an Envelope with the client's principal
 /// (KIP-590).</summary>
-public sealed class Forwarder(ControllerChannel channel, TimeSpan timeout)
+/// <remarks>The response waits until this node's metadata has the change, so that the client's next request here sees
+/// it. Kafka responds at once.</remarks>
+public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, TimeSpan timeout)
 {
+    /// <summary>The change is committed, so a node whose metadata lags must not turn it into a timeout.</summary>
+    private static readonly TimeSpan MaxMetadataWait = TimeSpan.FromSeconds(1);
+
     /// <summary>Returns the controller's response, or REQUEST_TIMED_OUT for every item after the timeout.</summary>
     /// <exception cref="IOException">The controller does not support this version. The connection must be
     /// closed.</exception>
@@ -40,10 +46,17 @@ public sealed class Forwarder(ControllerChannel channel, TimeSpan timeout)
 
         // The decoded message refers to these bytes and outlives the receive buffer.
         byte[] copy = data.ToArray();
+        if (!IsRead(request.Key) && CommittedOffsetTag.Read(response.UnknownTags) is { } endOffset)
+        {
+            await loader.WaitForOffsetAsync(endOffset, MaxMetadataWait);
+        }
+
         return ResponseFrame.TryDecode(copy, request.Key, context.Version, out _, out IApiMessage? body, out _)
             ? body
             : ErrorResponses.Create(request, ErrorCode.UnknownServerError, version: context.Version);
     }
+
+    private static bool IsRead(ApiKey key) => key is ApiKey.DescribeQuorum or ApiKey.ListPartitionReassignments;
 
     private static byte[] EncodeRequest(RequestContext context, IApiMessage request)
     {

@@ -3,13 +3,14 @@ using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Handlers;
 
 /// <summary>Envelope v0 on a controller listener (KIP-590): handles the inner request as if its client had sent
 /// it.</summary>
-internal sealed class EnvelopeHandler(HandlerTable table, Func<bool> isActiveController, ILogger logger)
+internal sealed class EnvelopeHandler(HandlerTable table, QuorumController controller, ILogger logger)
     : IRequestHandler
 {
     private const int AddressBytes = 4;
@@ -19,7 +20,7 @@ internal sealed class EnvelopeHandler(HandlerTable table, Func<bool> isActiveCon
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         EnvelopeRequest envelope = (EnvelopeRequest)request;
-        if (!isActiveController())
+        if (!controller.IsActive)
         {
             return new EnvelopeResponse { ErrorCode = ErrorCode.NotController };
         }
@@ -73,7 +74,11 @@ internal sealed class EnvelopeHandler(HandlerTable table, Func<bool> isActiveCon
         try
         {
             using OutgoingResponse encoded = RequestProcessor.Encode(inner, response);
-            return new EnvelopeResponse { ResponseData = encoded.Frame.ToArray().AsMemory(sizeof(int)) };
+            return new EnvelopeResponse
+            {
+                ResponseData = encoded.Frame.ToArray().AsMemory(sizeof(int)),
+                UnknownTags = CommittedOffsetTag.ToFields(controller.CommittedEndOffset),
+            };
         }
         catch (UnsupportedFieldException error)
         {

@@ -155,7 +155,8 @@ internal sealed class BrokerPart
 
     private HandlerTable NewTable()
     {
-        BrokerApis apis = new(_core.NewApiServices(), _replicas, new Forwarder(_forwarding, ForwardTimeout));
+        Forwarder forwarder = new(_forwarding, _core.Loader, ForwardTimeout);
+        BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder);
         apis.AddRecords(_transactions.Verifier, _quotas);
         DynamicVariables variables = new(_core.Config, _core.Environment.NewConfigSources);
         apis.AddCluster(_internalTopics, _core.Environment.CheckStores, variables, () => _core.Loader.Applied);

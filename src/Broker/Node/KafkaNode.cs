@@ -61,7 +61,7 @@ public sealed class KafkaNode
             environment.Loggers.CreateLogger(Authorizer.LoggerName));
         _core = new NodeCore(environment, config, properties.ClusterId, quorum, loader, logger, authorizer);
         _userChannel = _core.NewControllerChannel("user-requests");
-        UserRequests = new UserRequests(_core.NewApiServices(), _userChannel);
+        UserRequests = new UserRequests(_core.NewApiServices(), _userChannel, _core.Loader);
         _silence = SilenceConfig.TimeoutMs(config) is { } timeoutMs ? NewSilenceDetector(timeoutMs, quorum) : null;
         if (config.IsController)
         {

@@ -9,8 +9,9 @@ namespace KRaftSharp.Quorum.Controller;
 internal sealed class CommittedState(IReadOnlyList<VersionedRecord> bootstrapRecords)
 {
     private readonly MetadataTransaction _transaction = new();
+    private volatile MetadataImage _image = MetadataImage.Empty;
 
-    public MetadataImage Image { get; private set; } = MetadataImage.Empty;
+    public MetadataImage Image { get => _image; private set => _image = value; }
 
     /// <summary>The initial records of a new cluster.</summary>
     public IReadOnlyList<VersionedRecord> BootstrapRecords { get; private set; } = bootstrapRecords;
@@ -18,7 +19,7 @@ internal sealed class CommittedState(IReadOnlyList<VersionedRecord> bootstrapRec
     /// <summary>True when the log ends inside a metadata transaction.</summary>
     public bool IsTransactionOpen => _transaction.IsOpen;
 
-    /// <summary>The offset after the last committed record.</summary>
+    /// <summary>The offset after the last committed record. Any thread.</summary>
     public long EndOffset => Image.Provenance.EndOffset;
 
     public void Commit(IReadOnlyList<CommittedBatch> batches)

@@ -39,12 +39,7 @@ public sealed class QuorumController : IQuorumListener
     private long _wakeAtMs = long.MaxValue;
 
     public QuorumController(
-        ControllerOptions options,
-        IQuorum quorum,
-        ITransport transport,
-        Strand strand,
-        TimeProvider time,
-        Prng prng,
+        ControllerOptions options, IQuorum quorum, ITransport transport, Strand strand, TimeProvider time, Prng prng,
         ILogger logger)
     {
         _options = options;
@@ -69,6 +64,9 @@ public sealed class QuorumController : IQuorumListener
 
     /// <summary>True while this node is the active controller. Any thread.</summary>
     public bool IsActive => _isActive;
+
+    /// <summary>An offset after the records of every response that this controller has given. Any thread.</summary>
+    public long CommittedEndOffset => _committed.EndOffset;
 
     /// <summary>Registers with the quorum. Earlier requests fail with NOT_CONTROLLER.</summary>
     public void Start() => _quorum.Register(this);

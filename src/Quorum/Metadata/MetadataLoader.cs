@@ -16,6 +16,7 @@ public sealed class MetadataLoader(
     private readonly List<IMetadataSubscriber> _waiting = [];
     private readonly MetadataTransaction _transaction = new();
     private readonly SnapshotTrigger _trigger = new(options);
+    private readonly OffsetWaiters _offsetWaiters = new(strand, time);
     private MetadataImage _loaded = MetadataImage.Empty;
     private volatile MetadataImage _current = MetadataImage.Empty;
     private volatile Task _applied = Task.CompletedTask;
@@ -37,6 +38,25 @@ public sealed class MetadataLoader(
         _waiting.Add(subscriber);
         InitializeSubscribers();
     });
+
+    /// <summary>Completes, on the loader's strand, when all subscribers have the records before an offset, or after
+    /// the limit. Any thread.</summary>
+    public Task WaitForOffsetAsync(long endOffset, TimeSpan limit)
+    {
+        TaskCompletionSource done = new();
+        strand.Post(() =>
+        {
+            if (_current.Provenance.EndOffset >= endOffset)
+            {
+                done.SetResult();
+            }
+            else
+            {
+                _offsetWaiters.Add(endOffset, limit, done);
+            }
+        });
+        return done.Task;
+    }
 
     public void HandleCommit(IReadOnlyList<CommittedBatch> batches) => strand.Post(() => Replay(batches));
 
@@ -148,6 +168,7 @@ public sealed class MetadataLoader(
         }
 
         _waiting.Clear();
+        _offsetWaiters.Reached(_current.Provenance.EndOffset);
     }
 
     private void WriteSnapshot(MetadataImage content)
@@ -168,5 +189,4 @@ public sealed class MetadataLoader(
         MetadataLogMessages.SnapshotWritten(
             logger, quorum.NodeId, _loaded.Provenance.EndOffset, _loaded.Provenance.Epoch, writer.SizeBytes);
     }
-
 }

@@ -213,6 +213,7 @@ internal sealed class ClusterClient : IAsyncDisposable
             if (response.Status == ResponseStatus.Ok)
             {
                 Bootstrap.Complete();
+                response.From = address;
             }
 
             if (response.Status is ResponseStatus.Ok or ResponseStatus.UnsupportedVersion)

@@ -39,6 +39,9 @@ public sealed class BrokerResponse(
     /// <summary>True if the connection failed before its first response, and not by a timeout.</summary>
     internal bool IsConnectError { get; init; }
 
+    /// <summary>The broker that responded to a request for any broker.</summary>
+    internal BrokerAddress? From { get; set; }
+
     internal bool IsPortClosed { get; init; }
 
     /// <summary>True if this repeats the result of an earlier attempt during the reconnect backoff.</summary>

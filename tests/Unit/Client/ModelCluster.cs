@@ -45,6 +45,9 @@ internal sealed class ModelCluster : IConnector
     /// <summary>Returns true for a request that finds no connection.</summary>
     public Func<IApiMessage, bool>? IsUnreachable { get; set; }
 
+    /// <summary>The broker that handled the latest request.</summary>
+    public int LastBroker { get; private set; }
+
     public static Uuid TopicId { get; } = new(7, 7);
 
     public IReadOnlyList<ModelPartition> Partitions => _partitions;
@@ -60,6 +63,7 @@ internal sealed class ModelCluster : IConnector
     {
         lock (_gate)
         {
+            LastBroker = brokerId;
             OnRequest?.Invoke(request);
             if (LostRequests > 0)
             {
@@ -71,6 +75,7 @@ internal sealed class ModelCluster : IConnector
             {
                 MetadataRequest => Metadata(),
                 InitProducerIdRequest { TransactionalId: not null } init => Transactions.Init(init),
+                CreatePartitionsRequest => new CreatePartitionsResponse { Results = [new() { Name = Topic }] },
                 ApiVersionsRequest => Transactions.Features(),
                 FindCoordinatorRequest find => Transactions.Find(find),
                 AddPartitionsToTxnRequest add => Transactions.Add(add),

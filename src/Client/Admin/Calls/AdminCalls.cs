@@ -10,6 +10,12 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
 {
     private const int MaxServerTimeoutMs = 30_000;
 
+    /// <summary>The time after a change for which calls stay with the broker that made it. The other brokers may not
+    /// have the change yet.</summary>
+    private const int StayMs = 2000;
+
+    private volatile LastChange? _lastChange;
+
     public ClusterClient Cluster => cluster;
 
     public bool UsesControllers => usesControllers;
@@ -133,7 +139,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
         IApiMessage request = call.BuildRequest(keys);
         using BrokerResponse response = address is { } known
             ? await cluster.ChannelTo(known).SendAsync(request, call.Versions, cluster.Options.RequestTimeout)
-            : await cluster.SendToAnyAsync(request, call.Versions, cluster.Options.RequestTimeout);
+            : await cluster.SendToAnyAsync(request, call.Versions, cluster.Options.RequestTimeout, PreferredBroker());
         if (response.Status == ResponseStatus.UnsupportedVersion && call.OlderRequest is { } older)
         {
             return await RequestAsync(call with { BuildRequest = older, OlderRequest = null }, address, keys);
@@ -149,6 +155,16 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
             [.. call.Read(result, keys).Where(item => missing.Remove(item.Key))];
         results.AddRange(missing.Select(key => (key, Outcome.Failed<TValue>(
             ErrorCode.UnknownServerError, $"the {request.Key} response omits '{key}'"))));
+        if (response.From is { } broker && ApiTable.Get(request.Key)!.IsForwardable)
+        {
+            _lastChange = results.Exists(item => item.Outcome.IsOk) ? new(broker, cluster.Runtime.NowMs) : null;
+        }
+
         return results;
     }
+
+    private BrokerAddress? PreferredBroker() =>
+        _lastChange is { } last && cluster.Runtime.NowMs - last.AtMs < StayMs ? last.Broker : null;
+
+    private sealed record LastChange(BrokerAddress Broker, long AtMs);
 }

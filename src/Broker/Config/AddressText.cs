@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Config;
@@ -10,7 +11,7 @@ internal static class AddressText
     public static (string Host, int Port)? TryParseHostPort(string text)
     {
         int colon = text.LastIndexOf(':');
-        return colon >= 0 && text[..colon].Trim('[', ']') is var host && IsHost(host)
+        return colon >= 0 && WithoutBrackets(text[..colon]) is var host && IsHost(host)
             && ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)
             ? (host, port)
             : null;
@@ -18,7 +19,7 @@ internal static class AddressText
 
     /// <summary>Parses one entry of controller.quorum.voters.</summary>
     public static PeerEndpoint ParseVoter(string text) =>
-        text.Split('@') is [var number, var address] && TryParseInt(number, out int id)
+        text.TrimEnd('@').Split('@') is [var number, var address] && ParseInt(number) is { } id
         && TryParseHostPort(WithoutScheme(address)) is var (host, port)
             ? new PeerEndpoint(id, host, port)
             : throw NodeConfigException.InvalidValue("controller.quorum.voters", text, "it must be id@host:port");
@@ -42,7 +43,7 @@ internal static class AddressText
                 return null;
             }
 
-            map[entry[..colon].Trim()] = entry[(colon + 1)..].Trim();
+            map[ConfigValue.Trim(entry[..colon])] = ConfigValue.Trim(entry[(colon + 1)..]);
         }
 
         return map;
@@ -50,15 +51,20 @@ internal static class AddressText
 
     /// <summary>Parses host:count,... Returns null if the text is malformed.</summary>
     public static Dictionary<string, int>? TryParseHostCounts(string text) =>
-        TryParseMap(text) is { } map && map.All(entry => IsHost(entry.Key) && TryParseInt(entry.Value, out _))
-            ? map.ToDictionary(entry => entry.Key, entry => int.Parse(entry.Value, CultureInfo.InvariantCulture))
+        TryParseMap(text) is { } map && map.All(entry => IsHost(entry.Key) && ParseInt(entry.Value) is not null)
+            ? map.ToDictionary(entry => entry.Key, entry => ParseInt(entry.Value)!.Value)
             : null;
 
     private static bool IsHost(string text) =>
         text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_' or ':' or '%');
 
-    private static bool TryParseInt(string text, out int value) =>
-        int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value);
+    private static int? ParseInt(string text) =>
+        JavaNumbers.TryParseInteger(text, out long value) && value == (int)value ? (int)value : null;
 
-    private static string WithoutScheme(string text) => text.Split("://", 2)[^1];
+    // Kafka takes each of the two brackets alone, but never more than one.
+    private static string WithoutBrackets(string host) =>
+        host[(host.StartsWith('[') ? 1 : 0)..(host.EndsWith(']') ? ^1 : ^0)];
+
+    private static string WithoutScheme(string text) =>
+        text.Split("://", 2) is [var scheme, var address] && IsHost(scheme) && !scheme.Contains(':') ? address : text;
 }

@@ -38,12 +38,17 @@ internal static class ListenerConfigRules
         foreach (IGrouping<int, string> hosts in config.Listeners.GroupBy(one => one.Port, one => one.Host))
         {
             bool isDualStack = hosts.ToArray() is [var first, var second]
-                && IPAddress.TryParse(first, out IPAddress? a) && IPAddress.TryParse(second, out IPAddress? b)
-                && a.AddressFamily != b.AddressFamily;
+                && ((IsIPv4(first) && IsIPv6(second)) || (IsIPv6(first) && IsIPv4(second)));
             config.Require(hosts.Key == 0 || hosts.Count() == 1 || isDualStack, Listeners,
                 $"port {hosts.Key} is used twice, which is allowed only for one IPv4 and one IPv6 address");
         }
     }
+
+    // The runtime also takes octal, hexadecimal and short forms, and an empty zone. Kafka does not.
+    private static bool IsIPv4(string host) =>
+        !host.Contains(':') && IPAddress.TryParse(host, out IPAddress? address) && address.ToString() == host;
+
+    private static bool IsIPv6(string host) => host.Contains(':') && host[^1] != '%' && IPAddress.IsValid(host);
 
     private static void CheckRoles(NodeConfig config, string[] names)
     {

@@ -98,11 +98,11 @@ public sealed class NodeConfig
                     throw new NodeConfigException(error + allowed);
                 }
 
-                known[key] = value.Trim();
+                known[key] = ConfigValue.Trim(value);
             }
             else if (key.StartsWith("listener.name.", StringComparison.Ordinal))
             {
-                known[key] = value.Trim();
+                known[key] = ConfigValue.Trim(value);
             }
             else if (!providers.ContainsKey(key))
             {

@@ -25,6 +25,12 @@ internal static class NodeConfigRules
     public static void Check(NodeConfig config)
     {
         UnsupportedFeatures.Check(config);
+        if (!config.IsSet("process.roles"))
+        {
+            throw new NodeConfigException("Missing required configuration \"process.roles\" which has no default "
+                + "value. Set it to broker, controller or both.");
+        }
+
         config.Require(config.IsBroker || config.IsController, "process.roles", "broker, controller or both");
         config.Require(config.NodeId == config.GetInt("broker.id"), "broker.id",
             $"it must equal node.id ({config.NodeId}); broker.id is deprecated, remove it");
@@ -53,12 +59,13 @@ internal static class NodeConfigRules
             config.Require(
                 !ConfigVariables.ContainsVariable(value) || !IsNeverLiteral(config, name), name, UnresolvedVariable);
 
-            // Kafka loads these classes even if it does not use them, and has only its own.
             bool isClass = BrokerConfigs.All.TryGet(name, out ConfigKey? key) && key.Type == ConfigType.Class;
-            config.Require(!isClass || value.StartsWith("org.apache.kafka.", StringComparison.Ordinal), name,
-                "the class could not be found, because Java plugins cannot be loaded");
+            config.Require(!isClass || KafkaClasses.Contains(value), name,
+                "the class could not be found; it is none of Kafka 4.4.0, and Java plugins cannot be loaded");
         }
 
+        config.Require(!config.GetList(ConfigVariables.ProvidersKey).Contains(""), ConfigVariables.ProvidersKey,
+            "a provider's name must not be empty");
         foreach (string key in Codecs)
         {
             config.Require(
@@ -128,6 +135,8 @@ internal static class NodeConfigRules
             config.Require(isVoter == config.IsController, "controller.quorum.voters", config.IsController
                 ? $"it must contain node.id {config.NodeId}, because process.roles contains controller"
                 : $"node.id {config.NodeId} belongs to a controller; with process.roles=broker choose another id");
+            config.Require(config.Voters.All(voter => voter.Host != "0.0.0.0"), "controller.quorum.voters",
+                "nodes cannot connect to 0.0.0.0; use a routable address, or 127.0.0.1 on one machine");
         }
 
         if (config.GetBool("controller.quorum.auto.join.enable") && !config.IsController)

@@ -8,6 +8,9 @@ public static class ConfigValue
     // The characters that Java's String.trim removes.
     private static readonly char[] Blanks = [.. Enumerable.Range(0, ' ' + 1).Select(c => (char)c)];
 
+    /// <summary>Removes blanks at both ends as Java does, which keeps a no-break space.</summary>
+    public static string Trim(string text) => text.Trim(Blanks);
+
     /// <summary>Splits a comma-separated list and trims its items.</summary>
     public static IReadOnlyList<string> ParseList(string text)
     {

@@ -9,6 +9,8 @@ namespace KRaftSharp.Tests.Unit.Broker.Config;
 /// <summary>Every key of the tables is read by code, named at the start as without effect, or refused.</summary>
 public sealed class KeyEffectTests
 {
+    private const string KafkaClass = "org.apache.kafka.common.security.authenticator.DefaultLogin";
+
     // These files declare, validate or list keys, which is no effect.
     private static readonly string[] NotReaders =
     [
@@ -67,7 +69,7 @@ public sealed class KeyEffectTests
             ?.StartsWith($"Unsupported configuration. {key.Name}=", StringComparison.Ordinal) == true;
 
     private static bool IsNamed(ConfigKey key) =>
-        new[] { key.Default, "1", "", "org.apache.kafka.X", "CONTROLLER" }.Select(value => $"{key.Name}={value}")
+        new[] { key.Default, "1", "", KafkaClass, "CONTROLLER" }.Select(value => $"{key.Name}={value}")
             .FirstOrDefault(change => TestConfigs.Error(change) is null) is { } valid
         && ConfigWarnings.Of(TestConfigs.Parse(valid)).Any(line => line.Contains($" {key.Name} has no effect"));
 

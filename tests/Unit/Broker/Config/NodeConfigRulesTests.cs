@@ -31,6 +31,8 @@ public sealed class NodeConfigRulesTests
     [InlineData(Map + "PLAINTEXT:sasl_plaintext,CONTROLLER:PLAINTEXT~sasl.enabled.mechanisms=", "one or more of")]
     [InlineData("listener.name.plaintext.principal.builder.class=a.B", "plaintext.principal.builder.class=a.B")]
     [InlineData("remote.log.storage.system.enable=TRUE", "tiered storage")]
+    [InlineData("inter.broker.listener.name=PLAINTEXT\u00a0", "invisible character U+00A0")]
+    [InlineData("-process.roles", "Missing required configuration \"process.roles\"")]
     [InlineData("log.retention.minutes=0", "configuration log.retention.minutes")]
     [InlineData("listener.name.plaintext.max.connections=many", "plaintext.max.connections: it must be a number")]
     [InlineData("log.dirs=${env:MISSING}/a", "log.dirs: it has a variable")]

@@ -34,9 +34,6 @@ public sealed record StorageFormat(string ClusterId, IReadOnlyList<VersionedReco
         bool isStatic = config.Voters.Count > 0;
         string? error = this switch
         {
-            _ when ClusterId.Length == 0 || ClusterId != ClusterId.Trim() =>
-                $"The cluster id '{ClusterId}' is empty, or starts or ends with white space. "
-                + "'kraftsharp storage random-uuid' prints a new id.",
             _ when isStatic && (IsStandalone || InitialControllers is not null) =>
                 "You cannot specify controller.quorum.voters and format the node with --initial-controllers or "
                 + "--standalone. If you want to use dynamic quorum, please remove controller.quorum.voters and specify "

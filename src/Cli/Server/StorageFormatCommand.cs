@@ -96,6 +96,11 @@ internal static class StorageFormatCommand
     {
         try
         {
+            if (clusterId.Length == 0)
+            {
+                throw new NodeConfigException("The cluster id is empty. 'kraftsharp storage random-uuid' prints one.");
+            }
+
             NodeConfig config = source.Load(arguments);
             DiskStorage storage = new();
             if (!ignoreFormatted && config.LogDirectories.Append(config.MetadataDirectory)

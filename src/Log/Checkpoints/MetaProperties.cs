@@ -28,7 +28,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid Directory
                 : $"{path}: version must be 1, it is {values.GetValueOrDefault("version", "missing")}");
         }
 
-        if (!values.TryGetValue("cluster.id", out string? clusterId) || clusterId.Length == 0)
+        if (!values.TryGetValue("cluster.id", out string? clusterId))
         {
             throw new FormatException($"{path}: cluster.id is missing");
         }

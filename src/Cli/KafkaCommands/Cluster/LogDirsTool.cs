@@ -34,6 +34,7 @@ internal sealed class LogDirsTool : KafkaCommand
     {
         HashSet<string> topics = [.. Args.Items("topic-list")];
         string replicas = directory.Replicas.Where(one => topics.Count == 0 || topics.Contains(one.Partition.Topic))
+            .ToList().InHashOrder(one => one.Partition)
             .Select(one => $"{{\"partition\":\"{one.Partition}\",\"size\":{one.SizeBytes},"
                 + $"\"offsetLag\":{one.OffsetLag},\"isFuture\":{KafkaText.Lower(one.IsFuture)}}}").Joined();
         string error = KafkaJson.Quote(directory.State.IsOk ? null : KafkaErrors.ClassOf(directory.State.Error));

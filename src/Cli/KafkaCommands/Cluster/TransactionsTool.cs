@@ -53,7 +53,10 @@ internal sealed class TransactionsTool : KafkaCommand
         "describe" => TryAsync(
             $"describe transaction state of transactional-id `{Args["transactional-id"]}`",
             DescribeAsync(Args["transactional-id"]!)),
-        "describe-producers" => TryAsync($"describe producers for partition {Partition}", DescribeProducersAsync()),
+        "describe-producers" => TryAsync(
+            $"describe producers for partition {Partition} on "
+                + (Args["broker-id"] is { } broker ? $"broker {broker}" : "leader"),
+            DescribeProducersAsync()),
         "abort" => TryAsync($"abort transaction on partition {Partition}", AbortAsync()),
         "find-hanging" => TryAsync("describe topics and their producers", FindHangingAsync()),
         _ => TryAsync($"force terminate transactionalId `{Args["transactionalId"]}`", TerminateAsync()),

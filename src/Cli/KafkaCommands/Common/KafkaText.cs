@@ -81,6 +81,15 @@ internal static class KafkaText
 
     /// <summary>Orders items like the keys of a Java HashMap, in which Kafka prints configs on one line.</summary>
     public static IEnumerable<T> InHashOrder<T>(this IReadOnlyCollection<T> items, Func<T, string> key, int buckets)
+        => InHashOrder(items, item => JavaHash(key(item)), buckets);
+
+    /// <summary>Orders items like a Java HashMap whose keys are partitions.</summary>
+    public static IEnumerable<T> InHashOrder<T>(this IReadOnlyCollection<T> items, Func<T, TopicPartition> key) =>
+        InHashOrder(items, item => unchecked((31 * (31 + key(item).Partition)) + JavaHash(key(item).Topic)), 16);
+
+    private static int JavaHash(string text) => text.Aggregate(0, (sum, letter) => unchecked((31 * sum) + letter));
+
+    private static IEnumerable<T> InHashOrder<T>(IReadOnlyCollection<T> items, Func<T, int> hashOf, int buckets)
     {
         while (items.Count * 4 > buckets * 3)
         {
@@ -89,7 +98,7 @@ internal static class KafkaText
 
         return items.OrderBy(item =>
         {
-            int hash = key(item).Aggregate(0, (sum, letter) => unchecked((31 * sum) + letter));
+            int hash = hashOf(item);
             return (hash ^ (hash >>> 16)) & (buckets - 1);
         });
     }

@@ -148,6 +148,12 @@ internal sealed class StorageTool : KafkaCommand
             KRaftVersion = levels.TryGetValue(KnownFeatures.KRaftVersion, out short level) ? level : null,
         };
         format.Check(config);
+        if (clusterId.Length == 0 || clusterId != clusterId.Trim())
+        {
+            // Kafka takes such an id. It mostly comes from an unset variable or a Windows line end.
+            Warn("Warning: the cluster id is empty, or starts or ends with white space.");
+        }
+
         foreach (string directory in directories)
         {
             if (MetaProperties.Read(_storage, directory) is { } found)

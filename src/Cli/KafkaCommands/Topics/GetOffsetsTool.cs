@@ -49,8 +49,7 @@ internal sealed class GetOffsetsTool : KafkaCommand
         "-4" or "earliest-local" => OffsetSpec.EarliestLocal,
         "-5" or "latest-tiered" => OffsetSpec.LatestTiered,
         "-6" or "earliest-pending-upload" => OffsetSpec.EarliestPendingUpload,
-        _ when long.TryParse(text, out long ms) => OffsetSpec.At(DateTimeOffset.FromUnixTimeMilliseconds(
-            Math.Clamp(ms, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()))),
+        _ when long.TryParse(text, out long ms) => OffsetSpec.Raw(ms),
         _ => throw new CommandException($"Malformed time argument {text}. Please use -1 or latest / -2 or earliest / "
             + "-3 or max-timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, "
             + "or a specified long format timestamp"),

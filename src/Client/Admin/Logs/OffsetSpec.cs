@@ -29,4 +29,7 @@ public readonly record struct OffsetSpec
 
     /// <summary>The first record with a timestamp at or after the given time.</summary>
     public static OffsetSpec At(DateTimeOffset time) => new(Math.Max(time.ToUnixTimeMilliseconds(), 0), 1);
+
+    /// <summary>An unchecked timestamp. The broker rejects a negative one that it does not know.</summary>
+    internal static OffsetSpec Raw(long timestamp) => new(timestamp, 1);
 }

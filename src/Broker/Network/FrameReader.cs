@@ -3,7 +3,8 @@ using System.Buffers.Binary;
 namespace KRaftSharp.Broker.Network;
 
 /// <summary>Receives into one pooled buffer and splits it into frames. The declared frame length is not trusted: the
-/// buffer grows to four times the received bytes, or to a size that this connection has filled before.</summary>
+/// buffer grows to four times the received bytes, eight in the last step of a huge frame, or to a size that this
+/// connection has filled before.</summary>
 internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) : IDisposable
 {
     private const int PrefixBytes = 4;
@@ -12,6 +13,9 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     private const int KeptBytes = 1024 * 1024;
     private const int MinFreeBytes = 1024;
     private const int Growth = 4;
+
+    // A larger array is not pooled. One more step before the whole frame would only be garbage.
+    private const int MaxStepBytes = 16 * 1024 * 1024;
 
     private FrameBuffer? _buffer;
     private int _start;
@@ -131,6 +135,11 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
         }
 
         int trustedSize = Math.Max(_trustedBytes, (int)Math.Min(int.MaxValue, (long)PendingBytes * Growth));
+        if (trustedSize > MaxStepBytes && wanted / (2 * Growth) <= PendingBytes)
+        {
+            trustedSize = Math.Max(trustedSize, wanted);
+        }
+
         if (_end == _buffer.Capacity || _start + Math.Min(wanted, trustedSize) > _buffer.Capacity)
         {
             Replace(Math.Max(SmallBytes, Math.Min(wanted, trustedSize)));

@@ -9,7 +9,7 @@ internal sealed class PauseBudget(TimeProvider time, Func<TimeSpan> totalPause)
     // Pauses within turns get 0.25 % of the time. Later ones add about as much, and both stay out of others' p99.
     private const int TimePerPause = 400;
 
-    private static readonly TimeSpan MaxCredit = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxCredit = TimeSpan.FromMilliseconds(30);
 
     // Half of a client's default request timeout.
     private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(15);

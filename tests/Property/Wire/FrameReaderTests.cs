@@ -120,6 +120,22 @@ public sealed class FrameReaderTests
         Assert.False(reader.TryTake(out _, out _));
     }
 
+    [Fact]
+    public void HugeFrame_Received_NeedsOneArrayThatIsNotPooled()
+    {
+        const int Bytes = 95 << 20;
+        using FrameReader reader = new(Bytes, budget: null);
+        Send(reader, Prefix(Bytes));
+        List<int> unpooled = [];
+        while (!reader.HasCompleteFrame())
+        {
+            reader.Advance(reader.GetReceiveBuffer().Length);
+            unpooled.AddRange(reader.PendingBytes > 16 << 20 ? [reader.PendingBytes] : []);
+        }
+
+        Assert.Equal([Bytes + sizeof(int)], unpooled);
+    }
+
     private static void Send(FrameReader reader, byte[] bytes)
     {
         bytes.CopyTo(reader.GetReceiveBuffer().Span);

@@ -115,7 +115,7 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
         Assert.Equal(1, _sent);
     }
 
-    /// <summary>Each request pauses the process for 60 ms. Two of them exceed the credit by 20 ms.</summary>
+    /// <summary>Each request pauses the process for 25 ms. Two of them exceed the credit by 20 ms.</summary>
     [Theory]
     [InlineData(30_000, 0, true, 2)]
     [InlineData(5000, 0, true, 2)]
@@ -128,7 +128,7 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
         _partitions = partitions;
         _respond = _ =>
         {
-            _gcPause += TimeSpan.FromMilliseconds(60);
+            _gcPause += TimeSpan.FromMilliseconds(25);
             _pipeline.Scheduler!.OnRequest(hasOthers ? Lane.Inline : Lane.Paced);
             return Task.FromResult<IApiMessage?>(new MetadataResponse());
         };

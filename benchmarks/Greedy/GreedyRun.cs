@@ -53,7 +53,7 @@ internal sealed class GreedyRun(CappedNode node)
         {
             byte[] bytes = pattern.Bytes();
             GC.Collect();
-            var greedy = Measure(seconds, pattern.Connections, stop => RunGreedy(pattern, bytes, stop));
+            var greedy = Measure(seconds, clients: 1, new GreedyClient(node, pattern, bytes).Run);
             WaitUntilIdle();
             var polite = Measure(seconds, PoliteConnections, RunPolite, greedy.Cores);
             allGreedy.AddRange(greedy.Ms);
@@ -107,28 +107,6 @@ internal sealed class GreedyRun(CappedNode node)
         stop.Cancel();
         Array.ForEach(threads, static thread => thread.Join());
         return (ms, cores);
-    }
-
-    private void RunGreedy(GreedyPattern pattern, byte[] bytes, CancellationToken stop)
-    {
-        while (!stop.WaitHandle.WaitOne(10))
-        {
-            UntilClosed(() =>
-            {
-                using Socket socket = node.Connect(pattern.UsesControllerListener);
-                using CancellationTokenRegistration closing = stop.Register(socket.Dispose);
-                if (pattern.ReadsResponses)
-                {
-                    StartThread(() => new NetworkStream(socket).CopyTo(Stream.Null));
-                }
-
-                do
-                {
-                    socket.Send(bytes);
-                }
-                while (!stop.WaitHandle.WaitOne(pattern.Stalls ? Timeout.Infinite : 0));
-            });
-        }
     }
 
     /// <summary>Produces and fetches, one request at a time.</summary>

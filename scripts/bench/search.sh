@@ -100,8 +100,10 @@ seconds=12 p99_under_search >/dev/null
 for round in $(seq "$rounds"); do
   say "round $round of $rounds"
   for topic in "${topics[@]}"; do compare "$topic"; done
-  p99 >>"$data/alone"
+  # The order changes, so that a drift of the machine does not favour one side.
+  [ $((round % 2)) = 0 ] || p99 >>"$data/alone"
   p99_under_search >>"$data/beside"
+  [ $((round % 2)) = 1 ] || p99 >>"$data/alone"
 done
 printf '%s; nodes: %d; data in the page cache\n\n' "$(processor)" "$nodes"
 echo '| topic | stored MB | hits, the same in all | kcat and grep, s | the tool with its start, s | the route, s |'

@@ -84,8 +84,10 @@ internal static class DynamicConfigRules
         }
     }
 
+    // Kafka does not check a dynamic list of providers.
     private static NodeConfig Apply(NodeConfig running, IReadOnlyDictionary<string, string> values) =>
-        NodeConfig.Parse(running.Properties.Where(entry => !values.ContainsKey(entry.Key)).Concat(values));
+        NodeConfig.Parse(running.Properties.Where(entry => !values.ContainsKey(entry.Key))
+            .Concat(values.Where(entry => entry.Key != ConfigVariables.ProvidersKey)));
 
     private static string? Validate(NodeConfig running, NodeConfig after)
     {

@@ -17,6 +17,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
     private byte _lineEnd = (byte)'\n';
     private bool _ended;
     private bool _hasMark;
+    private bool _isLittleEndian;
 
     /// <summary>The number of the line that was read last, from 1.</summary>
     public long Number { get; private set; }
@@ -66,7 +67,12 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
     {
         ReadOnlyMemory<byte> line = _buffer.AsMemory(_from, length);
         _from += length + endBytes;
-        Number++;
+        if (++Number == 1 && (line.Span is [0, 0, 0xFE, 0xFF, ..] || (_isLittleEndian && line.Span is [0, ..])))
+        {
+            // The mark of little-endian UTF-32 is that of UTF-16 and a zero.
+            throw new InvalidDataException("line 1 has the byte order mark of UTF-32; save the input as UTF-8");
+        }
+
         line = line.Span.EndsWith((byte)'\r') ? line[..^1] : line;
         line = _hasMark && line.Span.StartsWith(Encoding.UTF8.Preamble) ? line[Encoding.UTF8.Preamble.Length..] : line;
         return line.Length <= maxBytes
@@ -86,7 +92,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         {
             UnicodeEncoding utf16 = new(bigEndian: _buffer[0] == 0xFE, byteOrderMark: false, throwOnInvalidBytes: true);
             _source = Encoding.CreateTranscodingStream(_source, utf16, Encoding.UTF8, leaveOpen: true);
-            (_to, _hasMark) = (0, true);
+            (_to, _hasMark, _isLittleEndian) = (0, true, _buffer[0] == 0xFF);
         }
         else if (_buffer.AsSpan(0, _to) is [0xEF, 0xBB, 0xBF])
         {

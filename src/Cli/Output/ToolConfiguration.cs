@@ -35,7 +35,7 @@ internal sealed class ToolConfiguration : InvocationConfiguration
     /// <summary>Returns the configuration of this process. <c>NO_COLOR</c> disables colours (no-color.org).</summary>
     public static ToolConfiguration OfProcess() => new()
     {
-        InputStream = Console.OpenStandardInput(),
+        InputStream = StandardInput.Open(),
         OutputStream = Console.OpenStandardOutput(),
         IsOutputClosed = StandardOutput.IsClosed,
         IsInputTerminal = !Console.IsInputRedirected,

@@ -39,7 +39,8 @@ public sealed class LineReaderTests
         for (int run = 0; run < 200; run++)
         {
             string[] lines = [.. Enumerable.Range(0, random.Next(5)).Select(
-                _ => random.GetString("a \t\0é\u0A0D\uFEFC\uFF21", random.Next(6)))];
+                i => (i == 0 ? "x" : "") // a zero after the mark of UTF-16 makes it that of UTF-32
+                    + random.GetString("a \t\0é\u0A0D\uFEFC\uFF21", random.Next(6)))];
             Encoding encoding = encodings[run % encodings.Length];
             string text = string.Concat(lines.Select(line => line + (random.Next(2) == 0 ? "\n" : "\r\n")));
 
@@ -67,6 +68,18 @@ public sealed class LineReaderTests
         InvalidDataException error = await Assert.ThrowsAsync<InvalidDataException>(() => ReadAllAsync(input));
 
         Assert.Equal("line 2 or a later one is not valid UTF-16", error.Message);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Read_Utf32_IsRejected(bool isBigEndian)
+    {
+        MemoryStream input = new(new UTF32Encoding(isBigEndian, byteOrderMark: false).GetBytes("\uFEFFa\nb\n"));
+
+        InvalidDataException error = await Assert.ThrowsAsync<InvalidDataException>(() => ReadAllAsync(input));
+
+        Assert.Contains("UTF-32", error.Message);
     }
 
     private static async Task<List<string>> ReadAllAsync(Stream stream)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using KRaftSharp.Broker.Network;
 using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Broker.Telemetry;
@@ -8,6 +9,8 @@ namespace KRaftSharp.Broker.Telemetry;
 internal sealed class MetricsSubscription
 {
     public const int DefaultIntervalMs = 300_000;
+
+    private static readonly TimeSpan MaxBacktracking = TimeSpan.FromMilliseconds(100);
 
     private readonly List<(string Selector, Regex? Pattern)> _selectors;
 
@@ -39,7 +42,7 @@ internal sealed class MetricsSubscription
 
     /// <summary>True when every selector fully matches its attribute, or there are no selectors.</summary>
     public bool Matches(ClientAttributes client) => _selectors.TrueForAll(selector =>
-        client.Value(selector.Selector) is { } value && selector.Pattern?.IsMatch(value) == true);
+        client.Value(selector.Selector) is { } value && IsMatch(selector.Pattern, value));
 
     private static (string Selector, Regex? Pattern) ParseSelector(string text)
     {
@@ -49,14 +52,41 @@ internal sealed class MetricsSubscription
             : (text[..equals].Trim(), TryParsePattern(text[(equals + 1)..].Trim()));
     }
 
-    /// <summary>Returns null, which matches nothing, if the pattern is invalid or needs backtracking.</summary>
-    private static Regex? TryParsePattern(string text)
+    private static bool IsMatch(Regex? pattern, string value)
     {
         try
         {
-            return new Regex($@"\A(?:{text})\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
+            return pattern?.IsMatch(value) == true;
         }
-        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        catch (RegexMatchTimeoutException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Returns null, which matches nothing, if the pattern is invalid.</summary>
+    private static Regex? TryParsePattern(string text)
+    {
+        string whole = $@"\A(?:{text})\z";
+        try
+        {
+            return (PatternCost.Check(text) is null ? TryLinear(whole) : null)
+                ?? new Regex(whole, RegexOptions.CultureInvariant, MaxBacktracking);
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    // Kafka takes Java's patterns, with lookarounds and backreferences. The linear-time engine has neither.
+    private static Regex? TryLinear(string pattern)
+    {
+        try
+        {
+            return new Regex(pattern, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
+        }
+        catch (NotSupportedException)
         {
             return null;
         }

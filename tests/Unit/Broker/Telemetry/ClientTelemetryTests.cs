@@ -48,6 +48,16 @@ public sealed class ClientTelemetryTests
         Assert.Equal(["*"], Get(response.ClientInstanceId).RequestedMetrics);
     }
 
+    [Theory]
+    [InlineData("client_id=(?!test).*", 1)]
+    [InlineData("client_id=(?!app).*", 0)]
+    public void Get_PatternWithALookahead_MatchesAsInJava(string match, int metrics)
+    {
+        Subscribe("a", ("metrics", "x"), ("match", match));
+
+        Assert.Equal(metrics, Get(Uuid.Zero).RequestedMetrics.Count);
+    }
+
     [Fact]
     public void Get_WithinTheInterval_IsThrottledUnlessSubscriptionsChanged()
     {

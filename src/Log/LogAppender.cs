@@ -47,14 +47,14 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher) : IDisposabl
             ErrorCode.KafkaStorageError, OfflineMessage, log.StartOffset));
     }
 
-    public LogAppendResult AppendAsFollower(ReadOnlyMemory<byte> records)
+    public LogAppendResult AppendAsFollower(ReadOnlyMemory<byte> records, int maxEpoch)
     {
         if (log.IsOffline)
         {
             return LogAppendResult.Failed(ErrorCode.KafkaStorageError, OfflineMessage, log.StartOffset);
         }
 
-        if (ValidateReplicated(records.Span, out long firstOffset, out long lastOffset) is { } rejection)
+        if (ValidateReplicated(records.Span, maxEpoch, out long firstOffset, out long lastOffset) is { } rejection)
         {
             return rejection;
         }
@@ -185,7 +185,8 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher) : IDisposabl
     }
 
     /// <summary>Validates replicated batches. Returns null if all complete batches are valid.</summary>
-    private LogAppendResult? ValidateReplicated(ReadOnlySpan<byte> records, out long firstOffset, out long lastOffset)
+    private LogAppendResult? ValidateReplicated(
+        ReadOnlySpan<byte> records, int maxEpoch, out long firstOffset, out long lastOffset)
     {
         long expected = log.EndOffset;
         firstOffset = expected;
@@ -199,6 +200,14 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher) : IDisposabl
             {
                 return LogAppendResult.Failed(
                     ErrorCode.CorruptMessage, $"A batch at offset {batch.BaseOffset} is corrupt", log.StartOffset);
+            }
+
+            if (batch.PartitionLeaderEpoch > maxEpoch)
+            {
+                return LogAppendResult.Failed(
+                    ErrorCode.FencedLeaderEpoch,
+                    $"A batch at offset {batch.BaseOffset} has the later epoch {batch.PartitionLeaderEpoch}",
+                    log.StartOffset);
             }
 
             if (batch.BaseOffset < expected)

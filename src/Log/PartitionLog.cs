@@ -136,7 +136,11 @@ public sealed class PartitionLog : IDisposable
     /// end on, but compaction may have left gaps. A trailing partial batch is ignored. Control batches are allowed.
     /// Duplicates and sequences are not checked.
     /// </remarks>
-    public LogAppendResult AppendAsFollower(ReadOnlyMemory<byte> records) => _appender.AppendAsFollower(records);
+    /// <param name="records">The batches.</param>
+    /// <param name="maxEpoch">The epoch of the sender. An Apache Kafka leader sends from its file, so after a loss of
+    /// leadership it can send records that it has since copied from its successor (KAFKA-18723).</param>
+    public LogAppendResult AppendAsFollower(ReadOnlyMemory<byte> records, int maxEpoch = int.MaxValue) =>
+        _appender.AppendAsFollower(records, maxEpoch);
 
     /// <summary>Starts a new segment at the log end, unless the active one is empty.</summary>
     public void Roll() => _appender.Roll();

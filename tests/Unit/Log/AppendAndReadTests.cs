@@ -135,6 +135,18 @@ public sealed class AppendAndReadTests : IDisposable
         Assert.Equal(ErrorCode.None, log.AppendAsFollower(good).Error);
     }
 
+    [Theory]
+    [InlineData(4, ErrorCode.None, 1)]
+    [InlineData(3, ErrorCode.FencedLeaderEpoch, 0)]
+    public void FollowerAppend_OfALaterEpochThanTheSenders_IsRejected(int senderEpoch, ErrorCode expected, long end)
+    {
+        using PartitionLog log = _fixture.Open();
+        byte[] batch = _fixture.Batch(1);
+        RecordBatchMutator.SetPartitionLeaderEpoch(batch, 4);
+
+        Assert.Equal((expected, end), (log.AppendAsFollower(batch, senderEpoch).Error, log.LogEndOffset));
+    }
+
     [Fact]
     public void Read_StaysWithinUpperBoundAndSize()
     {

@@ -83,7 +83,7 @@ internal sealed class FollowerStep(
     {
         if (data.Records is { Length: > 0 } records)
         {
-            LogAppendResult result = log.AppendAsFollower(records);
+            LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch);
             if (!result.IsSuccess)
             {
                 Error = result.Error;

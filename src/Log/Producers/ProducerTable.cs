@@ -24,18 +24,7 @@ internal sealed class ProducerTable(Func<long> expirationMs)
     public IReadOnlyCollection<ProducerEntry> Entries => _entries.Values;
 
     /// <summary>The first offset of the oldest transaction that is open, or ended beyond the high watermark.</summary>
-    public long? FirstUnstableOffset
-    {
-        get
-        {
-            foreach (long firstOffset in _transactions.Keys)
-            {
-                return firstOffset;
-            }
-
-            return null;
-        }
-    }
+    public long? FirstUnstableOffset => _transactions.Count == 0 ? null : _transactions.Keys.First();
 
     /// <summary>Produce requests being checked with the transaction coordinator.</summary>
     public PendingVerifications Verifications { get; } = new();

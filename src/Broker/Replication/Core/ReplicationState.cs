@@ -12,7 +12,7 @@ namespace KRaftSharp.Broker.Replication.Core;
 /// </remarks>
 internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaEligibility eligibility)
 {
-    private readonly SortedDictionary<int, ReplicaProgress> _others = [];
+    private ReplicaProgress[] _others = []; // sorted by id
     private int[] _replicas = [];
     private int[] _isr = [];
     private int[] _maximalIsr = [];
@@ -42,7 +42,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     public IReadOnlyList<int> Replicas => _replicas;
 
     /// <summary>The other replicas in the order of their ids. Empty unless this one leads.</summary>
-    public IReadOnlyCollection<ReplicaProgress> Followers => _others.Values;
+    public IReadOnlyCollection<ReplicaProgress> Followers => _others;
 
     /// <summary>The ISR that the controller has committed, as far as this node knows.</summary>
     public IReadOnlyList<int> Isr => _isr;
@@ -81,7 +81,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
             EpochStartOffset = logEndOffset;
             LogEndOffset = logEndOffset;
             HighWatermark = wasLeader ? HighWatermark : highWatermark;
-            foreach (ReplicaProgress replica in _others.Values)
+            foreach (ReplicaProgress replica in _others)
             {
                 replica.Reset(nowMs, logEndOffset, !wasLeader, Array.IndexOf(_isr, replica.Id) >= 0);
             }
@@ -101,7 +101,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
         bool isNewEpoch = Role != PartitionRole.Follower || assignment.LeaderEpoch > LeaderEpoch;
         Adopt(assignment, PartitionRole.Follower);
-        _others.Clear();
+        _others = [];
         return isNewEpoch;
     }
 
@@ -110,7 +110,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     {
         Role = PartitionRole.None;
         Pending = null;
-        _others.Clear();
+        _others = [];
     }
 
     public bool IsStale(PartitionAssignment assignment) =>
@@ -130,7 +130,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     public bool Fetched(in FollowerFetch fetch, out bool highWatermarkMoved)
     {
         highWatermarkMoved = false;
-        if (Role != PartitionRole.Leader || !_others.TryGetValue(fetch.ReplicaId, out ReplicaProgress? replica))
+        if (Role != PartitionRole.Leader || Other(fetch.ReplicaId) is not { } replica)
         {
             return false;
         }
@@ -149,7 +149,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     public long LowWatermark(long logStartOffset)
     {
         long low = logStartOffset;
-        foreach (ReplicaProgress replica in _others.Values)
+        foreach (ReplicaProgress replica in _others)
         {
             if (eligibility.IsAlive(replica.Id))
             {
@@ -165,7 +165,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     public IsrProposal? ProposeExpansion(int replicaId)
     {
         if (Role != PartitionRole.Leader || Pending is not null || Array.IndexOf(_isr, replicaId) >= 0
-            || !_others.TryGetValue(replicaId, out ReplicaProgress? replica)
+            || Other(replicaId) is not { } replica
             || LacksCommitted(replica)
             || !eligibility.MayJoinIsr(replicaId, replica.BrokerEpoch))
         {
@@ -179,7 +179,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     /// there is none.</summary>
     public IsrProposal? ProposeExpansionOfAny(long nowMs)
     {
-        foreach (ReplicaProgress replica in _others.Values)
+        foreach (ReplicaProgress replica in _others)
         {
             if (replica.IsCaughtUp(LogEndOffset, nowMs, lagTimeMaxMs) && ProposeExpansion(replica.Id) is { } proposal)
             {
@@ -199,7 +199,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         }
 
         int[] kept = Array.FindAll(_isr, id => id == localId
-            || (_others.TryGetValue(id, out ReplicaProgress? replica)
+            || (Other(id) is { } replica
                 && replica.IsCaughtUp(LogEndOffset, nowMs, lagTimeMaxMs)));
         return kept.Length == _isr.Length ? null : Propose(kept, isExpansion: false);
     }
@@ -248,7 +248,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         }
 
         long candidate = Math.Min(LogEndOffset, FlushLimit);
-        foreach (ReplicaProgress replica in _others.Values)
+        foreach (ReplicaProgress replica in _others)
         {
             if (replica.LogEndOffset < candidate && LimitsHighWatermark(replica, nowMs))
             {
@@ -291,15 +291,24 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
             Commit([.. assignment.Isr]);
         }
 
-        foreach (int gone in _others.Keys.Where(id => Array.IndexOf(_replicas, id) < 0).ToArray())
+        _others =
+        [
+            .. _replicas.Where(id => Other(id) is not null || (id != localId && role == PartitionRole.Leader))
+                .Order().Select(id => Other(id) ?? new ReplicaProgress(id)),
+        ];
+    }
+
+    private ReplicaProgress? Other(int id)
+    {
+        foreach (ReplicaProgress replica in _others)
         {
-            _others.Remove(gone);
+            if (replica.Id == id)
+            {
+                return replica;
+            }
         }
 
-        foreach (int id in _replicas.Where(id => id != localId && role == PartitionRole.Leader))
-        {
-            _others.TryAdd(id, new ReplicaProgress(id));
-        }
+        return null;
     }
 
     private IsrProposal Propose(int[] isr, bool isExpansion)
@@ -317,7 +326,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
             return eligibility.LocalBrokerEpoch;
         }
 
-        return _others.TryGetValue(brokerId, out ReplicaProgress? replica) ? replica.BrokerEpoch ?? -1 : -1;
+        return Other(brokerId)?.BrokerEpoch ?? -1;
     }
 
     private void Commit(int[] isr)

@@ -58,12 +58,15 @@ const tokens = view => [
     ]),
 ];
 
+const quotaLines = quota => actions.QUOTAS.filter(([name]) => quota.values[name] != null)
+  .map(([name, title]) => h('div.soft.narrow', `${title}: ${exact(quota.values[name])}`));
+
 const quotas = view => [
   hint('A quota applies on each broker. A client that exceeds it is throttled.'),
   list(view, 'quotas', () => get('/v1/quotas'), quota => actions.entityText(quota.entity),
     actionButton('Add quota', actions.setQuota(), 'primary'), [
-      ['Applies to', quota => actions.entityText(quota.entity), 'grow'],
-      ...actions.QUOTAS.map(([name, title]) => [title, quota => exact(quota.values[name]), 'num']),
+      ['Applies to', quota => [actions.entityText(quota.entity), quotaLines(quota)], 'wrap'],
+      ...actions.QUOTAS.map(([name, title]) => [title, quota => exact(quota.values[name]), 'num.wide']),
       ['', quota => actionButton('Edit', actions.setQuota(quota))],
     ]),
 ];

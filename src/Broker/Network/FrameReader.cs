@@ -140,9 +140,12 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
             trustedSize = Math.Max(trustedSize, wanted);
         }
 
-        if (_end == _buffer.Capacity || _start + Math.Min(wanted, trustedSize) > _buffer.Capacity)
+        // Such a size is not rounded up and rises with each receive, so an early step would be repeated each time.
+        int size = Math.Min(wanted, trustedSize);
+        bool isHugeStep = size > MaxStepBytes && size < wanted;
+        if (_end == _buffer.Capacity || (_start + size > _buffer.Capacity && !isHugeStep))
         {
-            Replace(Math.Max(SmallBytes, Math.Min(wanted, trustedSize)));
+            Replace(Math.Max(SmallBytes, size));
         }
     }
 

@@ -120,20 +120,23 @@ public sealed class FrameReaderTests
         Assert.False(reader.TryTake(out _, out _));
     }
 
-    [Fact]
-    public void HugeFrame_Received_NeedsOneArrayThatIsNotPooled()
+    [Theory]
+    [InlineData(20, 1)]
+    [InlineData(95, 1)]
+    [InlineData(200, 2)]
+    public void HugeFrame_InSmallReceives_NeedsFewUnpooledArrays(int megabytes, int arrays)
     {
-        const int Bytes = 95 << 20;
-        using FrameReader reader = new(Bytes, budget: null);
-        Send(reader, Prefix(Bytes));
-        List<int> unpooled = [];
+        using FrameReader reader = new(megabytes << 20, budget: null);
+        Send(reader, Prefix(megabytes << 20));
+        HashSet<int> capacities = [];
         while (!reader.HasCompleteFrame())
         {
-            reader.Advance(reader.GetReceiveBuffer().Length);
-            unpooled.AddRange(reader.PendingBytes > 16 << 20 ? [reader.PendingBytes] : []);
+            int free = reader.GetReceiveBuffer().Length;
+            capacities.Add(reader.PendingBytes + free);
+            reader.Advance(Math.Min(free, 256 * 1024));
         }
 
-        Assert.Equal([Bytes + sizeof(int)], unpooled);
+        Assert.Equal(arrays, capacities.Count(static bytes => bytes > 16 << 20));
     }
 
     private static void Send(FrameReader reader, byte[] bytes)

@@ -7,15 +7,17 @@ namespace KRaftSharp.Protocol.Primitives;
 /// <remarks>
 /// The shared pool keeps one array of every size for each thread and dozens for each core, so a few large requests
 /// would fill the heap with unused arrays. Large arrays are therefore kept by weak references: they are reused until
-/// the garbage collector needs their memory. The largest ones are neither rounded up nor kept.
+/// the garbage collector needs their memory. The largest ones are not rounded up, and serve only similar sizes.
 /// </remarks>
 public static class BytePool
 {
     private const int MaxSharedLog2 = 20;
-    private const int MaxKeptLog2 = 24;
+    private const int MaxRoundedLog2 = 24;
 
     private static readonly Stack<WeakReference<byte[]>>[] Large =
-        [.. Enumerable.Range(0, MaxKeptLog2 - MaxSharedLog2).Select(static _ => new Stack<WeakReference<byte[]>>())];
+        [.. new int[MaxRoundedLog2 - MaxSharedLog2].Select(static _ => new Stack<WeakReference<byte[]>>())];
+
+    private static readonly List<WeakReference<byte[]>> Huge = [];
 
     /// <summary>The limit of the heap: 75 % of the container's memory, the machine's memory, or GCHeapHardLimit.
     /// </summary>
@@ -30,18 +32,26 @@ public static class BytePool
         {
             ArrayPool<byte>.Shared.Return(array);
         }
-        else if (array.Length <= 1 << MaxKeptLog2)
+        else if (array.Length <= 1 << MaxRoundedLog2)
         {
             lock (Large)
             {
                 StackOf(array.Length).Push(new WeakReference<byte[]>(array));
             }
         }
+        else
+        {
+            lock (Huge)
+            {
+                Huge.RemoveAll(static kept => !kept.TryGetTarget(out _));
+                Huge.Add(new WeakReference<byte[]>(array));
+            }
+        }
     }
 
     private static byte[] RentLarge(int bytes)
     {
-        if (bytes <= 1 << MaxKeptLog2)
+        if (bytes <= 1 << MaxRoundedLog2)
         {
             bytes = (int)BitOperations.RoundUpToPowerOf2((uint)bytes);
             lock (Large)
@@ -55,8 +65,30 @@ public static class BytePool
                 }
             }
         }
+        else if (TakeHuge(bytes) is { } huge)
+        {
+            return huge;
+        }
 
         return GC.AllocateUninitializedArray<byte>(bytes);
+    }
+
+    // A few such arrays as garbage fill a small heap, and the collection then pauses all threads.
+    private static byte[]? TakeHuge(int bytes)
+    {
+        lock (Huge)
+        {
+            for (int i = Huge.Count - 1; i >= 0; i--)
+            {
+                if (Huge[i].TryGetTarget(out byte[]? kept) && kept.Length >= bytes && kept.Length - bytes <= bytes / 8)
+                {
+                    Huge.RemoveAt(i);
+                    return kept;
+                }
+            }
+
+            return null;
+        }
     }
 
     private static Stack<WeakReference<byte[]>> StackOf(int bytes) =>

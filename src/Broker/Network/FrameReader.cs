@@ -14,7 +14,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     private const int MinFreeBytes = 1024;
     private const int Growth = 4;
 
-    // A larger array is not pooled. One more step before the whole frame would only be garbage.
+    // A larger array is seldom reused. One more step before the whole frame would only be garbage.
     private const int MaxStepBytes = 16 * 1024 * 1024;
 
     private FrameBuffer? _buffer;
@@ -140,7 +140,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
             trustedSize = Math.Max(trustedSize, wanted);
         }
 
-        // Such a size is not rounded up and rises with each receive, so an early step would be repeated each time.
+        // The pool does not round a huge size up, so a step before the buffer is full would recur with each receive.
         int size = Math.Min(wanted, trustedSize);
         bool isHugeStep = size > MaxStepBytes && size < wanted;
         if (_end == _buffer.Capacity || (_start + size > _buffer.Capacity && !isHugeStep))

@@ -124,7 +124,7 @@ public sealed class FrameReaderTests
     [InlineData(20, 1)]
     [InlineData(95, 1)]
     [InlineData(200, 2)]
-    public void HugeFrame_InSmallReceives_NeedsFewUnpooledArrays(int megabytes, int arrays)
+    public void HugeFrame_InSmallReceives_NeedsFewHugeArrays(int megabytes, int arrays)
     {
         using FrameReader reader = new(megabytes << 20, budget: null);
         Send(reader, Prefix(megabytes << 20));

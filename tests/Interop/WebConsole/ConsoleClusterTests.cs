@@ -191,7 +191,8 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.ShowsAsync("Denied");
         await page.GoAsync("security/quotas");
         await page.BeginAsync("Add quota", "User", "<default>", "Produce bytes/s", "1048576");
-        await page.SubmitAsync("user <default>Produce bytes/s: 1,048,576", "main");
+        // The value stands twice: in the line for narrow screens, and in its column.
+        await page.SubmitAsync("user <default>Produce bytes/s: 1,048,576" + "1,048,576", "main");
         await page.GoAsync("security/tokens");
         await page.BeginAsync("Create token");
         await page.SubmitAsync("tokenauth", "body");

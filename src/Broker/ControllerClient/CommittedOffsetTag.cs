@@ -13,7 +13,7 @@ internal static class CommittedOffsetTag
     /// <summary>Returns null if the fields hold no offset.</summary>
     public static long? Read(TaggedFields? fields)
     {
-        ReadOnlySpan<byte> bytes = (fields?.FirstOrDefault(static field => field.Tag == Tag) ?? default).Data.Span;
+        ReadOnlySpan<byte> bytes = TaggedFields.DataOf(fields, Tag);
         return bytes.Length == sizeof(long) ? BinaryPrimitives.ReadInt64BigEndian(bytes) : null;
     }
 

@@ -22,7 +22,7 @@ internal sealed record Pulse(int NodeId, long BrokerEpoch, int LeaderEpoch, int 
     /// <summary>Returns null if the fields hold no valid pulse.</summary>
     public static Pulse? Read(TaggedFields? fields)
     {
-        ReadOnlySpan<byte> bytes = (fields?.FirstOrDefault(static field => field.Tag == Tag) ?? default).Data.Span;
+        ReadOnlySpan<byte> bytes = TaggedFields.DataOf(fields, Tag);
         if (bytes.Length < HeaderBytes || bytes.Length % sizeof(int) != 0)
         {
             return null;

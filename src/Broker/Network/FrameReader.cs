@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Network;
 
@@ -15,7 +16,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     private const int Growth = 4;
 
     // A larger array is seldom reused. One more step before the whole frame would only be garbage.
-    private const int MaxStepBytes = 16 * 1024 * 1024;
+    private const int MaxStepBytes = BytePool.MaxRoundedBytes;
 
     private FrameBuffer? _buffer;
     private int _start;

@@ -11,6 +11,9 @@ namespace KRaftSharp.Protocol.Primitives;
 /// </remarks>
 public static class BytePool
 {
+    /// <summary>The size up to which a rented array is rounded up to a power of two.</summary>
+    public const int MaxRoundedBytes = 1 << MaxRoundedLog2;
+
     private const int MaxSharedLog2 = 20;
     private const int MaxRoundedLog2 = 24;
 
@@ -32,7 +35,7 @@ public static class BytePool
         {
             ArrayPool<byte>.Shared.Return(array);
         }
-        else if (array.Length <= 1 << MaxRoundedLog2)
+        else if (array.Length <= MaxRoundedBytes)
         {
             lock (Large)
             {
@@ -51,7 +54,7 @@ public static class BytePool
 
     private static byte[] RentLarge(int bytes)
     {
-        if (bytes <= 1 << MaxRoundedLog2)
+        if (bytes <= MaxRoundedBytes)
         {
             bytes = (int)BitOperations.RoundUpToPowerOf2((uint)bytes);
             lock (Large)

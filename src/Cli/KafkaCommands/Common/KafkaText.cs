@@ -81,13 +81,14 @@ internal static class KafkaText
 
     /// <summary>Orders items like the keys of a Java HashMap, in which Kafka prints configs on one line.</summary>
     public static IEnumerable<T> InHashOrder<T>(this IReadOnlyCollection<T> items, Func<T, string> key, int buckets)
-        => InHashOrder(items, item => JavaHash(key(item)), buckets);
+        => InHashOrder(items, item => CoordinatorPartition.HashOf(key(item)), buckets);
 
     /// <summary>Orders items like a Java HashMap whose keys are partitions.</summary>
     public static IEnumerable<T> InHashOrder<T>(this IReadOnlyCollection<T> items, Func<T, TopicPartition> key) =>
-        InHashOrder(items, item => unchecked((31 * (31 + key(item).Partition)) + JavaHash(key(item).Topic)), 16);
+        InHashOrder(items, item => HashOf(key(item)), buckets: 16);
 
-    private static int JavaHash(string text) => text.Aggregate(0, (sum, letter) => unchecked((31 * sum) + letter));
+    private static int HashOf(TopicPartition partition) =>
+        unchecked((31 * (31 + partition.Partition)) + CoordinatorPartition.HashOf(partition.Topic));
 
     private static IEnumerable<T> InHashOrder<T>(IReadOnlyCollection<T> items, Func<T, int> hashOf, int buckets)
     {

@@ -17,6 +17,7 @@ internal static class Crc32CWide
     private const int Rounds = 30;
     private const int BlockBytes = 4 * BlockWord;
     private const int BlockWord = 32;
+    private const int CacheLine = 64;
     private const int LaneWords = 6;
     private const int Lane = Rounds * LaneWords * sizeof(ulong);
 
@@ -42,14 +43,15 @@ internal static class Crc32CWide
     {
         while (bytes.Length >= PieceBytes)
         {
-            state = OfPiece(state, ref MemoryMarshal.GetReference(bytes));
+            ref byte at = ref MemoryMarshal.GetReference(bytes);
+            state = OfPiece(state, ref at, ref Unsafe.Add(ref at, Math.Min(PieceBytes, bytes.Length - PieceBytes)));
             bytes = bytes[PieceBytes..];
         }
 
         return state;
     }
 
-    private static uint OfPiece(uint state, ref byte at)
+    private static uint OfPiece(uint state, ref byte at, ref byte next)
     {
         ref byte lanes = ref Unsafe.Add(ref at, Rounds * BlockBytes);
         ref byte foldedEnd = ref lanes;
@@ -61,6 +63,8 @@ internal static class Crc32CWide
         Vector256<ulong> nextBlock = NextBlock;
         while (true)
         {
+            Prefetch(ref next);
+            next = ref Unsafe.Add(ref next, PieceBytes / Rounds);
             Step(ref lanes, 0, ref a, ref b, ref c);
             Step(ref lanes, 1, ref a, ref b, ref c);
             Step(ref lanes, 2, ref a, ref b, ref c);
@@ -90,6 +94,18 @@ internal static class Crc32CWide
             ^ Crc32C.Product(b, OverOne).ToScalar();
         return (uint)Sse42.X64.Crc32(
             c, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref lanes, 2 * Lane)) ^ joined);
+    }
+
+    // The CPU does not foresee four short streams. A prefetch never faults, so the memory need not be pinned.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static unsafe void Prefetch(ref byte at)
+    {
+        byte* address = (byte*)Unsafe.AsPointer(ref at);
+        Sse.Prefetch0(address);
+        Sse.Prefetch0(address + CacheLine);
+        Sse.Prefetch0(address + (2 * CacheLine));
+        Sse.Prefetch0(address + (3 * CacheLine));
+        Sse.Prefetch0(address + (4 * CacheLine));
     }
 
     private static Vector256<ulong> Load(ref byte at, int word) =>

@@ -9,6 +9,7 @@ namespace KRaftSharp.Broker.Network;
 internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) : IDisposable
 {
     private const int PrefixBytes = 4;
+    private const int FirstBytes = 2 * 1024; // enough for most consumers and group members, which can be thousands
     private const int SmallBytes = 16 * 1024;
     private const int AheadBytes = 256 * 1024; // 512 KiB saves no CPU time
     private const int KeptBytes = 1024 * 1024;
@@ -21,7 +22,8 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     private FrameBuffer? _buffer;
     private int _start;
     private int _end;
-    private int _trustedBytes = SmallBytes;
+    private int _trustedBytes = FirstBytes;
+    private int _leastBytes = FirstBytes;
 
     public FrameError Error { get; private set; }
 
@@ -54,7 +56,8 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
         if (_end == _buffer.Capacity)
         {
             // More data is probably waiting. With a larger buffer, more responses share one send.
-            _trustedBytes = Math.Max(_trustedBytes, Math.Min(AheadBytes, 2 * _buffer.Capacity));
+            _leastBytes = SmallBytes;
+            _trustedBytes = Math.Max(_trustedBytes, Math.Clamp(2 * _buffer.Capacity, SmallBytes, AheadBytes));
         }
     }
 
@@ -72,7 +75,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
         owner = _buffer.AddReference();
         _start += PrefixBytes + length;
         _buffer.HasPending = PendingBytes > 0;
-        _trustedBytes = Math.Max(length + PrefixBytes, Math.Max(SmallBytes, _trustedBytes - (_trustedBytes / 8)));
+        _trustedBytes = Math.Max(length + PrefixBytes, Math.Max(_leastBytes, _trustedBytes - (_trustedBytes / 8)));
         return true;
     }
 
@@ -80,10 +83,12 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
 
     public void Dispose()
     {
-        budget?.Total.AddReaderBytes(SmallBytes - (_buffer?.Capacity ?? SmallBytes));
+        budget?.Total.AddReaderBytes(-ExtraBytes(_buffer));
         _buffer?.ReleaseReader();
         _buffer = null;
     }
+
+    private static int ExtraBytes(FrameBuffer? buffer) => Math.Max(0, (buffer?.Capacity ?? 0) - SmallBytes);
 
     private bool HasCompleteFrame(out int length)
     {
@@ -110,7 +115,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     {
         if (_buffer is null)
         {
-            Replace(SmallBytes);
+            Replace(FirstBytes);
             return;
         }
 
@@ -121,7 +126,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
         }
 
         int wanted = PendingBytes < PrefixBytes
-            ? SmallBytes
+            ? _leastBytes
             : PrefixBytes + DeclaredLength();
         if (_start + wanted <= _buffer.Capacity && _end < _buffer.Capacity)
         {
@@ -146,7 +151,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
         bool isHugeStep = size > MaxStepBytes && size < wanted;
         if (_end == _buffer.Capacity || (_start + size > _buffer.Capacity && !isHugeStep))
         {
-            Replace(Math.Max(SmallBytes, size));
+            Replace(Math.Max(_leastBytes, size));
         }
     }
 
@@ -170,7 +175,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     private void Replace(int minBytes)
     {
         FrameBuffer larger = FrameBuffer.Rent(minBytes, budget);
-        budget?.Total.AddReaderBytes(larger.Capacity - (_buffer?.Capacity ?? SmallBytes));
+        budget?.Total.AddReaderBytes(ExtraBytes(larger) - ExtraBytes(_buffer));
         int pending = PendingBytes;
         if (_buffer is not null)
         {

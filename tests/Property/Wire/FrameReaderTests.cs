@@ -75,6 +75,24 @@ public sealed class FrameReaderTests
         Assert.InRange(keptBytes, 1 << 20, memory.SoftLimitBytes);
     }
 
+    [Fact]
+    public void Buffer_OfSmallFrames_StaysSmallUntilItIsFilled()
+    {
+        using FrameReader reader = new(MaxFrameBytes, budget: null);
+        for (int i = 0; i < 100; i++)
+        {
+            Send(reader, [.. Framed(new byte[300])]);
+            Assert.True(reader.TryTake(out _, out IDisposable? owner));
+            owner!.Dispose();
+            Assert.Equal(2048, reader.GetReceiveBuffer().Length);
+        }
+
+        Send(reader, [.. Framed(new byte[2044])]);
+        Assert.True(reader.TryTake(out _, out IDisposable? full));
+        full!.Dispose();
+        Assert.Equal(16 * 1024, reader.GetReceiveBuffer().Length);
+    }
+
     [Theory]
     [InlineData(-1)]
     [InlineData(int.MinValue)]

@@ -63,10 +63,11 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             context.Batch.AtEnd(
                 static state =>
                 {
-                    var (replicas, operation, timeoutMs) = ((ReplicaManager, ProduceOperation, int))state!;
-                    replicas.Run(operation, timeoutMs);
+                    var (handler, context, operation, timeoutMs) =
+                        ((ProduceHandler, RequestContext, ProduceOperation, int))state!;
+                    handler.Write(context, operation, timeoutMs);
                 },
-                (replicas, operation, produce.TimeoutMs));
+                (this, context, operation, produce.TimeoutMs));
         }
 
         if (operation.Appends.Count > 0)
@@ -121,12 +122,22 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             if (operation.Appends.Count > 0)
             {
                 operation.Start();
-                replicas.Run(operation, produce.TimeoutMs);
+                Write(context, operation, produce.TimeoutMs);
             }
         }
         finally
         {
             queued.SetResult();
+        }
+    }
+
+    private void Write(RequestContext context, ProduceOperation operation, int timeoutMs)
+    {
+        replicas.Run(operation, timeoutMs);
+        if (operation.IsWritten)
+        {
+            // The next receive reuses the buffer while it is in the CPU's cache, and slow followers hold no memory.
+            context.ReleaseRequest();
         }
     }
 

@@ -21,12 +21,12 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
 
     private readonly RequestBuffer _requests = new();
     private readonly FrameReader _frames = new(MaxResponseBytes, null);
+    private readonly ReceiveTurns _turns = new(time);
     private readonly CancellationTokenSource _closing = new();
     private NegotiatedVersions? _versions;
     private Socket? _socket;
     private TlsStream? _tls;
     private long? _replaceAtMs;
-    private int _immediateReceives;
 
     /// <summary>True after the handshake while no write is in progress. On the channel's strand.</summary>
     public bool IsWritable { get; set; }
@@ -104,6 +104,7 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
             {
                 (ReadOnlyMemory<byte> frame, IDisposable owner) = await NextFrameAsync();
                 channel.OnFrame(this, frame, owner);
+                _turns.EndTurn();
             }
         }
         catch (SocketException error)
@@ -209,7 +210,7 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
             }
 
             _frames.Advance(received);
-            if (NodeScheduler.ShouldYield(_frames, wasImmediate, ref _immediateReceives))
+            if (_turns.ShouldYield(_frames, wasImmediate))
             {
                 await Task.Yield();
             }

@@ -1,5 +1,4 @@
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Network;
 
@@ -9,11 +8,6 @@ namespace KRaftSharp.Broker.Network;
 internal sealed class NodeScheduler(
     TimeProvider time, Action<Action> start, int sharedThreads, int heavyThreads, PauseBudget? pauses = null)
 {
-    // 600 KiB saves a tenth of the CPU time for replicated 64 KB batches, but large writes then block socket threads.
-    private const int BulkBytes = 32 * 1024;
-    private const int HugeBytes = 2 * 1024 * 1024;
-    private const int MaxReceivesOnSocketThread = 8;
-    private const int MaxReceivesOnPoolThread = 64;
     private const int MaxLaneThreads = 4;
     private const long HeapBytesPerHeavyThread = 1024 * 1024 * 1024;
 
@@ -41,27 +35,6 @@ internal sealed class NodeScheduler(
 
     public static void RunInPool(Action action) =>
         ThreadPool.UnsafeQueueUserWorkItem(static action => action(), action, preferLocal: false);
-
-    /// <summary>Decides after each receive if the loop must yield its thread before it handles the frames.</summary>
-    /// <param name="wasImmediate">True when the receive did not have to wait.</param>
-    /// <param name="immediateReceives">The loop's count of such receives in a row.</param>
-    public static bool ShouldYield(FrameReader frames, bool wasImmediate, ref int immediateReceives)
-    {
-        bool isPool = CurrentLane == Lane.Pool;
-        if (!isPool && !wasImmediate && SynchronizationContext.Current is null)
-        {
-            // Outside the pool, only a thread that watches sockets completes a receive.
-            Strand.LimitTurnsOnCurrentThread(RunInPool);
-        }
-
-        immediateReceives = wasImmediate ? immediateReceives + 1 : 0;
-        bool yields = isPool
-            ? immediateReceives >= MaxReceivesOnPoolThread
-            : immediateReceives >= MaxReceivesOnSocketThread || frames.PendingBytes >= HugeBytes
-                || (frames.PendingBytes >= BulkBytes && frames.HasCompleteFrame());
-        immediateReceives = yields ? 0 : immediateReceives;
-        return yields;
-    }
 
     /// <summary>Returns one connection's way to the threads for TLS handshakes and SASL.</summary>
     public ThreadSwitch NewLoginSwitch()

@@ -25,6 +25,7 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly FrameReader _frames;
+    private readonly ReceiveTurns _turns;
     private readonly RequestPipeline _pipeline;
     private readonly ResponseSender _sender;
     private readonly RequestProcessor _processor;
@@ -33,7 +34,6 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
     private long _lastActiveMs;
     private long _requests;
     private TaskCompletionSource? _readResumed;
-    private int _immediateReceives;
     private bool _hasReservation;
     private volatile bool _wasLastProduce;
     private volatile bool _hasInputEnded;
@@ -55,6 +55,7 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
         _pipeline = new RequestPipeline(processor, context, this) { Scheduler = services.Scheduler };
         context.Memory = _memory = services.Memory.Open(CloseForMemory);
         _frames = new FrameReader(_maxFrameBytes, _memory);
+        _turns = new ReceiveTurns(_time);
         _sender = new ResponseSender(_stream, _memory, OnSent, OnSendFailed, processor.OnFatalError);
         _openedMs = _lastActiveMs = _time.MonotonicMs();
     }
@@ -189,7 +190,7 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
                 _memory.ReceivedBytes += received;
                 Volatile.Write(ref _lastActiveMs, _time.MonotonicMs());
                 _frames.Advance(received);
-                if (NodeScheduler.ShouldYield(_frames, wasImmediate, ref _immediateReceives))
+                if (_turns.ShouldYield(_frames, wasImmediate))
                 {
                     await Task.Yield();
                 }
@@ -203,6 +204,7 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
                 }
             }
 
+            _turns.EndTurn();
             if (_frames.Error != FrameError.None)
             {
                 BrokerLogMessages.FrameLengthRejected(

@@ -136,6 +136,7 @@ internal sealed class DiskFile : IStorageFile, IOsFile
         }
     }
 
+    // Threads of its own save only 4 % of the CPU time of flush.messages=1; fdatasync and fallocate save nothing.
     public ValueTask FlushAsync() => new(Task.Run(Flush));
 
     /// <exception cref="StorageException">It was closed and cannot be opened again.</exception>

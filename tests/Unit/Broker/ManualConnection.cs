@@ -32,8 +32,13 @@ internal sealed class ManualConnection : IResponseSink
     {
         using EncodedFrame frame = RequestFrame.Encode(request, version, _requests.Count, "test");
         _requests.Add((request.Key, version, onResponse));
-        _cluster.Post(bytes => _pipeline.Receive(((byte[])bytes!).AsMemory(sizeof(int))), frame.ToArray());
+        byte[] bytes = frame.ToArray();
+        HeldFrames++;
+        _cluster.Post(_ => _pipeline.Receive(bytes.AsMemory(sizeof(int)), new FrameOwner(this, bytes)), null);
     }
+
+    /// <summary>The number of requests whose bytes the node has not released.</summary>
+    public int HeldFrames { get; private set; }
 
     /// <summary>The number of sends that a socket would have made.</summary>
     public int Flushes { get; private set; }
@@ -50,6 +55,16 @@ internal sealed class ManualConnection : IResponseSink
     }
 
     void IResponseSink.CloseConnection() => IsClosed = true;
+
+    /// <summary>Overwrites a released frame, as the next receive would.</summary>
+    private sealed class FrameOwner(ManualConnection connection, byte[] bytes) : IDisposable
+    {
+        public void Dispose()
+        {
+            Array.Fill(bytes, byte.MaxValue);
+            connection.HeldFrames--;
+        }
+    }
 }
 
 /// <summary>A request in flight.</summary>

@@ -28,7 +28,10 @@ internal sealed class PartitionAppend(ProduceOperation operation, Partition part
     public long RequiredOffset { get; private set; }
 
     /// <summary>The result from the log. All offsets are -1 if no write was attempted.</summary>
-    public LogAppendResult Result => Volatile.Read(ref _isAppended) ? _result : NotAttempted;
+    public LogAppendResult Result => IsAppended ? _result : NotAttempted;
+
+    /// <summary>True after the write, also if it has failed.</summary>
+    public bool IsAppended => Volatile.Read(ref _isAppended);
 
     /// <summary>The error code, valid once <see cref="IsCompleted"/>.</summary>
     public ErrorCode Error { get; private set; }

@@ -22,6 +22,9 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
 
     public bool IsDone => Volatile.Read(ref _done) != 0;
 
+    /// <summary>True when no append needs the request's bytes any longer.</summary>
+    public bool IsWritten => _appends.TrueForAll(static append => append.IsAppended);
+
     /// <summary>Completes when every append is complete, or at the deadline.</summary>
     public Task Completion => _completion.Task;
 

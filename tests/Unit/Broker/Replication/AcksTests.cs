@@ -1,4 +1,5 @@
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication;
 
@@ -17,6 +18,34 @@ public sealed class AcksTests
 
         _cluster.ResumeReplication(3);
         Assert.Equal(ErrorCode.None, produce.Result().ErrorCode);
+    }
+
+    [Fact]
+    public void AcksAll_WaitingForAFollower_HoldsNoReceiveBuffer()
+    {
+        _cluster.PauseReplication(3);
+        ManualConnection connection = _cluster.Connect();
+        var produce = connection.Produce();
+        Assert.Null(produce.Response);
+        Assert.Equal(0, connection.HeldFrames);
+
+        _cluster.ResumeReplication(3);
+        Assert.Equal(ErrorCode.None, produce.Result().ErrorCode);
+    }
+
+    [Fact]
+    public void Produce_PartitionIsBusy_HoldsItsBufferUntilItIsWritten()
+    {
+        ManualConnection connection = _cluster.Connect();
+        Pending<ProduceResponse>? produce = null;
+        _cluster.Nodes[1].Replicas!.Partitions.Single().Post(() =>
+        {
+            produce = connection.Produce();
+            Assert.Equal(1, connection.HeldFrames);
+        });
+        _cluster.Advance(20);
+
+        Assert.Equal((ErrorCode.None, 0), (produce!.Result().ErrorCode, connection.HeldFrames));
     }
 
     [Fact]

@@ -1,0 +1,79 @@
+using System.Buffers.Binary;
+using KRaftSharp.Broker.Network;
+
+namespace KRaftSharp.Tests.Unit.Broker.Network;
+
+/// <summary>When a socket thread handles a frame itself, and when it leaves the frame to the pool.</summary>
+public sealed class ReceiveTurnsTests
+{
+    private const int Small = 1000;
+    private const int Bulk = 64 * 1024;
+
+    private readonly ManualTime _time = new();
+
+    [Theory]
+    [InlineData(Small, true)]
+    [InlineData(Bulk, true)]
+    [InlineData(512 * 1024, false)]
+    public Task Frame_BySize_StaysOrLeaves(int bytes, bool stays) =>
+        OnSocketThread(() => Assert.Equal(stays, Stays(bytes)));
+
+    [Fact]
+    public Task BulkFrames_AreQuickButForSinglePauses_Stay() => OnSocketThread(() =>
+        Assert.All(Enumerable.Range(0, 200), turn => Assert.True(Stays(Bulk, turnMs: turn % 20 == 0 ? 15 : 0))));
+
+    [Theory]
+    [InlineData(200, 1)] // a stalled disk
+    [InlineData(8, 3)] // recompression
+    public Task BulkFrames_AreSlow_LeaveForASecond(int turnMs, int turns) => OnSocketThread(() =>
+    {
+        Assert.Equal(turns, Enumerable.Range(0, 100).Count(_ => Stays(Bulk, turnMs)));
+        Assert.True(Stays(Small));
+        Assert.Equal(1, RestSeconds());
+    });
+
+    [Fact]
+    public Task BulkFrames_StaySlow_LeaveForLongerUntilThatEnds() => OnSocketThread(() =>
+    {
+        Assert.Equal([1, 2, 4, 8, 16, 32, 64, 64], Enumerable.Range(0, 8).Select(_ => RestAfterAStall()).ToList());
+        _time.Advance(64_000);
+        Assert.Equal(1, RestAfterAStall());
+    });
+
+    private static Task OnSocketThread(Action test) =>
+        Task.Factory.StartNew(test, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private int RestAfterAStall()
+    {
+        Assert.True(Stays(Bulk, turnMs: 200));
+        return RestSeconds();
+    }
+
+    private int RestSeconds()
+    {
+        int seconds = 0;
+        for (; seconds < 1000 && !Stays(Bulk); seconds++)
+        {
+            _time.Advance(1000);
+        }
+
+        return seconds;
+    }
+
+    /// <summary>Receives a frame on a new connection. If it stays, handling it takes this time.</summary>
+    private bool Stays(int bytes, int turnMs = 0)
+    {
+        using FrameReader frames = new(int.MaxValue, budget: null);
+        BinaryPrimitives.WriteInt32BigEndian(frames.GetReceiveBuffer().Span, bytes - sizeof(int));
+        while (!frames.HasCompleteFrame())
+        {
+            frames.Advance(Math.Min(frames.GetReceiveBuffer().Length, bytes - frames.PendingBytes));
+        }
+
+        ReceiveTurns turns = new(_time);
+        bool stays = !turns.ShouldYield(frames, wasImmediate: false);
+        _time.Advance(stays ? turnMs : 0);
+        turns.EndTurn();
+        return stays;
+    }
+}

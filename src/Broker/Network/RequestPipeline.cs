@@ -28,7 +28,7 @@ public sealed class RequestPipeline
     private bool _hasInputEnded;
     private int _running;
     private bool _onlyOverlappingRun;
-    private bool _pumpIsPosted;
+    private int _postedCompletions;
     private bool _needsFlush;
     private bool _isClosed;
     private int _backlog;
@@ -91,15 +91,17 @@ public sealed class RequestPipeline
         Pump();
     });
 
-    internal void Completed(PendingRequest request) => _strand.Post(
-        static (pipeline, request) => ((RequestPipeline)pipeline!).OnCompleted((PendingRequest)request!),
-        this, request);
+    internal void Post(Action callback) => _strand.Post(callback);
 
-    private void Pump()
+    internal void Completed(PendingRequest request)
     {
-        _pumpIsPosted = false;
-        Pump(Scheduler is null ? Lane.Paced : NodeScheduler.CurrentLane);
+        Interlocked.Increment(ref _postedCompletions);
+        _strand.Post(
+            static (pipeline, request) => ((RequestPipeline)pipeline!).OnCompleted((PendingRequest)request!),
+            this, request);
     }
+
+    private void Pump() => Pump(Scheduler is null ? Lane.Paced : NodeScheduler.CurrentLane);
 
     private void Pump(Lane current)
     {
@@ -282,12 +284,12 @@ public sealed class RequestPipeline
 
     private void OnCompleted(PendingRequest request)
     {
+        // Only the last of the queued completions sends, so that their responses share one send.
+        bool isLast = Interlocked.Decrement(ref _postedCompletions) == 0;
         Finish(request);
-        if (!_pumpIsPosted)
+        if (isLast)
         {
-            // Post after the queued completions, so that their responses share one send.
-            _pumpIsPosted = true;
-            Resume();
+            Pump();
         }
     }
 

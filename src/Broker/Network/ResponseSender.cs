@@ -1,34 +1,28 @@
-using KRaftSharp.Protocol.Scheduling;
-
 namespace KRaftSharp.Broker.Network;
 
-/// <summary>Sends the responses of one connection. All that are waiting leave in one send. Thread-safe.</summary>
+/// <summary>Sends the responses of one connection. All that are waiting leave in one send.</summary>
+/// <param name="post">Runs a callback on the connection's strand, which owns this object.</param>
 internal sealed class ResponseSender(
-    IConnectionStream stream, ConnectionMemory memory, Action sent, Action<Exception> failed,
-    Action<Exception>? onFatalError)
+    IConnectionStream stream, ConnectionMemory memory, Action<Action> post, Action sent, Action<Exception> failed)
 {
-    private readonly Strand _strand = new() { OnFatalError = onFatalError };
     private readonly List<OutgoingResponse> _waiting = [];
     private readonly List<OutgoingResponse> _sending = [];
     private readonly List<ReadOnlyMemory<byte>> _segments = [];
     private long _unsentBytes;
     private bool _isSending;
 
+    /// <summary>The size of the responses that are waiting or being sent. Thread-safe.</summary>
     public long UnsentBytes => Volatile.Read(ref _unsentBytes);
 
     public void Add(OutgoingResponse response)
     {
         Interlocked.Add(ref _unsentBytes, response.Frame.Length);
         memory.Add(response.HeapBytes);
-        _strand.Post(
-            static (sender, response) => ((ResponseSender)sender!)._waiting.Add((OutgoingResponse)response!), this,
-            response);
+        _waiting.Add(response);
     }
 
     /// <summary>Sends the added responses, or drops them if the connection is closed.</summary>
-    public void Flush() => _strand.Post(static (sender, _) => ((ResponseSender)sender!).SendWaiting(), this, null);
-
-    private void SendWaiting()
+    public void Flush()
     {
         while (!_isSending && _waiting.Count > 0)
         {
@@ -53,7 +47,7 @@ internal sealed class ResponseSender(
             {
                 _isSending = true;
                 Task task = send.AsTask();
-                task.GetAwaiter().UnsafeOnCompleted(() => _strand.Post(() => OnSent(task.Exception?.InnerException)));
+                task.GetAwaiter().UnsafeOnCompleted(() => post(() => OnSent(task.Exception?.InnerException)));
                 return;
             }
 
@@ -70,7 +64,7 @@ internal sealed class ResponseSender(
         }
 
         OnSent();
-        SendWaiting();
+        Flush();
     }
 
     private void OnSent()

@@ -56,7 +56,7 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
         context.Memory = _memory = services.Memory.Open(CloseForMemory);
         _frames = new FrameReader(_maxFrameBytes, _memory);
         _turns = new ReceiveTurns(_time);
-        _sender = new ResponseSender(_stream, _memory, OnSent, OnSendFailed, processor.OnFatalError);
+        _sender = new ResponseSender(_stream, _memory, _pipeline.Post, OnSent, OnSendFailed);
         _openedMs = _lastActiveMs = _time.MonotonicMs();
     }
 
@@ -135,7 +135,7 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
             _login?.Dispose();
             _frames.Dispose();
             _pipeline.Close();
-            _sender.Flush();
+            _pipeline.Post(_sender.Flush);
         }
     }
 

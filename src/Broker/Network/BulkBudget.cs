@@ -5,7 +5,7 @@ namespace KRaftSharp.Broker.Network;
 /// meanwhile, so it rests when such turns are slow: the disk stalls, or batches are compressed again.</remarks>
 internal sealed class BulkBudget
 {
-    private const long MinRestMs = 1000;
+    private const long RestPerDebt = 50;
     private const long MaxRestMs = 64_000;
 
     private static readonly TimeSpan TimePerTurn = TimeSpan.FromMilliseconds(1);
@@ -27,7 +27,8 @@ internal sealed class BulkBudget
         {
             // Each new attempt delays other connections again, so a lasting cause lengthens the rest.
             bool isLasting = nowMs < _restsUntilMs + _restMs;
-            _restMs = isLasting ? Math.Min(2 * _restMs, MaxRestMs) : MinRestMs;
+            long restMs = Math.Max(RestPerDebt * (long)_debt.TotalMilliseconds, isLasting ? 2 * _restMs : 0);
+            _restMs = Math.Min(restMs, MaxRestMs);
             (_debt, _restsUntilMs) = (TimeSpan.Zero, nowMs + _restMs);
         }
     }

@@ -23,21 +23,21 @@ public sealed class ReceiveTurnsTests
         Assert.All(Enumerable.Range(0, 200), turn => Assert.True(Stays(Bulk, turnMs: turn % 20 == 0 ? 15 : 0))));
 
     [Theory]
-    [InlineData(200, 1)] // a stalled disk
-    [InlineData(8, 3)] // recompression
-    public Task BulkFrames_AreSlow_LeaveForASecond(int turnMs, int turns) => OnSocketThread(() =>
+    [InlineData(201, 1, 10)] // a stalled disk
+    [InlineData(11, 3, 2)] // recompression
+    public Task BulkFrames_AreSlow_LeaveForFiftyTimesTheDelay(int turnMs, int turns, int seconds) => OnSocketThread(() =>
     {
         Assert.Equal(turns, Enumerable.Range(0, 100).Count(_ => Stays(Bulk, turnMs)));
         Assert.True(Stays(Small));
-        Assert.Equal(1, RestSeconds());
+        Assert.Equal(seconds, RestSeconds());
     });
 
     [Fact]
     public Task BulkFrames_StaySlow_LeaveForLongerUntilThatEnds() => OnSocketThread(() =>
     {
-        Assert.Equal([1, 2, 4, 8, 16, 32, 64, 64], Enumerable.Range(0, 8).Select(_ => RestAfterAStall()).ToList());
+        Assert.Equal([2, 4, 8, 16, 32, 64, 64], Enumerable.Range(0, 7).Select(_ => RestAfterAStall()).ToList());
         _time.Advance(64_000);
-        Assert.Equal(1, RestAfterAStall());
+        Assert.Equal(2, RestAfterAStall());
     });
 
     private static Task OnSocketThread(Action test) =>
@@ -45,7 +45,7 @@ public sealed class ReceiveTurnsTests
 
     private int RestAfterAStall()
     {
-        Assert.True(Stays(Bulk, turnMs: 200));
+        Assert.True(Stays(Bulk, turnMs: 41));
         return RestSeconds();
     }
 

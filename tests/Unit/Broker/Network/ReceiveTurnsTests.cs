@@ -25,7 +25,7 @@ public sealed class ReceiveTurnsTests
     [Theory]
     [InlineData(201, 1, 10)] // a stalled disk
     [InlineData(11, 3, 2)] // recompression
-    public Task BulkFrames_AreSlow_LeaveForFiftyTimesTheDelay(int turnMs, int turns, int seconds) => OnSocketThread(() =>
+    public Task BulkFrames_AreSlow_LeaveFiftyTimesAsLong(int turnMs, int turns, int seconds) => OnSocketThread(() =>
     {
         Assert.Equal(turns, Enumerable.Range(0, 100).Count(_ => Stays(Bulk, turnMs)));
         Assert.True(Stays(Small));

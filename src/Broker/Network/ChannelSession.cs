@@ -25,6 +25,7 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
     private readonly CancellationTokenSource _closing = new();
     private NegotiatedVersions? _versions;
     private Socket? _socket;
+    private SocketStream? _plain;
     private TlsStream? _tls;
     private long? _replaceAtMs;
 
@@ -96,8 +97,9 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
             using Socket socket = _socket = await dialer.DialAsync(limit.Token);
             using CancellationTokenRegistration abort = _closing.Token.Register(socket.Dispose);
             socket.Blocking = false;
+            _plain = new SocketStream(socket, channel.Watch);
             _versions = channel.Security is { } security
-                ? await LogInAsync(security, socket)
+                ? await LogInAsync(security)
                 : await NegotiatedVersions.RequestAsync(ApiVersionsVersion, ExchangeAsync);
             channel.OnWritable(this, isNew: true);
             while (true)
@@ -123,11 +125,12 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
         finally
         {
             _tls?.Dispose();
+            _plain?.Dispose();
             _frames.Dispose();
         }
     }
 
-    private async Task<NegotiatedVersions> LogInAsync(IPeerSecurity security, Socket socket)
+    private async Task<NegotiatedVersions> LogInAsync(IPeerSecurity security)
     {
         ThreadSwitch pool = new(NodeScheduler.RunInPool);
         long lastSentMs = 0;
@@ -136,7 +139,7 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
             await pool;
             if (security.UsesTls)
             {
-                _tls = new TlsStream(new SocketStream(socket), isServer: false);
+                _tls = new TlsStream(_plain!, isServer: false);
                 _tls.Transport.AfterReceive = _ => pool;
                 await security.ConnectTlsAsync(_tls.Ssl, channel.Target.Host, _closing.Token);
                 _tls.Transport.AfterReceive = null;
@@ -201,7 +204,7 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
 
             ValueTask<int> receive = _tls is not null
                 ? _tls.ReceiveAsync(_frames.GetReceiveBuffer())
-                : _socket!.ReceiveAsync(_frames.GetReceiveBuffer(), SocketFlags.None);
+                : _plain!.ReceiveAsync(_frames.GetReceiveBuffer());
             bool wasImmediate = receive.IsCompleted;
             int received = await receive;
             if (received == 0)

@@ -42,6 +42,8 @@ internal sealed class PeerSocketChannel : IRpcChannel
 
     public IPeerSecurity? Security { get; init; }
 
+    public SocketWatch? Watch { get; init; }
+
     /// <inheritdoc/>
     public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
     {

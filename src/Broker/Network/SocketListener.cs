@@ -172,8 +172,8 @@ internal sealed class SocketListener : IAsyncDisposable
             ClientPort = port,
             Protocol = _logins?.Security.Protocol ?? ListenerProtocol.Plaintext,
         };
-        SocketConnection connection = new(
-            _services.WrapStream(new SocketStream(socket)), _listener.Processor, context, _services, _logins);
+        IConnectionStream stream = _services.WrapStream(new SocketStream(socket, _services.Watch));
+        SocketConnection connection = new(stream, _listener.Processor, context, _services, _logins);
         _connections[context.Id] = (connection, Task.CompletedTask);
         Task run = RunAsync(connection, address);
         if (!run.IsCompleted)

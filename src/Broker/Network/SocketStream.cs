@@ -6,12 +6,14 @@ namespace KRaftSharp.Broker.Network;
 
 /// <summary>A plain TCP stream. Copies small segments into one send, gathers large ones, and uses sendfile for
 /// files.</summary>
-internal sealed class SocketStream(Socket socket) : IConnectionStream
+internal sealed class SocketStream(Socket socket, SocketWatch? watch = null) : IConnectionStream
 {
     private const int CopiedBytes = 32 * 1024;
 
+    private readonly WatchedSocket? _watched = watch?.Add(socket);
+
     public ValueTask<int> ReceiveAsync(Memory<byte> buffer) =>
-        socket.ReceiveAsync(buffer, SocketFlags.None, CancellationToken.None);
+        _watched?.ReceiveAsync(buffer) ?? socket.ReceiveAsync(buffer, SocketFlags.None, CancellationToken.None);
 
     public ValueTask SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> segments)
     {

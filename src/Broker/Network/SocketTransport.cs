@@ -9,7 +9,10 @@ public sealed class SocketTransport(string clientId, TimeProvider time, ILogger 
     /// <summary>Null for plaintext.</summary>
     internal IPeerSecurity? Security { get; init; }
 
+    /// <summary>Null for connections to brokers.</summary>
+    internal SocketWatch? Watch { get; init; }
+
     /// <inheritdoc/>
     public IRpcChannel Open(PeerEndpoint target, string purpose) =>
-        new PeerSocketChannel(target, purpose, clientId, time, logger) { Security = Security };
+        new PeerSocketChannel(target, purpose, clientId, time, logger) { Security = Security, Watch = Watch };
 }

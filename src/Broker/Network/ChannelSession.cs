@@ -213,7 +213,7 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
             }
 
             _frames.Advance(received);
-            if (_turns.ShouldYield(_frames, wasImmediate))
+            if (_turns.ShouldYield(_frames, wasImmediate, hasRecords: channel.AwaitsRecords))
             {
                 await Task.Yield();
             }

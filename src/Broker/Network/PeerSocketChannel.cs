@@ -22,6 +22,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
     private ChannelSession? _session;
     private long _timerDueMs = long.MaxValue;
     private int _lastCorrelationId;
+    private volatile bool _awaitsRecords;
     private bool _isDisposed;
 
     public PeerSocketChannel(PeerEndpoint target, string purpose, string clientId, TimeProvider time, ILogger logger)
@@ -43,6 +44,9 @@ internal sealed class PeerSocketChannel : IRpcChannel
     public IPeerSecurity? Security { get; init; }
 
     public SocketWatch? Watch { get; init; }
+
+    /// <summary>True if the last request was a fetch. Thread-safe.</summary>
+    public bool AwaitsRecords => _awaitsRecords;
 
     /// <inheritdoc/>
     public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
@@ -125,6 +129,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
             return;
         }
 
+        _awaitsRecords = call.Key == ApiKey.Fetch;
         _unsent.Enqueue(call);
         ArmTimer(call.DeadlineMs);
         Transmit();

@@ -18,7 +18,8 @@ internal sealed class ReceiveTurns(TimeProvider time)
 
     /// <summary>Decides after each receive if the loop must yield its thread before it handles the frames.</summary>
     /// <param name="wasImmediate">True when the receive did not have to wait.</param>
-    public bool ShouldYield(FrameReader frames, bool wasImmediate)
+    /// <param name="hasRecords">False for a frame whose bytes are elements, which cost far more to decode.</param>
+    public bool ShouldYield(FrameReader frames, bool wasImmediate, bool hasRecords)
     {
         bool isPool = NodeScheduler.CurrentLane == Lane.Pool;
         if (!isPool && !wasImmediate && SynchronizationContext.Current is null)
@@ -30,7 +31,7 @@ internal sealed class ReceiveTurns(TimeProvider time)
         _immediateReceives = wasImmediate ? _immediateReceives + 1 : 0;
         bool yields = isPool
             ? _immediateReceives >= MaxReceivesOnPoolThread
-            : _immediateReceives >= MaxReceivesOnSocketThread || !TryStay(frames);
+            : _immediateReceives >= MaxReceivesOnSocketThread || !TryStay(frames, hasRecords);
         _immediateReceives = yields ? 0 : _immediateReceives;
         return yields;
     }
@@ -45,14 +46,14 @@ internal sealed class ReceiveTurns(TimeProvider time)
         }
     }
 
-    private bool TryStay(FrameReader frames)
+    private bool TryStay(FrameReader frames, bool hasRecords)
     {
         if (frames.PendingBytes < BulkBytes || !frames.HasCompleteFrame())
         {
             return frames.PendingBytes < HugeBytes;
         }
 
-        bool stays = frames.PendingBytes < PoolBytes && Budget.Value!.Allows(time.MonotonicMs());
+        bool stays = hasRecords && frames.PendingBytes < PoolBytes && Budget.Value!.Allows(time.MonotonicMs());
         _bulkStart = stays ? time.GetTimestamp() : null;
         return stays;
     }

@@ -190,7 +190,7 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
                 _memory.ReceivedBytes += received;
                 Volatile.Write(ref _lastActiveMs, _time.MonotonicMs());
                 _frames.Advance(received);
-                if (_turns.ShouldYield(_frames, wasImmediate))
+                if (_turns.ShouldYield(_frames, wasImmediate, _frames.PendingApiKey == (short)ApiKey.Produce))
                 {
                     await Task.Yield();
                 }

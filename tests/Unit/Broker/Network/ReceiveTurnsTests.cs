@@ -12,11 +12,12 @@ public sealed class ReceiveTurnsTests
     private readonly ManualTime _time = new();
 
     [Theory]
-    [InlineData(Small, true)]
-    [InlineData(Bulk, true)]
-    [InlineData(512 * 1024, false)]
-    public Task Frame_BySize_StaysOrLeaves(int bytes, bool stays) =>
-        OnSocketThread(() => Assert.Equal(stays, Stays(bytes)));
+    [InlineData(Small, false, true)]
+    [InlineData(Bulk, false, false)]
+    [InlineData(Bulk, true, true)]
+    [InlineData(512 * 1024, true, false)]
+    public Task Frame_BySizeAndKind_StaysOrLeaves(int bytes, bool hasRecords, bool stays) =>
+        OnSocketThread(() => Assert.Equal(stays, Stays(bytes, hasRecords: hasRecords)));
 
     [Fact]
     public Task BulkFrames_AreQuickButForSinglePauses_Stay() => OnSocketThread(() =>
@@ -61,7 +62,7 @@ public sealed class ReceiveTurnsTests
     }
 
     /// <summary>Receives a frame on a new connection. If it stays, handling it takes this time.</summary>
-    private bool Stays(int bytes, int turnMs = 0)
+    private bool Stays(int bytes, int turnMs = 0, bool hasRecords = true)
     {
         using FrameReader frames = new(int.MaxValue, budget: null);
         BinaryPrimitives.WriteInt32BigEndian(frames.GetReceiveBuffer().Span, bytes - sizeof(int));
@@ -71,7 +72,7 @@ public sealed class ReceiveTurnsTests
         }
 
         ReceiveTurns turns = new(_time);
-        bool stays = !turns.ShouldYield(frames, wasImmediate: false);
+        bool stays = !turns.ShouldYield(frames, wasImmediate: false, hasRecords);
         _time.Advance(stays ? turnMs : 0);
         turns.EndTurn();
         return stays;

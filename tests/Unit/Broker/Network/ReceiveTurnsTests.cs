@@ -3,7 +3,7 @@ using KRaftSharp.Broker.Network;
 
 namespace KRaftSharp.Tests.Unit.Broker.Network;
 
-/// <summary>When a socket thread handles a frame itself, and when it leaves the frame to the pool.</summary>
+/// <summary>The rules by which a socket thread handles a frame itself or leaves it to the pool.</summary>
 public sealed class ReceiveTurnsTests
 {
     private const int Small = 1000;

@@ -5,6 +5,7 @@
 #     --durable          sets log.flush.interval.messages=1, and also measures this checkout without it
 #     --rate N           measures the latency of N single records per second instead; "least" is the fsync alone
 # Records have 1,000 bytes, with acks=all and a replica on each node. Batches below 16 KB get a tenth of the data.
+# "least" is one copy in C. With three nodes, "replicated" is the whole job in C, without Kafka's protocol.
 # Prints the median and the range of the rounds.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -26,6 +27,8 @@ command -v cc >/dev/null || fail "a C compiler (cc) is missing"
 [ -z "$against" ] || [ -x "$against/scripts/cluster.sh" ] || fail "$against is not a checkout of KRaftSharp"
 [ -z "$rate" ] || batches=1100 mb=10 keys='ack_p50_ms ack_p99_ms cpu_s_per_gb'
 sides+=(${against:+other} ${durable:+unflushed})
+programs=(least)
+[ "$nodes$rate" != 3 ] || programs+=(replicated ${durable:+replicated-unflushed})
 
 port_base() { case $1 in ours) echo "$port" ;; other) echo $((port + 200)) ;; *) echo $((port + 400)) ;; esac; }
 
@@ -34,7 +37,10 @@ measure() { # measure NAME BATCH -> JSON
   # A virtual machine pays for its first use of a page. Pages that were just freed spare every side that cost.
   dd if=/dev/zero of="$data/pages" bs=1M count=$((size * nodes)) status=none
   rm "$data/pages"
-  if [ "$1" = least ]; then "$data/least" "$data/pages" "$2" "$size" $durable; return; fi
+  case $1 in
+    least | replicated) "$data/$1" "$data/pages" "$2" "$size" $durable; return ;;
+    replicated-unflushed) "$data/replicated" "$data/pages" "$2" "$size"; return ;;
+  esac
   what=(produce --batch "$2" --mb "$size")
   [ -z "$rate" ] || what=(latency --rate "$rate" --seconds 3 --warmup 1)
   load "${what[@]}" --servers "$(addresses "$1" "$nodes")" --topic cost --replicas "$nodes" --record 1000 \
@@ -44,7 +50,7 @@ measure() { # measure NAME BATCH -> JSON
 build_benchmarks
 make_sides cost
 trap remove_sides EXIT
-cc -O2 -march=native "$root/benchmarks/Least/least.c" -o "$data/least"
+for name in "${programs[@]:0:2}"; do cc -O2 -march=native "$root/benchmarks/Least/$name.c" -o "$data/$name"; done
 for name in "${sides[@]}"; do
   checkout=$root config=${durable:+log.flush.interval.messages=1}
   case $name in other) checkout=$against ;; unflushed) config='' ;; esac
@@ -56,9 +62,9 @@ echo "$(processor), load $(cut -d' ' -f1 /proc/loadavg), $nodes nodes"
 printf '\n| batch | side | %s |\n|---|---|%s\n' "${keys// / | }" "$(for _ in $keys; do printf '%s' '---|'; done)"
 for batch in $batches; do
   for _ in $(seq $((warmup + rounds))); do
-    for name in least "${sides[@]}"; do measure "$name" "$batch" >>"$data/$name.json"; done
+    for name in "${programs[@]}" "${sides[@]}"; do measure "$name" "$batch" >>"$data/$name.json"; done
   done
-  for name in least "${sides[@]}"; do
+  for name in "${programs[@]}" "${sides[@]}"; do
     echo "| $batch | $name |$(for key in $keys; do summary "$name" "$key" "$rounds"; done)"
   done
 done

@@ -60,6 +60,8 @@ public sealed class KafkaServer : IAsyncDisposable
             ControllerTransport = _monitor,
             PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
             GcPauseMs = new GcPauses().NextMs,
+            // A GUID comes from the system's secure generator too, and does not load OpenSSL.
+            HashSecret = BitConverter.ToUInt128(Guid.NewGuid().ToByteArray()),
             CheckStores = Security.Renewal.Check,
             NewConfigSources = static () => new LimitedSources(),
             OnFatalError = onFatalError,

@@ -23,6 +23,7 @@ internal sealed class CleanerPart : IMetadataSubscriber
                 static partition => new CleanerTarget(partition.Log, partition.Post)),
             WriteCheckpoint = directories.Logs.WriteCleanerCheckpoint,
             Options = OptionsOf(ConfigsImage.Empty),
+            HashSecret = core.Environment.HashSecret,
             Cleaned = stats => BrokerLogMessages.LogCleaned(
                 logger, stats.Partition, stats.EndOffset, stats.BytesRead, stats.BytesWritten, stats.DurationMs),
             Uncleanable = (log, reason) => BrokerLogMessages.LogUncleanable(logger, log.TopicPartition, reason),

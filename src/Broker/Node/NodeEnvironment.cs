@@ -21,6 +21,9 @@ public sealed record NodeEnvironment(
     /// <summary>Returns the recent or expected pause for garbage collection.</summary>
     internal Func<long> GcPauseMs { get; init; } = static () => 0;
 
+    /// <summary>A random value for keyed hashes. Unlike <see cref="Random"/>, clients cannot predict it.</summary>
+    internal UInt128 HashSecret { get; init; }
+
     /// <summary>Null where there is no TLS.</summary>
     internal StoreCheck? CheckStores { get; init; }
 

@@ -1,19 +1,19 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
 
 namespace KRaftSharp.Log.Cleaning;
 
 /// <summary>A bounded hash table from each key to its latest offset. Not thread-safe.</summary>
-/// <remarks>Stores only 16 bytes of each key's SHA-256, so every entry takes 24 bytes. A collision would lose a record,
-/// but constructing one is impractical.</remarks>
-internal sealed class KeyOffsetMap
+/// <remarks>Stores only a 16-byte hash of each key, so every entry takes 24 bytes. A collision would lose a record.
+/// </remarks>
+/// <param name="secret">Keeps clients from constructing a collision.</param>
+internal sealed class KeyOffsetMap(UInt128 secret = default)
 {
     public const int EntrySize = HashSize + sizeof(long);
 
     private const int HashSize = 16;
     private const int FirstSlots = 1024;
 
-    private readonly byte[] _hash = new byte[SHA256.HashSizeInBytes];
+    private readonly byte[] _hash = new byte[HashSize];
     private byte[] _table = [];
     private int _slots;
     private int _maxSlots;
@@ -88,8 +88,8 @@ internal sealed class KeyOffsetMap
 
     private ReadOnlySpan<byte> HashOf(ReadOnlySpan<byte> key)
     {
-        SHA256.HashData(key, _hash);
-        return _hash.AsSpan(0, HashSize);
+        BinaryPrimitives.WriteUInt128LittleEndian(_hash, SipHash.Of(key, secret));
+        return _hash;
     }
 
     /// <summary>Returns the entry for a hash, or the free slot to insert it into.</summary>

@@ -104,7 +104,7 @@ public sealed class LogCleaner
     {
         // Leave the caller's thread.
         await worker.Pacer.WaitAsync(TimeSpan.Zero);
-        var map = new KeyOffsetMap();
+        var map = new KeyOffsetMap(_services.HashSecret);
         while (!worker.Pacer.IsStopped && !TryLeave(worker))
         {
             CleanerOptions options = Options;

@@ -15,6 +15,9 @@ public sealed record LogCleanerServices
 
     public CleanerOptions Options { get; init; } = new();
 
+    /// <summary>The secret for the hashes of record keys. It is never stored, and no result depends on it.</summary>
+    public UInt128 HashSecret { get; init; }
+
     /// <summary>Called after each completed cleaning.</summary>
     public Action<CleaningStats>? Cleaned { get; init; }
 

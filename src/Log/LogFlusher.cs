@@ -9,6 +9,9 @@ internal sealed class LogFlusher(LogState log)
     private Task _flush = Task.CompletedTask;
     private long _lastFlushMs = log.NowMs();
 
+    /// <summary>True until a flush has covered partition.metadata and the directory's own name.</summary>
+    public bool IsIdentityDirty { get; set; } = true;
+
     /// <summary>The last flush that was started.</summary>
     public Task Pending => _flush;
 
@@ -59,7 +62,9 @@ internal sealed class LogFlusher(LogState log)
         }
 
         var work = new FlushWork(
-            dirty, aborted, epochs, log.Segments.IsDirectoryDirty, log.EndOffset, log.Recovery.Truncations);
+            dirty, aborted, epochs, log.Segments.IsDirectoryDirty, IsIdentityDirty, log.EndOffset,
+            log.Recovery.Truncations);
+        IsIdentityDirty &= !log.Segments.IsDirectoryDirty;
         log.Segments.IsDirectoryDirty = false;
         return _flush = RunFlushAsync(_flush, work);
     }
@@ -85,7 +90,7 @@ internal sealed class LogFlusher(LogState log)
 
             if (work.IsDirectoryDirty && !log.IsClosed)
             {
-                SyncNames(log.Directory);
+                SyncNames(log.Directory, work.IsIdentityDirty);
             }
 
             log.Recovery.Advance(work.EndOffset, work.Truncations);
@@ -120,16 +125,16 @@ internal sealed class LogFlusher(LogState log)
     {
         if (log.Segments.IsDirectoryDirty)
         {
-            SyncNames(log.Directory);
+            SyncNames(log.Directory, withIdentity: true); // a flush in progress may not have reached it
             log.Segments.IsDirectoryDirty = false;
         }
     }
 
-    /// <summary>Flushes partition.metadata, the directory and its parent.</summary>
-    private void SyncNames(string directory)
+    /// <param name="withIdentity">True to flush also partition.metadata and the parent directory.</param>
+    private void SyncNames(string directory, bool withIdentity)
     {
         string metadata = SegmentFiles.Path(directory, SegmentFiles.PartitionMetadata);
-        if (log.OpenOptions.Storage.FileExists(metadata))
+        if (withIdentity && log.OpenOptions.Storage.FileExists(metadata))
         {
             using IStorageFile file = log.OpenOptions.Storage.Open(metadata, StorageOpenMode.Existing);
             file.Flush();
@@ -137,7 +142,7 @@ internal sealed class LogFlusher(LogState log)
 
         log.OpenOptions.Storage.SyncDirectory(directory);
         int slash = directory.LastIndexOf('/');
-        if (slash > 0)
+        if (withIdentity && slash > 0)
         {
             log.OpenOptions.Storage.SyncDirectory(directory[..slash]);
         }
@@ -149,6 +154,7 @@ internal sealed class LogFlusher(LogState log)
         List<(LogSegment Segment, byte[] Bytes)>? Aborted,
         byte[]? Epochs,
         bool IsDirectoryDirty,
+        bool IsIdentityDirty,
         long EndOffset,
         int Truncations);
 }

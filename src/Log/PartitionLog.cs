@@ -265,6 +265,7 @@ public sealed class PartitionLog : IDisposable
     internal void AdoptTopicId(Uuid topicId)
     {
         TopicId = topicId;
+        _flusher.IsIdentityDirty = true;
         _state.Segments.IsDirectoryDirty = true;
     }
 

@@ -300,6 +300,10 @@ internal sealed class DiskFile : IStorageFile, IOsFile
         }
     }
 
-    internal static SafeFileHandle OpenHandle(string path, FileMode mode, FileAccess access) =>
-        File.OpenHandle(path, mode, access, FileShare.ReadWrite | FileShare.Delete);
+    internal static SafeFileHandle OpenHandle(string path, FileMode mode, FileAccess access)
+    {
+        // FileMode.Create truncates even a new file, and ext4 then starts to write the file out when it is closed.
+        FileMode used = mode == FileMode.Create && !File.Exists(path) ? FileMode.OpenOrCreate : mode;
+        return File.OpenHandle(path, used, access, FileShare.ReadWrite | FileShare.Delete);
+    }
 }

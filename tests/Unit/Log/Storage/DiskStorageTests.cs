@@ -26,6 +26,22 @@ public sealed class DiskStorageTests : IDisposable
     }
 
     [LinuxFact]
+    public async Task Flush_AfterARoll_CoversPartitionMetadataOnlyIfItIsNew()
+    {
+        using PartitionLog log = _fixture.Open();
+        await log.FlushAsync();
+        File.CreateSymbolicLink($"{_fixture.LogPath}/partition.metadata", "/dev/null"); // fails every flush
+
+        log.AppendAsLeader(_fixture.Batch(), leaderEpoch: 0);
+        log.Roll();
+        await log.FlushAsync();
+        Assert.Equal(1, log.RecoveryPoint);
+
+        log.AdoptTopicId(new Uuid(3, 4));
+        await Assert.ThrowsAsync<StorageException>(() => log.FlushAsync().AsTask());
+    }
+
+    [LinuxFact]
     [SupportedOSPlatform("linux")]
     public void Lock_AndTheRecordLockOfKafka_ExcludeEachOther()
     {

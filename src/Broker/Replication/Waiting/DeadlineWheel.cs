@@ -1,10 +1,12 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Waiting;
 
 /// <summary>A timing wheel for the deadlines of parked requests. Its single timer runs only when needed.</summary>
-/// <remarks>Deadlines are rounded up to <see cref="SlotMs"/>. Completed waiters stay until their slot is next or the
-/// number of entries has doubled.</remarks>
+/// <remarks>Deadlines are rounded up to <see cref="SlotMs"/>. A new waiter stays in a queue while the timer is due
+/// before it, so most complete before they reach a slot. In a slot, they stay until it is next or the number of entries
+/// has doubled.</remarks>
 internal sealed class DeadlineWheel : IDisposable
 {
     private const int SlotMs = 5;
@@ -12,14 +14,17 @@ internal sealed class DeadlineWheel : IDisposable
 
     // A garbage collection copies every completed request that is still here, while all requests wait.
     private const int MinSweepCount = 256;
+    private const int MaxQueued = 64;
 
     private readonly Strand _strand = new();
+    private readonly ConcurrentQueue<Entry> _queued = new();
     private readonly List<Entry>[] _slots = new List<Entry>[SlotCount];
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private long _nextSlot;
     private long _armedSlot = long.MaxValue;
     private int _count;
+    private int _additions;
     private int _sweepCount = MinSweepCount;
     private bool _disposed;
 
@@ -44,15 +49,31 @@ internal sealed class DeadlineWheel : IDisposable
     }
 
     /// <summary>Calls <see cref="IWaiter.Expire"/> at the deadline unless the waiter is done. Thread-safe.</summary>
-    public void Add(IWaiter waiter, long dueMs) =>
-        _strand.Post(static (wheel, entry) => ((DeadlineWheel)wheel!).Insert((Entry)entry!), this,
-            new Entry(waiter, (dueMs + SlotMs - 1) / SlotMs));
+    public void Add(IWaiter waiter, long dueMs)
+    {
+        long slot = (dueMs + SlotMs - 1) / SlotMs;
+        _queued.Enqueue(new Entry(waiter, slot));
+
+        // The increment is also a fence: either the next turn finds the entry, or this read finds the timer unset.
+        if (Interlocked.Increment(ref _additions) % MaxQueued == 0 || slot < Volatile.Read(ref _armedSlot))
+        {
+            _strand.Post(static (wheel, _) => ((DeadlineWheel)wheel!).InsertQueued(), this, null);
+        }
+    }
 
     public void Dispose() => _strand.Post(() =>
     {
         _disposed = true;
         _timer.Dispose();
     });
+
+    private void InsertQueued()
+    {
+        while (_queued.TryDequeue(out Entry entry))
+        {
+            Insert(entry);
+        }
+    }
 
     private void Insert(Entry entry)
     {
@@ -87,6 +108,7 @@ internal sealed class DeadlineWheel : IDisposable
             return;
         }
 
+        InsertQueued();
         long now = _time.MonotonicMs() / SlotMs;
         List<IWaiter> due = [];
         for (long slot = _nextSlot; slot <= now && slot < _nextSlot + SlotCount; slot++)
@@ -116,7 +138,9 @@ internal sealed class DeadlineWheel : IDisposable
         }
 
         _nextSlot = now;
+        Interlocked.Exchange(ref _armedSlot, long.MaxValue);
         ArmNext();
+        InsertQueued();
         foreach (IWaiter waiter in due)
         {
             waiter.Expire();
@@ -137,7 +161,6 @@ internal sealed class DeadlineWheel : IDisposable
 
     private void ArmNext()
     {
-        _armedSlot = long.MaxValue;
         for (long slot = _nextSlot; _count > 0 && slot < _nextSlot + SlotCount; slot++)
         {
             // Most requests complete early. Their slots would wake two threads every 5 ms.
@@ -157,15 +180,10 @@ internal sealed class DeadlineWheel : IDisposable
 
     private void Arm(long slot)
     {
-        _armedSlot = slot;
+        Volatile.Write(ref _armedSlot, slot);
         long delayMs = Math.Max(1, (slot * SlotMs) - _time.MonotonicMs());
         _timer.Change(TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
     }
 
-    private sealed class Entry(IWaiter waiter, long slot)
-    {
-        public IWaiter Waiter => waiter;
-
-        public long Slot => slot;
-    }
+    private readonly record struct Entry(IWaiter Waiter, long Slot);
 }

@@ -110,18 +110,25 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
                 (int leader, int epoch) = hints.LeaderOf(new TopicPartition(image.Name, data.PartitionIndex));
                 data.CurrentLeader.LeaderId = leader;
                 data.CurrentLeader.LeaderEpoch = epoch;
-                if (!isFollower && !response.NodeEndpoints.Exists(node => node.NodeId == leader)
-                    && hints.EndpointOf(leader) is { } found)
+                if (!isFollower)
                 {
-                    response.NodeEndpoints.Add(new FetchResponse.NodeEndpoint
-                    {
-                        NodeId = leader,
-                        Host = found.Endpoint.Host,
-                        Port = found.Endpoint.Port,
-                        Rack = found.Broker.Rack,
-                    });
+                    AddEndpoint(response, hints, leader);
                 }
             }
+        }
+    }
+
+    private static void AddEndpoint(FetchResponse response, LeaderHints hints, int leader)
+    {
+        if (!response.NodeEndpoints.Exists(node => node.NodeId == leader) && hints.EndpointOf(leader) is { } found)
+        {
+            response.NodeEndpoints.Add(new FetchResponse.NodeEndpoint
+            {
+                NodeId = leader,
+                Host = found.Endpoint.Host,
+                Port = found.Endpoint.Port,
+                Rack = found.Broker.Rack,
+            });
         }
     }
 }

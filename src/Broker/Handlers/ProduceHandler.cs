@@ -241,23 +241,25 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
         var hints = new LeaderHints(replicas, context.ListenerName);
         foreach ((TopicPartition name, ProduceResponse.PartitionProduceResponse result) in slots)
         {
-            if (result.ErrorCode != ErrorCode.NotLeaderOrFollower)
+            if (result.ErrorCode == ErrorCode.NotLeaderOrFollower)
             {
-                continue;
+                (result.CurrentLeader.LeaderId, result.CurrentLeader.LeaderEpoch) = hints.LeaderOf(name);
+                AddEndpoint(response, hints, result.CurrentLeader.LeaderId);
             }
+        }
+    }
 
-            (result.CurrentLeader.LeaderId, result.CurrentLeader.LeaderEpoch) = hints.LeaderOf(name);
-            int leader = result.CurrentLeader.LeaderId;
-            if (!response.NodeEndpoints.Exists(node => node.NodeId == leader) && hints.EndpointOf(leader) is { } found)
+    private static void AddEndpoint(ProduceResponse response, LeaderHints hints, int leader)
+    {
+        if (!response.NodeEndpoints.Exists(node => node.NodeId == leader) && hints.EndpointOf(leader) is { } found)
+        {
+            response.NodeEndpoints.Add(new ProduceResponse.NodeEndpoint
             {
-                response.NodeEndpoints.Add(new ProduceResponse.NodeEndpoint
-                {
-                    NodeId = leader,
-                    Host = found.Endpoint.Host,
-                    Port = found.Endpoint.Port,
-                    Rack = found.Broker.Rack,
-                });
-            }
+                NodeId = leader,
+                Host = found.Endpoint.Host,
+                Port = found.Endpoint.Port,
+                Rack = found.Broker.Rack,
+            });
         }
     }
 

@@ -58,6 +58,7 @@ internal sealed class BrokerPart
             BrokerEpoch = () => _lifecycle.Epoch,
             TopicReplicaOptions = TopicOptionsOf,
             IsCordoned = _directories.IsCordoned,
+            Offload = environment.Offload,
             MoveBytesPerSecond = _directories.MoveBytesPerSecond,
             OnFatalError = _directories.HandleError,
         });

@@ -54,6 +54,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             EndpointOf = _brokers.EndpointOf,
             BrokerEpoch = settings.BrokerEpoch,
             Throttle = _throttles.Follower,
+            Offload = settings.Offload ?? (static work => work()),
             OnFatalError = settings.OnFatalError,
         });
         _services = new PartitionServices

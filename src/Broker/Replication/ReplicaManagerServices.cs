@@ -39,6 +39,9 @@ public sealed record ReplicaManagerServices
     /// <summary>Returns the current replica.alter.log.dirs.io.max.bytes.per.second.</summary>
     public Func<double> MoveBytesPerSecond { get; init; } = static () => double.MaxValue;
 
+    /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
+    public Action<Action>? Offload { get; init; }
+
     /// <summary>Called on a storage error or a violated invariant.</summary>
     public required Action<Exception> OnFatalError { get; init; }
 }

@@ -21,14 +21,17 @@ internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response)
     }
 
     /// <summary>Runs all steps, each on its partition's strand.</summary>
-    public void Run()
+    public void Run(Action<Action> offload)
     {
-        foreach (FollowerStep step in _steps)
+        if (_steps.Exists(static step => step.Truncates))
         {
-            step.Fetched.Partition.Follow(step);
+            // A truncation flushes its segment. On a socket thread, all clients of that thread would wait for the disk.
+            offload(RunSteps);
         }
-
-        StepDone();
+        else
+        {
+            RunSteps();
+        }
     }
 
     public void StepDone()
@@ -42,4 +45,14 @@ internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response)
 
     /// <summary>Releases the response buffer.</summary>
     public void Dispose() => response.Dispose();
+
+    private void RunSteps()
+    {
+        foreach (FollowerStep step in _steps)
+        {
+            step.Fetched.Partition.Follow(step);
+        }
+
+        StepDone();
+    }
 }

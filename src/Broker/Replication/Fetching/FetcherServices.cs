@@ -26,4 +26,7 @@ internal sealed class FetcherServices
     public required ReplicationThrottle Throttle { get; init; }
 
     public required Action<Exception> OnFatalError { get; init; }
+
+    /// <summary>Runs work that waits for the disk, on another thread if there is one.</summary>
+    public required Action<Action> Offload { get; init; }
 }

@@ -17,6 +17,9 @@ internal sealed class FollowerStep(
     /// <summary>The error of the append or truncation. Set before the round is notified.</summary>
     public ErrorCode Error { get; private set; }
 
+    /// <summary>True if the leader's log has diverged from this one.</summary>
+    public bool Truncates { get; } = data.DivergingEpoch.EndOffset >= 0 || data.DivergingEpoch.Epoch >= 0;
+
     public void Run(ReplicationState state)
     {
         PartitionLog log = fetched.Partition.Log;
@@ -26,7 +29,7 @@ internal sealed class FollowerStep(
             if (state.Role == PartitionRole.Follower && state.LeaderEpoch == fetched.LeaderEpoch
                 && log.LogEndOffset == fetched.SentOffset)
             {
-                if (data.DivergingEpoch.EndOffset >= 0 || data.DivergingEpoch.Epoch >= 0)
+                if (Truncates)
                 {
                     Truncate(log);
                 }

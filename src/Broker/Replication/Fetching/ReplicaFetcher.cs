@@ -227,7 +227,7 @@ internal sealed class ReplicaFetcher : IDisposable
             }
         }
 
-        round.Run();
+        round.Run(_services.Offload);
     }
 
     private void HandlePartition(FetchRound round, FetchedPartition fetched, FetchResponse.PartitionData data)

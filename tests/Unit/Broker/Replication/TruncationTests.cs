@@ -1,12 +1,13 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication;
 
 /// <summary>Removal of records from the end of a log (KIP-101, KIP-595) and from its start.</summary>
 public sealed class TruncationTests
 {
-    private readonly ManualCluster _cluster = new ManualCluster().WithOrders();
+    private ManualCluster _cluster = new ManualCluster().WithOrders();
 
     [Fact]
     public void FormerLeader_HasUnreplicatedRecords_ReplacesThemWithTheNewLeaders()
@@ -16,6 +17,21 @@ public sealed class TruncationTests
 
         _cluster.Connect(2).Produce();
         Assert.Equal((2, 1), (_cluster.Log(1).LogEndOffset, _cluster.Log(1).LatestEpoch));
+    }
+
+    [Fact]
+    public void Truncation_WaitsForTheDisk_LeavesTheSocketThread()
+    {
+        List<(long Before, long After)> offloaded = [];
+        _cluster = new ManualCluster(NullLoggerFactory.Instance, [], offload: work =>
+        {
+            long before = _cluster.Log(1).LogEndOffset;
+            work();
+            offloaded.Add((before, _cluster.Log(1).LogEndOffset));
+        }).WithOrders();
+
+        ChangeLeaderAfterTwoUnreplicatedRecords();
+        Assert.Equal([(3, 1)], offloaded.Where(ends => ends.Before != ends.After));
     }
 
     [Fact]

@@ -8,6 +8,7 @@
 #   bench.sh --transactions [--rounds N]            commits per second of the Java client, three nodes
 #   bench.sh --console [--rounds N]                 overhead of an open console and metrics scraping, three nodes
 #   bench.sh --all                                  all of these; transactions only with Apache Kafka
+#     --against FOLDER                              compares with another checkout instead of Apache Kafka
 # Environment: KRAFTSHARP_KAFKA_HOME is a folder of Apache Kafka; without it only KRaftSharp is measured.
 # KRAFTSHARP_BENCH_PORT (default 21000) is the first of the ports used, KRAFTSHARP_BENCH_DATA the folder for data.
 # CPU time and memory come from the operating system, summed over all nodes. Each cell is the median of its rounds. The
@@ -30,6 +31,7 @@ while [ $# -gt 0 ]; do
     --acks) need_value "$@"; acks=$2; shift 2 ;;
     --mb) need_value "$@"; mb=$2; shift 2 ;;
     --rounds) need_value "$@"; rounds=$2; shift 2 ;;
+    --against) need_value "$@"; against=$2; shift 2 ;;
     --quick) mb=100 rounds=1 fetch_mb=200 warm_passes=1 seconds=3; shift ;;
     --native) native=1; shift ;;
     --rate) need_value "$@"; rate=$2; shift 2 ;;
@@ -51,13 +53,14 @@ for needed in groups:python3 transactions:javac console:curl; do
   [[ ${what[*]} != *${needed%:*}* ]] || command -v "${needed#*:}" >/dev/null || fail "--${needed%:*} needs ${needed#*:}"
 done
 [[ ${what[*]} != *transactions* ]] || require_kafka
-add_kafka
+rival='Apache Kafka'
+if [ -n "$against" ]; then add_other; rival='the other checkout'; else add_kafka; fi
 build_benchmarks
 
 make_sides bench
 up() { # up NAME NODES
   local options=(up --nodes "$2" --fresh)
-  [ "$1" = ours ] && [ -n "$native" ] && options+=(--native)
+  [ "$1" != kafka ] && [ -n "$native" ] && options+=(--native)
   side "$1" "${options[@]}" >/dev/null
 }
 stop_watching() {
@@ -97,14 +100,14 @@ run_fetch() { # run_fetch NAME NODES TOPIC -> JSON
 }
 
 row() { # row NODES WHAT METRIC: from the files of results
-  local ours kafka='-' times='-'
+  local ours theirs='-' times='-' file=$results/${sides[1]:-none}
   ours=$(median <"$results/ours")
-  if [ -s "$results/kafka" ]; then
-    kafka=$(median <"$results/kafka")
-    times=$(ratio "$ours" "$kafka")
-    kafka=$(round "$kafka")
+  if [ -s "$file" ]; then
+    theirs=$(median <"$file")
+    times=$(ratio "$ours" "$theirs")
+    theirs=$(round "$theirs")
   fi
-  printf '| %s | %s | %s | %s | %s | %s |\n' "$1" "$2" "$3" "$(round "$ours")" "$kafka" "$times"
+  printf '| %s | %s | %s | %s | %s | %s |\n' "$1" "$2" "$3" "$(round "$ours")" "$theirs" "$times"
 }
 
 throughput() {
@@ -115,9 +118,9 @@ throughput() {
   echo
   echo "## Throughput ($(machine), $mb MB per run, median of $rounds)"
   echo
-  echo "More MB/s and fewer CPU-seconds are better; the last column is KRaftSharp's figure over Apache Kafka's."
+  echo "More MB/s and fewer CPU-seconds are better; the last column is KRaftSharp's figure over that of $rival."
   echo
-  echo '| nodes | load | figure | KRaftSharp | Apache Kafka | ratio |'
+  echo "| nodes | load | figure | KRaftSharp | $rival | ratio |"
   echo '|---|---|---|---|---|---|'
   for count in $nodes; do
     for name in "${sides[@]}"; do
@@ -153,7 +156,6 @@ throughput() {
 print_rows() { # print_rows KIND NODES LOAD
   local key name
   for key in mb_s cpu_s_per_gb; do
-    rm -f "$results/ours" "$results/kafka"
     for name in "${sides[@]}"; do cp "$results/$1.$key.$name" "$results/$name"; done
     row "$2" "$3" "$([ $key = mb_s ] && echo 'MB/s' || echo 'CPU-s/GB')"
   done
@@ -165,7 +167,7 @@ latency() {
   results=$data/results
   mkdir -p "$results"
   printf '\n## Latency at %s records per second (%s, %s s per run, median of %s)\n\n' "$rate" "$(machine)" "$seconds" "$rounds"
-  echo '| nodes | load | figure | KRaftSharp | Apache Kafka | ratio |'
+  echo "| nodes | load | figure | KRaftSharp | $rival | ratio |"
   echo '|---|---|---|---|---|---|'
   for count in $nodes; do
     rm -f "$results"/*
@@ -188,7 +190,7 @@ latency() {
 # Timed from the process start as reported by the system, which excludes script overhead.
 start_once() { # start_once NAME -> "milliseconds megabytes"
   local json
-  json=$(KRAFTSHARP_DATA=$data/$1 load restart --servers "$(address "$1" 1)" --control "$root/scripts/cluster.sh" \
+  json=$(KRAFTSHARP_DATA=$data/$1 load restart --servers "$(address "$1" 1)" --control "$(cluster_script "$1")" \
     --pid-file "$data/$1/1.pid" --rounds 1) || fail "$1 did not accept a record"
   sleep 5
   echo "$(round "$(field "$json" start_max_ms)") $(rss_mb "$(pids "$1")")"
@@ -201,10 +203,12 @@ start() {
   echo
   echo '| | start to first record taken, ms | idle memory, MB |'
   echo '|---|---|---|'
+  for name in "${sides[@]}"; do up "$name" 1; done
+  for i in $(seq "$rounds"); do
+    for name in "${sides[@]}"; do start_once "$name" >>"$data/start.$name"; done
+  done
+  down_all
   for name in "${sides[@]}"; do
-    up "$name" 1
-    for i in $(seq "$rounds"); do start_once "$name"; done >"$data/start.$name"
-    side "$name" down >/dev/null
     printf '| %s | %s | %s |\n' "$(label "$name")" "$(cut -d' ' -f1 "$data/start.$name" | median)" \
       "$(cut -d' ' -f2 "$data/start.$name" | median)"
   done
@@ -213,7 +217,7 @@ start() {
 label() {
   case $1 in
     ours) if [ -n "$native" ]; then echo 'KRaftSharp, native'; else echo 'KRaftSharp'; fi ;;
-    *) echo 'Apache Kafka' ;;
+    *) echo "$rival" ;;
   esac
 }
 
@@ -229,7 +233,7 @@ failover() {
     say "$name: failover"
     up "$name" 3
     json=$(KRAFTSHARP_DATA=$data/$name load failover --servers "$(addresses "$name" 3)" --rounds "$rounds" \
-      --control "$root/scripts/cluster.sh") || fail "$name: the load generator failed"
+      --control "$(cluster_script "$name")") || fail "$name: the load generator failed"
     printf '| %s | %s | %s |\n' "$(label "$name")" "$(round "$(field "$json" leader_p50_ms)")" \
       "$(round "$(field "$json" controller_p50_ms)")"
     side "$name" down >/dev/null
@@ -244,22 +248,26 @@ groups() {
   echo
   echo '| | protocol | all join, ms to stable | one more, ms to stable | CPU of the node for all, ms |'
   echo '|---|---|---|---|---|'
-  for name in "${sides[@]}"; do
-    up "$name" 1
-    for protocol in classic consumer; do
-      for i in $(seq 0 "$rounds"); do
+  for name in "${sides[@]}"; do up "$name" 1; done
+  for protocol in classic consumer; do
+    rm -f "$data"/groups.*
+    for i in $(seq 0 "$rounds"); do
+      for name in "${sides[@]}"; do
         say "$name: $protocol group, round $i"
         json=$(python3 "$root/scripts/bench/groups.py" --seed "$(address "$name" 1)" --protocol "$protocol" \
           --pids "$(pids "$name")") || fail "$name: the group did not become stable"
         # The first round warms up.
-        [ "$i" -eq 0 ] || echo "$(field "$json" join_ms) $(field "$json" rejoin_ms) $(field "$json" cpu_ms)"
-      done >"$data/groups.$name"
+        [ "$i" -eq 0 ] ||
+          echo "$(field "$json" join_ms) $(field "$json" rejoin_ms) $(field "$json" cpu_ms)" >>"$data/groups.$name"
+      done
+    done
+    for name in "${sides[@]}"; do
       printf '| %s | %s | %s | %s | %s |\n' "$(label "$name")" "$protocol" \
         "$(cut -d' ' -f1 "$data/groups.$name" | median)" "$(cut -d' ' -f2 "$data/groups.$name" | median)" \
         "$(cut -d' ' -f3 "$data/groups.$name" | median)"
     done
-    side "$name" down >/dev/null
   done
+  down_all
 }
 
 # ---- transactions: one Java producer; 1, 10 and 100 records of 100 bytes per transaction ----
@@ -276,7 +284,7 @@ transactions() {
   echo
   echo "## Transactions, commits per second of one producer, three nodes ($(machine), median of $rounds)"
   echo
-  echo '| nodes | load | figure | KRaftSharp | Apache Kafka | ratio |'
+  echo "| nodes | load | figure | KRaftSharp | $rival | ratio |"
   echo '|---|---|---|---|---|---|'
   for name in "${sides[@]}"; do
     say "$name: 3 nodes"

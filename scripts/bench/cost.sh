@@ -13,7 +13,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=scripts/lib/sides.sh
 source "$root/scripts/lib/sides.sh"
 
-nodes=1 batches='1100 65536 1000000' mb=300 rounds=5 warmup=3 against='' durable='' rate='' keys='cpu_s_per_gb mb_s'
+nodes=1 batches='1100 65536 1000000' mb=300 rounds=5 warmup=3 durable='' rate='' keys='cpu_s_per_gb mb_s'
 while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
@@ -24,13 +24,11 @@ while [ $# -gt 0 ]; do
   esac
 done
 command -v cc >/dev/null || fail "a C compiler (cc) is missing"
-[ -z "$against" ] || [ -x "$against/scripts/cluster.sh" ] || fail "$against is not a checkout of KRaftSharp"
+[ -z "$against" ] || add_other
 [ -z "$rate" ] || batches=1100 mb=10 keys='ack_p50_ms ack_p99_ms cpu_s_per_gb'
-sides+=(${against:+other} ${durable:+unflushed})
+sides+=(${durable:+unflushed})
 programs=(least)
 [ "$nodes$rate" != 3 ] || programs+=(replicated ${durable:+replicated-unflushed})
-
-port_base() { case $1 in ours) echo "$port" ;; other) echo $((port + 200)) ;; *) echo $((port + 400)) ;; esac; }
 
 measure() { # measure NAME BATCH -> JSON
   local size=$(($2 < 16384 ? (mb + 9) / 10 : mb)) what
@@ -52,10 +50,10 @@ make_sides cost
 trap remove_sides EXIT
 for name in "${programs[@]:0:2}"; do cc -O2 -march=native "$root/benchmarks/Least/$name.c" -o "$data/$name"; done
 for name in "${sides[@]}"; do
-  checkout=$root config=${durable:+log.flush.interval.messages=1}
-  case $name in other) checkout=$against ;; unflushed) config='' ;; esac
+  config=${durable:+log.flush.interval.messages=1}
+  [ "$name" != unflushed ] || config=''
   echo "$config" >"$data/config"
-  root=$checkout side "$name" up --nodes "$nodes" --config "$data/config" >/dev/null
+  side "$name" up --nodes "$nodes" --config "$data/config" >/dev/null
 done
 
 echo "$(processor), load $(cut -d' ' -f1 /proc/loadavg), $nodes nodes"

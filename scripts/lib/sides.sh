@@ -1,11 +1,13 @@
 # shellcheck shell=bash
-# Runs clusters of KRaftSharp ("ours") and Apache Kafka ("kafka") side by side, with separate ports and data.
+# Runs clusters side by side, with separate ports and data: this checkout ("ours"), Apache Kafka ("kafka"), or another
+# checkout ("other").
 # Source it after common.sh.
 
 export KRAFTSHARP_PRECOMPILE=${KRAFTSHARP_PRECOMPILE:-wait}
 port=${KRAFTSHARP_BENCH_PORT:-21000}
 data=${KRAFTSHARP_BENCH_DATA:-}
 sides=(ours)
+against=''
 
 # Adds Apache Kafka to the sides if it is available.
 add_kafka() {
@@ -17,6 +19,13 @@ add_kafka() {
   fi
 }
 
+# Adds the checkout in $against to the sides.
+add_other() {
+  [ -x "$against/scripts/cluster.sh" ] || fail "$against is not a checkout of KRaftSharp"
+  sides+=(other)
+}
+cluster_script() { if [ "$1" = other ]; then echo "$against/scripts/cluster.sh"; else echo "$root/scripts/cluster.sh"; fi; }
+
 # make_sides NAME: creates the data directory. remove_sides stops the clusters and removes it.
 make_sides() {
   [ -z "$data" ] || mkdir -p "$data"
@@ -27,12 +36,12 @@ remove_sides() {
   rm -rf "$data"
 }
 
-port_base() { if [ "$1" = ours ]; then echo "$port"; else echo $((port + 400)); fi; }
+port_base() { case $1 in ours) echo "$port" ;; other) echo $((port + 200)) ;; *) echo $((port + 400)) ;; esac; }
 side() { # side NAME COMMAND...: cluster.sh for that side
   local base options=("${@:2}")
   base=$(port_base "$1")
   [ "$1" != kafka ] || options+=(--kafka)
-  "$root/scripts/cluster.sh" "${options[@]}" --data "$data/$1" --port-base "$base" --port-step 10 \
+  "$(cluster_script "$1")" "${options[@]}" --data "$data/$1" --port-base "$base" --port-step 10 \
     --controller-port-base $((base + 1)) --admin-port-base $((base + 2))
 }
 down_all() {

@@ -6,6 +6,7 @@ using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Security;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
@@ -55,13 +56,13 @@ public sealed class KafkaServer : IAsyncDisposable
             Image = () => Node!.Image,
         };
         Prng random = new((ulong)Random.Shared.NextInt64());
+        byte[] secret = Guid.NewGuid().ToByteArray(); // as secure as RandomNumberGenerator, which would load OpenSSL
         NodeEnvironment environment = new(services.Storage, transport, time, random, loggers)
         {
             ControllerTransport = _monitor,
             PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
             GcPauseMs = new GcPauses().NextMs,
-            // A GUID comes from the system's secure generator too, and does not load OpenSSL.
-            HashSecret = BitConverter.ToUInt128(Guid.NewGuid().ToByteArray()),
+            HashSecret = new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long))),
             CheckStores = Security.Renewal.Check,
             NewConfigSources = static () => new LimitedSources(),
             OnFatalError = onFatalError,

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Transport;
@@ -22,7 +23,7 @@ public sealed record NodeEnvironment(
     internal Func<long> GcPauseMs { get; init; } = static () => 0;
 
     /// <summary>A random value for keyed hashes. Unlike <see cref="Random"/>, clients cannot predict it.</summary>
-    internal UInt128 HashSecret { get; init; }
+    internal Uuid HashSecret { get; init; }
 
     /// <summary>Null where there is no TLS.</summary>
     internal StoreCheck? CheckStores { get; init; }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Log.Cleaning;
 
@@ -6,7 +7,7 @@ namespace KRaftSharp.Log.Cleaning;
 /// <remarks>Stores only a 16-byte hash of each key, so every entry takes 24 bytes. A collision would lose a record.
 /// </remarks>
 /// <param name="secret">Keeps clients from constructing a collision.</param>
-internal sealed class KeyOffsetMap(UInt128 secret = default)
+internal sealed class KeyOffsetMap(Uuid secret = default)
 {
     public const int EntrySize = HashSize + sizeof(long);
 
@@ -88,7 +89,7 @@ internal sealed class KeyOffsetMap(UInt128 secret = default)
 
     private ReadOnlySpan<byte> HashOf(ReadOnlySpan<byte> key)
     {
-        BinaryPrimitives.WriteUInt128LittleEndian(_hash, SipHash.Of(key, secret));
+        SipHash.Compute(key, secret, _hash);
         return _hash;
     }
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Log.Cleaning;
 
@@ -16,7 +17,7 @@ public sealed record LogCleanerServices
     public CleanerOptions Options { get; init; } = new();
 
     /// <summary>The secret for the hashes of record keys. It is never stored, and no result depends on it.</summary>
-    public UInt128 HashSecret { get; init; }
+    public Uuid HashSecret { get; init; }
 
     /// <summary>Called after each completed cleaning.</summary>
     public Action<CleaningStats>? Cleaned { get; init; }

@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Log.Cleaning;
 
 /// <summary>SipHash-2-4 with 128 bits of output, a keyed hash by Aumasson and Bernstein.</summary>
-/// <remarks>Nobody can construct a collision without the secret. SHA-256 took most of the cleaner's time, because each
+/// <remarks>Constructing a collision needs the secret. SHA-256 took most of the cleaner's time, because each
 /// call goes to the system's library.</remarks>
 internal struct SipHash
 {
@@ -14,9 +15,10 @@ internal struct SipHash
     private ulong _v2;
     private ulong _v3;
 
-    public static UInt128 Of(ReadOnlySpan<byte> bytes, UInt128 secret)
+    /// <summary>Writes the 16 bytes of the hash. Methods that use UInt128 instead are not precompiled.</summary>
+    public static void Compute(ReadOnlySpan<byte> bytes, Uuid secret, Span<byte> hash)
     {
-        (ulong low, ulong high) = ((ulong)secret, (ulong)(secret >> 64));
+        (ulong low, ulong high) = ((ulong)secret.Low, (ulong)secret.High);
         SipHash state = new()
         {
             _v0 = low ^ 0x736f6d6570736575,
@@ -37,9 +39,9 @@ internal struct SipHash
 
         state.Absorb(last);
         state._v2 ^= 0xee;
-        low = state.Squeeze();
+        BinaryPrimitives.WriteUInt64LittleEndian(hash, state.Squeeze());
         state._v1 ^= 0xdd;
-        return new UInt128(state.Squeeze(), low);
+        BinaryPrimitives.WriteUInt64LittleEndian(hash[sizeof(ulong)..], state.Squeeze());
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

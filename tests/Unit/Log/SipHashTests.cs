@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
@@ -17,10 +17,10 @@ public sealed class SipHashTests
     [InlineData(63, "5150D1772F50834A503E069A973FBD7C")]
     public void Hash_OfAnyLength_IsThatOfOpenSsl(int length, string expected)
     {
-        byte[] bytes = [.. Enumerable.Range(0, 64).Select(static i => (byte)i)];
+        byte[] bytes = [.. Enumerable.Range(0, length).Select(static i => (byte)i)];
+        byte[] hash = new byte[16];
 
-        Assert.Equal(
-            BinaryPrimitives.ReadUInt128LittleEndian(Convert.FromHexString(expected)),
-            SipHash.Of(bytes.AsSpan(0, length), BinaryPrimitives.ReadUInt128LittleEndian(bytes)));
+        SipHash.Compute(bytes, new Uuid(High: 0x0f0e0d0c0b0a0908, Low: 0x0706050403020100), hash);
+        Assert.Equal(expected, Convert.ToHexString(hash));
     }
 }

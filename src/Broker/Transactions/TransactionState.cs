@@ -14,12 +14,14 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     private const string AbortTimer = "abort";
     private const string ExpireTimer = "expire";
     private const string ResumeTimer = "resume";
+    private const string AwaitTimer = "await ";
     private const int ResumeDelayMs = 20;
     private const int ResumeIntervalMs = 500;
 
     private readonly SortedDictionary<string, TransactionMetadata> _known = new(StringComparer.Ordinal);
     private readonly Dictionary<object, TransactionMetadata> _decided = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _sending = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<DeferredResponse<TransactionResult>>> _awaiting = [];
     private int _epoch = -1;
 
     /// <summary>Sorted by transactional id.</summary>
@@ -60,6 +62,29 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         return Apply(transition, producer, deferred);
     }
 
+    /// <summary>Responds when the id has no prepared transaction, or after one retry backoff.</summary>
+    public CoordinatorDecision AwaitMarkers(string transactionalId, DeferredResponse<TransactionResult> deferred)
+    {
+        if (Find(transactionalId) is not { IsPrepared: true })
+        {
+            deferred.Set(new TransactionResult(ErrorCode.None));
+        }
+        else if (_awaiting.TryAdd(transactionalId, [deferred]))
+        {
+            timers.Set(AwaitTimer + transactionalId, services.Options.AddRetryBackoffMs, () =>
+            {
+                EndWaits(transactionalId, ErrorCode.ConcurrentTransactions);
+                return CoordinatorDecision.Nothing;
+            });
+        }
+        else
+        {
+            _awaiting[transactionalId].Add(deferred);
+        }
+
+        return CoordinatorDecision.Nothing;
+    }
+
     /// <summary>Verifies that the partitions belong to the open transaction (KIP-890).</summary>
     public CoordinatorDecision Verify(
         TransactionalProducerId producer, IReadOnlyCollection<TopicPartition> partitions,
@@ -86,7 +111,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
             return CoordinatorDecision.Nothing;
         }
 
-        return Write(
+        CoordinatorDecision decision = Write(
             [TransactionRules.Complete(known, services.WallClockMs())],
             () => _sending.Remove(transactionalId),
             () =>
@@ -94,6 +119,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
                 _sending.Remove(transactionalId);
                 timers.Set(ResumeTimer, ResumeIntervalMs, Resume);
             });
+        return decision with { Appended = () => EndWaits(transactionalId, ErrorCode.None) };
     }
 
     public void Replay(long offset, ICoordinatorRecord key, ICoordinatorRecord? value, ProducerStamp? producer)
@@ -238,6 +264,15 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         }
 
         services.Markers.Send(new MarkerJob(partition, _epoch, prepared, Finished));
+    }
+
+    private void EndWaits(string transactionalId, ErrorCode result)
+    {
+        if (_awaiting.Remove(transactionalId, out List<DeferredResponse<TransactionResult>>? waiting))
+        {
+            timers.Cancel(AwaitTimer + transactionalId);
+            waiting.ForEach(deferred => deferred.Set(new TransactionResult(result)));
+        }
     }
 
     private static TransactionLogKey KeyOf(TransactionMetadata known) =>

@@ -1,7 +1,7 @@
 namespace KRaftSharp.Broker.Network;
 
 /// <summary>A listener of the node and its request processor.</summary>
-/// <param name="MayServe">Completes when requests may be read. Before it has loaded the metadata, a broker would report
-/// existing topics as unknown. Peers can connect earlier, so they do not consider the node down.</param>
+/// <param name="MayServe">Completes when requests may be read. Before it is unfenced, a broker would report existing
+/// topics as unknown, or reject new ones. Peers can connect earlier, so they do not consider the node down.</param>
 public sealed record NodeListener(
     string Name, string Host, int Port, ListenerKind Kind, RequestProcessor Processor, Task MayServe);

@@ -29,7 +29,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     private readonly ITimer _timer;
     private readonly TimeSpan _interval;
     private readonly TimeSpan _timeout;
-    private readonly TaskCompletionSource _caughtUp = new();
+    private readonly TaskCompletionSource _mayServe = new();
     private readonly TaskCompletionSource _unfenced = new();
     private readonly TaskCompletionSource _shutDown = new();
     private Phase _phase = Phase.Unregistered;
@@ -42,6 +42,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     private bool _isInFlight;
     private bool _sendAgain;
     private bool _isDisposed;
+    private bool _isCaughtUp;
     private volatile bool _isOperatorFenced;
 
     public BrokerLifecycle(
@@ -81,11 +82,11 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         Phase.Running => 3,
         Phase.ShuttingDown => 6,
         Phase.Ended => 7,
-        _ => CaughtUp.IsCompleted ? 2 : 1,
+        _ => _isCaughtUp ? 2 : 1,
     };
 
-    /// <summary>Completes when the metadata shows this broker's registration.</summary>
-    public Task CaughtUp => _caughtUp.Task;
+    /// <summary>Completes with <see cref="Unfenced"/>, but stays pending if the start fails or is stopped.</summary>
+    public Task MayServe => _mayServe.Task;
 
     /// <summary>Completes when the metadata shows this broker unfenced.</summary>
     public Task Unfenced => _unfenced.Task;
@@ -153,11 +154,12 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         bool isRegistered = self?.Epoch == _epoch && _epoch >= 0;
         if (_phase == Phase.CatchingUp && isRegistered)
         {
-            _caughtUp.TrySetResult();
+            _isCaughtUp = true;
             if (!self!.IsFenced)
             {
                 _phase = Phase.Running;
                 BrokerLogMessages.Unfenced(_logger, _config.NodeId, _epoch);
+                _mayServe.TrySetResult();
                 _unfenced.TrySetResult();
             }
             else if (!_isOperatorFenced)

@@ -217,6 +217,6 @@ public sealed class KafkaNode
         return new NodeListener(
             listener.Name, listener.Host, listener.Port, isController ? ListenerKind.Controller : ListenerKind.Broker,
             isController ? _controller!.Processor : _broker!.Processor,
-            !isController ? _broker!.CaughtUp : isEarly ? Task.CompletedTask : Authorizer.Loaded);
+            !isController ? _broker!.Lifecycle.MayServe : isEarly ? Task.CompletedTask : Authorizer.Loaded);
     }
 }

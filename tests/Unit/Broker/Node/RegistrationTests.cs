@@ -7,6 +7,7 @@ using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Testing.Storage;
 using KRaftSharp.Tests.Unit.Client;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Broker.Node;
 
@@ -32,6 +33,44 @@ public sealed class RegistrationTests
 
         Assert.InRange(transport.Registrations, 10, 25);
         Assert.Single(log.Messages, line => line.Contains("DuplicateBrokerRegistration", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Listener_RegisteredBroker_ServesOnlyOnceUnfenced(bool isStopped)
+    {
+        ManualCluster cluster = new();
+        MemoryStorage disk = new();
+        NodeConfig config = NodeConfig.Parse(
+            new Dictionary<string, string>(cluster.Nodes[1].Config.Properties)
+            {
+                ["node.id"] = "4",
+                ["broker.id"] = "4",
+            });
+        StorageFormatter.Format(
+            disk, config, new StorageFormat(cluster.Nodes[1].ClusterId, Bootstrap.LatestProduction));
+        ManualTime time = new();
+        KafkaNode node = new(
+            new NodeEnvironment(disk, new Transport(cluster), time, new Prng(9), NullLoggerFactory.Instance), config);
+        cluster.Run(() =>
+        {
+            node.SetOperatorFence(true);
+            _ = node.StartAsync();
+        });
+        AdvanceUntil(() => node.Image.Cluster.Broker(4) is not null);
+        Assert.False(node.Listeners[0].MayServe.IsCompleted);
+
+        Task done = node.Listeners[0].MayServe;
+        cluster.Run(isStopped ? () => done = node.ShutdownAsync() : () => node.SetOperatorFence(false));
+        AdvanceUntil(() => done.IsCompleted);
+        Assert.Equal(!isStopped, node.Listeners[0].MayServe.IsCompleted);
+
+        void AdvanceUntil(Func<bool> condition) => cluster.AdvanceUntil(() =>
+        {
+            cluster.Run(() => time.Advance(10));
+            return condition();
+        });
     }
 
     private sealed class Transport(ManualCluster cluster) : ITransport

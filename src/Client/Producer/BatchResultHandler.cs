@@ -50,14 +50,24 @@ internal sealed class BatchResultHandler(
             {
                 isStale |= IsMetadataError(part.ErrorCode) && !LearnLeader(batch, part, result);
                 OnError(batch, part.ErrorCode, MessageOf(part), nowMs);
-                if (cluster.View.Find(batch.Queue.Partition)?.LeaderId is { } leader && leader != flight.NodeId)
-                {
-                    batch.RetryAtMs = nowMs; // a new leader needs no backoff (KIP-951)
-                }
             }
         }
 
         return isStale;
+    }
+
+    /// <summary>Ends the backoff of batches whose partition has a new leader, from a hint or from metadata (KIP-951).
+    /// </summary>
+    public void EndBackoffIfMoved(PartitionQueue queue, long nowMs)
+    {
+        foreach (ProducerBatch batch in queue.Unacknowledged)
+        {
+            if (batch.RetryAtMs > nowMs && cluster.View.Find(queue.Partition) is { LeaderId: >= 0 } view
+                && view.LeaderId != batch.NodeId)
+            {
+                batch.RetryAtMs = nowMs;
+            }
+        }
     }
 
     /// <summary>Fails the queued batches that have expired or can no longer be sent.</summary>

@@ -26,6 +26,7 @@ internal sealed class ProduceFlight(int nodeId, ProducerOptions options)
 
     public void Add(ProducerBatch batch)
     {
+        batch.NodeId = nodeId;
         Batches.Add(batch);
         _bytes += batch.Bytes.Length;
     }

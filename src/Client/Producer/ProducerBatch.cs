@@ -57,6 +57,9 @@ internal sealed class ProducerBatch(
     /// <summary>The end of its retry backoff.</summary>
     public long RetryAtMs { get; set; }
 
+    /// <summary>The broker of its last attempt.</summary>
+    public int NodeId { get; set; }
+
     /// <summary>True while the batch is in flight.</summary>
     public bool IsInFlight { get; set; }
 

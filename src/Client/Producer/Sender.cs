@@ -107,6 +107,7 @@ internal sealed class Sender
         {
             PartitionQueue queue = queues[(i + _turn) % queues.Count];
             _results.ExpireWaiting(queue, nowMs);
+            _results.EndBackoffIfMoved(queue, nowMs);
             if (!_schedule.Poll(queue, nowMs, ref nextMs) || !_identity.MaySend(queue, nowMs, ref nextMs))
             {
                 continue;

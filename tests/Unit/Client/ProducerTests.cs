@@ -23,6 +23,24 @@ public sealed class ProducerTests
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(GeneratedValues.First(1), 30)];
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Send_LeaderMoves_IsRetriedWhileNoTimePasses(bool isRequestLost)
+    {
+        ModelCluster cluster = new(1, 1, faulty: false);
+        KafkaProducer producer = KafkaProducer.Create(
+            Quick with { Linger = TimeSpan.Zero }, cluster.Runtime with { Time = new ManualTime() });
+        ProducerRecord record = new() { Topic = ModelCluster.Topic, Value = "a"u8.ToArray() };
+        await producer.SendAsync(record);
+
+        cluster.MoveLeader(0);
+        cluster.LostRequests = isRequestLost ? 1 : 0;
+
+        Assert.Equal(1, (await producer.SendAsync(record).AsTask().WaitAsync(TimeSpan.FromSeconds(30))).Offset);
+        await producer.DisposeAsync();
+    }
+
     /// <summary>The faults are lost requests and responses, leader changes and rejections.</summary>
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -31,15 +31,26 @@ check_format() {
   return 1
 }
 
-# run PROJECT [PREFIX...]: prints the output after the run, and keeps it and the exit code in $logs.
+# The tests of groups in tests/Interop mostly wait for session timeouts, so they run beside the others.
+parts=(Unit Property Integration Interop Interop.Groups)
+condition_of() {
+  case $1 in
+    Interop) echo 'FullyQualifiedName!~GroupTests.&FullyQualifiedName!~RetryTopicTests.' ;;
+    Interop.Groups) echo '(FullyQualifiedName~GroupTests.|FullyQualifiedName~RetryTopicTests.)' ;;
+  esac
+}
+
+# run PART [PREFIX...]: prints the output after the run, and keeps it and the exit code in $logs.
 run() {
-  local project=$1 log=$logs/${1##*/} code=0 selection=() begun=$SECONDS
+  local part=$1 project=tests/${1%.*} log=$logs/$1 code=0 selection=() condition begun=$SECONDS
   shift
-  [ -z "$filter" ] || selection=(--filter "FullyQualifiedName~$filter")
+  condition=$(condition_of "$part")
+  [ -z "$filter" ] || condition+="${condition:+&}(FullyQualifiedName~$filter)"
+  [ -z "$condition" ] || selection=(--filter "$condition")
   "$@" dotnet test "$project" -c Release --no-build --nologo "${selection[@]}" \
-    --logger "trx;LogFileName=$artifacts/tests/${project##*/}.trx" >"$log" 2>&1 || code=$?
+    --logger "trx;LogFileName=$artifacts/tests/$part.trx" >"$log" 2>&1 || code=$?
   echo "$code" >"$log.code"
-  { step "$project, $((SECONDS - begun)) s"
+  { step "tests/$part, $((SECONDS - begun)) s"
     grep -vE '^(Test run for|VSTest version|Starting test execution|A total of|Additionally, path|Results File|No test )|^ *$' "$log" || true
   } >"$log.shown"
   cat "$log.shown"
@@ -59,14 +70,15 @@ wait "$clients" || { echo "clients could not be installed:"; tail -5 "$logs/clie
 step "tests"
 set -m # a process group of its own, which ends with this script
 {
-  run tests/Unit nice
-  run tests/Property nice
+  run Unit nice
+  run Property nice
   [ -n "$filter" ] || check_format || touch "$logs/unformatted"
+  run Interop.Groups
 } </dev/null &
 computing=$!
 set +m
-run tests/Integration
-run tests/Interop
+run Integration
+run Interop
 wait "$computing" || true
 computing=''
 
@@ -74,13 +86,13 @@ passed=0 failed=0 skipped=0
 [ ! -f "$logs/unformatted" ] || failed=1
 # count WORD LOG: sums the numbers after WORD in the runner's summary lines.
 count() { sed -nE "s/.*(Passed|Failed|Skipped)! .*[ ,-]$1: *([0-9]+).*/\2/p" "$2" | awk '{ n += $1 } END { print n + 0 }'; }
-for project in Unit Property Integration Interop; do
-  log=$logs/$project
+for part in "${parts[@]}"; do
+  log=$logs/$part
   code=$(cat "$log.code" 2>/dev/null || echo none)
   failures=$(count Failed "$log")
   # A runner that died has no summary; that is a failure too.
   if [ "$code" != 0 ] && [ "$failures" -eq 0 ]; then
-    echo "tests/$project: the test run was aborted (exit code $code)"
+    echo "tests/$part: the test run was aborted (exit code $code)"
     failures=1
   fi
   passed=$((passed + $(count Passed "$log"))) failed=$((failed + failures)) skipped=$((skipped + $(count Skipped "$log")))

@@ -95,7 +95,8 @@ public sealed class BatchSplitTests
     {
         ModelCluster cluster = new(1, 1, faulty: false) { MaxMessageBytes = 10 };
         using RecordingLoggers loggers = new();
-        await using KafkaProducer producer = KafkaProducer.Create(Quick with { Loggers = loggers }, cluster.Runtime);
+        await using KafkaProducer producer = KafkaProducer.Create(
+            Quick with { Loggers = loggers, Linger = TimeSpan.Zero }, cluster.Runtime);
 
         await Assert.ThrowsAsync<KafkaException>(
             () => producer.SendAsync(new() { Topic = ModelCluster.Topic, Value = new byte[100] }).AsTask());

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Measures three nodes with many partitions, groups and connections, and Apache Kafka too if available. Needs python3.
-#   bench.sh scale [--partitions "1000 10000"] [--replicas 3] [--side ours|kafka|both]
+#   bench.sh scale [--partitions "1000 10000"] [--replicas 3] [--side ours|kafka|both] [--rounds 1]
 # Each 100 partitions are a topic with a group of ten members, and each member has a connection. A tenth of the
 # partitions get a record. Prints a Markdown table with a column for each size and side. A step has two figures: its
-# seconds, and the CPU-seconds of all nodes.
+# seconds, and the CPU-seconds of all nodes. Each figure is the median of the rounds, in which the columns alternate.
 # Environment: as for bench.sh broker; KAFKA_HEAP_OPTS sets the heap of each node of Apache Kafka.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -11,15 +11,16 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=scripts/lib/sides.sh
 source "$root/scripts/lib/sides.sh"
 
-partitions='1000 10000' replicas=3 side=both
+partitions='1000 10000' replicas=3 side=both rounds=1
 while [ $# -gt 0 ]; do
   case $1 in
-    --partitions | --replicas | --side) need_value "$@"; printf -v "${1#--}" %s "$2"; shift 2 ;;
+    --partitions | --replicas | --side | --rounds) need_value "$@"; printf -v "${1#--}" %s "$2"; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $1 (see --help)" ;;
   esac
 done
 for size in $partitions; do [[ $size =~ ^[1-9][0-9]*00$ ]] || fail "--partitions takes multiples of 100, not $size"; done
+[[ $rounds =~ ^[1-9][0-9]*$ ]] || fail "--rounds takes a positive number, not $rounds"
 case $side in
   ours) ;;
   both) add_kafka ;;
@@ -56,7 +57,17 @@ sample() {
 row() { # row LABEL VALUE
   say "$name, $size: $1: $2"
   [ -n "${cells[$1]:-}" ] || labels+=("$1")
-  cells[$1]+=" $2 |"
+  cells[$1]+="$name, $size"$'\t'"$2"$'\n'
+}
+
+cell() { # cell LABEL COLUMN: the median of each figure
+  local figure medians=''
+  for figure in 1 3; do
+    medians+=$(awk -F'\t' -v column="$2" -v n=$figure '$1 == column && split($2, v, " ") >= n { print v[n] }' \
+      <<<"${cells[$1]}" | sort -n | awk -v prefix="${medians:+ · }" '{ v[NR] = $1 }
+        END { if (NR) print prefix (NR % 2 ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2) }')
+  done
+  printf ' %s |' "$medians"
 }
 
 step() { # step LABEL COMMAND...: a command that prints a number has timed itself, in milliseconds
@@ -105,12 +116,16 @@ measure() {
   stop_all KILL
 }
 
-header='| |' rule='|---|'
-for size in $partitions; do
-  for name in "${sides[@]}"; do
-    measure
-    header+=" $name, $size |" rule+='---|'
+header='| |' rule='|---|' columns=()
+for round in $(seq "$rounds"); do
+  for size in $partitions; do
+    for name in "${sides[@]}"; do
+      measure
+      [ "$round" -gt 1 ] || header+=" $name, $size |" rule+='---|' columns+=("$name, $size")
+    done
   done
 done
 printf '\n%s\n\n%s\n%s\n' "$(processor), $replicas replicas" "$header" "$rule"
-for label in "${labels[@]}"; do echo "| $label |${cells[$label]}"; done
+for label in "${labels[@]}"; do
+  echo "| $label |$(for column in "${columns[@]}"; do cell "$label" "$column"; done)"
+done

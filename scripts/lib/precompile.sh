@@ -26,6 +26,7 @@ cat >"$work/precompile.csproj" <<'PROJECT'
     <SelfContained>false</SelfContained>
     <PublishReadyToRun>true</PublishReadyToRun>
     <!-- Includes the framework's generics over our types, which halves the compilation at a start. -->
+    <!-- A version bubble with the framework starts a quarter sooner, but is unsupported and ties the files to one runtime. -->
     <PublishReadyToRunCrossgen2ExtraArgs>--non-local-generics-module:*;--opt-cross-module:*</PublishReadyToRunCrossgen2ExtraArgs>
   </PropertyGroup>
   <ItemGroup>

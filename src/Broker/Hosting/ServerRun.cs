@@ -22,6 +22,7 @@ public static class ServerRun
     public static async Task<int> RunAsync(NodeConfig config, LogLevel level, bool usesBothLoopbacks = false)
     {
         // Handle small requests on the socket thread, to save a thread wake-up. NodeScheduler moves longer work away.
+        // An epoll loop of our own, with one thread and fetches at the end of its turns, saved no CPU time.
         Environment.SetEnvironmentVariable(
             InlineCompletions, Environment.GetEnvironmentVariable(InlineCompletions) ?? "1");
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.

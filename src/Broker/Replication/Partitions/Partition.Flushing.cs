@@ -6,6 +6,7 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 // Group commit for flush.messages: appends and replication continue during a flush, and share the next one.
+// In the C benchmark, an extra journal with direct writes was 1.4 times as fast, but it would write all records twice.
 public sealed partial class Partition
 {
     private AckQueue? _leaderAcks; // appends with acks=1

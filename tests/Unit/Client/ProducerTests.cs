@@ -29,8 +29,10 @@ public sealed class ProducerTests
     public async Task Send_LeaderMoves_IsRetriedWhileNoTimePasses(bool isRequestLost)
     {
         ModelCluster cluster = new(1, 1, faulty: false);
+        ManualTime time = new(nowMs: 0); // no metadata is old yet, so no early refresh delays the next one
         KafkaProducer producer = KafkaProducer.Create(
-            Quick with { Linger = TimeSpan.Zero }, cluster.Runtime with { Time = new ManualTime() });
+            new ProducerOptions { BootstrapServers = "broker:1", Linger = TimeSpan.Zero },
+            cluster.Runtime with { Time = time });
         ProducerRecord record = new() { Topic = ModelCluster.Topic, Value = "a"u8.ToArray() };
         await producer.SendAsync(record);
 

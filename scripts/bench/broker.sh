@@ -77,7 +77,6 @@ pids() { cat "$data/$1"/*.pid | paste -sd, -; }
 
 # ---- numbers ----
 field() { sed -nE "s/.*\"$2\": ?([0-9.]+).*/\1/p" <<<"$1"; } # field JSON NAME
-median() { sort -n | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2 }'; }
 ratio() { awk -v a="$1" -v b="$2" 'BEGIN { if (b > 0) printf "%.2f", a / b; else print "-" }'; }
 round() { awk -v v="$1" 'BEGIN { printf (v < 10 ? "%.2f" : "%.0f"), v }'; }
 machine() { echo "$(date -u +%Y-%m-%d), $(processor) load 1 min $(cut -d' ' -f1 /proc/loadavg)"; }

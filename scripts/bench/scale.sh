@@ -61,13 +61,11 @@ row() { # row LABEL VALUE
 }
 
 cell() { # cell LABEL COLUMN: the median of each figure
-  local figure medians=''
-  for figure in 1 3; do
-    medians+=$(awk -F'\t' -v column="$2" -v n=$figure '$1 == column && split($2, v, " ") >= n { print v[n] }' \
-      <<<"${cells[$1]}" | sort -n | awk -v prefix="${medians:+ · }" '{ v[NR] = $1 }
-        END { if (NR) print prefix (NR % 2 ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2) }')
-  done
-  printf ' %s |' "$medians"
+  local values text
+  values=$(awk -F'\t' -v column="$2" '$1 == column { print $2 }' <<<"${cells[$1]}")
+  text=$(cut -d' ' -f1 <<<"$values" | median)
+  [[ $values != *' '* ]] || text+=" · $(cut -d' ' -f3 <<<"$values" | median)"
+  printf ' %s |' "$text"
 }
 
 step() { # step LABEL COMMAND...: a command that prints a number has timed itself, in milliseconds

@@ -63,7 +63,7 @@ by_kcat() {
 }
 by_tool() { "${tool_command[@]}" search "$1" $needle -b "$servers" -f '%p %o %s\n'; }
 by_route() { curl -fsS --noproxy '*' "http://127.0.0.1:$((port + 12))/v1/topics/$1/search?text=$needle&limit=0"; }
-median() { sort -g "$data/$1" | awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }'; }
+middle_of() { sort -g "$data/$1" | awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }'; }
 field() { sed -nE "s/.*\"$1\": ?([0-9.]+).*/\1/p" | tail -1; }
 
 compare() {
@@ -109,7 +109,7 @@ printf '%s; nodes: %d; data in the page cache\n\n' "$(processor)" "$nodes"
 echo '| topic | stored MB | hits, the same in all | kcat and grep, s | the tool with its start, s | the route, s |'
 echo '|---|---|---|---|---|---|'
 for topic in "${topics[@]}"; do
-  echo "$topic $(cat "$data/$topic.size") $(median "$topic.kcat") $(median "$topic.tool") $(median "$topic.route")" |
+  echo "$topic $(cat "$data/$topic.size") $(middle_of "$topic.kcat") $(middle_of "$topic.tool") $(middle_of "$topic.route")" |
     awk '{ printf "| %s | %.0f | %d | %.2f | %.2f (%.1f x) | %.2f (%.1f x) |\n", $1, $2 / 1e6, $3, $4, $5, $4 / $5, $6, $4 / $6 }'
 done
 printf '\nProducer p99 in ms at 1000 records/s, each round\n  alone: %s\n  with a search (its slowest pass: %d MB/s): %s\n' \

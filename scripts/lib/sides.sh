@@ -62,6 +62,9 @@ say() { printf '%s  %s\n' "$(date +%H:%M:%S)" "$*" >&2; }
 rss_mb() { awk '/^VmRSS/ { printf "%d\n", $2 / 1024 }' "/proc/$1/status"; }
 processor() { echo "$(nproc) cores, $(awk -F': ' '/model name/ { print $2; exit }' /proc/cpuinfo)"; }
 
+# The median of the numbers on the standard input.
+median() { sort -n | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2 }'; }
+
 # summary NAME KEY ROUNDS: a table cell with the median and range of the last lines of NAME.json.
 summary() {
   tail -n "$3" "$data/$1.json" | sed -nE "s/.*\"$2\":([0-9.]+).*/\1/p" | sort -n | awk '{ v[NR] = $1 }

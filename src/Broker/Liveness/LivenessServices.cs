@@ -10,4 +10,12 @@ namespace KRaftSharp.Broker.Liveness;
 /// <param name="OnSilent">Called repeatedly while a node is silent.</param>
 internal sealed record LivenessServices(
     IQuorum Quorum, ITransport Transport, TimeProvider Time, ILogger Logger, Func<long> BrokerEpoch,
-    Func<long> GcPauseMs, Action<Action> Offload, Action<SilentNode> OnSilent);
+    Func<long> GcPauseMs, Action<Action> Offload, Action<SilentNode> OnSilent)
+{
+    /// <summary>Receives each change of the nodes whose pulses show that they run.</summary>
+    public required Action<IReadOnlyCollection<int>> OnRunning { get; init; }
+
+    /// <summary>Receives the last time at which enough voters had responded to keep this node from being replaced,
+    /// or null if they cannot replace it early; and the silence timeout. Must not block.</summary>
+    public required Action<long?, int> OnContact { get; init; }
+}

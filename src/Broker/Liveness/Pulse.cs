@@ -17,7 +17,11 @@ internal sealed record Pulse(int NodeId, long BrokerEpoch, int LeaderEpoch, int 
     /// <summary>The first version of BeginQuorumEpoch with tagged fields.</summary>
     public const short Version = 1;
 
+    private const int ConnectedTag = Tag + 1;
     private const int HeaderBytes = 20;
+
+    /// <summary>The nodes that the sender hears on an open connection. Older nodes send none.</summary>
+    public int[] Connected { get; init; } = [];
 
     /// <summary>Returns null if the fields hold no valid pulse.</summary>
     public static Pulse? Read(TaggedFields? fields)
@@ -28,16 +32,13 @@ internal sealed record Pulse(int NodeId, long BrokerEpoch, int LeaderEpoch, int 
             return null;
         }
 
-        int[] suspects = new int[(bytes.Length - HeaderBytes) / sizeof(int)];
-        for (int i = 0; i < suspects.Length; i++)
-        {
-            suspects[i] = BinaryPrimitives.ReadInt32BigEndian(bytes[(HeaderBytes + (i * sizeof(int)))..]);
-        }
-
         return new Pulse(
             BinaryPrimitives.ReadInt32BigEndian(bytes), BinaryPrimitives.ReadInt64BigEndian(bytes[4..]),
             BinaryPrimitives.ReadInt32BigEndian(bytes[12..]), BinaryPrimitives.ReadInt32BigEndian(bytes[16..]),
-            suspects);
+            ReadIds(bytes[HeaderBytes..]))
+        {
+            Connected = ReadIds(TaggedFields.DataOf(fields, ConnectedTag)),
+        };
     }
 
     public TaggedFields ToFields()
@@ -47,11 +48,28 @@ internal sealed record Pulse(int NodeId, long BrokerEpoch, int LeaderEpoch, int 
         BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(4), BrokerEpoch);
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(12), LeaderEpoch);
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(16), TimeoutMs);
-        for (int i = 0; i < Suspects.Length; i++)
+        WriteIds(Suspects, bytes.AsSpan(HeaderBytes));
+        byte[] connected = new byte[Connected.Length * sizeof(int)];
+        WriteIds(Connected, connected);
+        return new TaggedFields { { Tag, bytes }, { ConnectedTag, connected } };
+    }
+
+    private static int[] ReadIds(ReadOnlySpan<byte> bytes)
+    {
+        int[] ids = new int[bytes.Length / sizeof(int)];
+        for (int i = 0; i < ids.Length; i++)
         {
-            BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(HeaderBytes + (i * sizeof(int))), Suspects[i]);
+            ids[i] = BinaryPrimitives.ReadInt32BigEndian(bytes[(i * sizeof(int))..]);
         }
 
-        return new TaggedFields { { Tag, bytes } };
+        return ids;
+    }
+
+    private static void WriteIds(int[] ids, Span<byte> bytes)
+    {
+        for (int i = 0; i < ids.Length; i++)
+        {
+            BinaryPrimitives.WriteInt32BigEndian(bytes[(i * sizeof(int))..], ids[i]);
+        }
     }
 }

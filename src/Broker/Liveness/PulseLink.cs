@@ -6,7 +6,9 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Broker.Liveness;
 
 /// <summary>The connection on which pulses are sent to one voter. Belongs to the detector's strand.</summary>
-internal sealed class PulseLink(IRpcChannel channel, Strand strand, Action<Pulse> received) : IDisposable
+/// <param name="ended">Receives the voter's id and its response, or null after a failure.</param>
+internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider time, Action<int, Pulse?> ended)
+    : IDisposable
 {
     private const int RetryTicks = 4;
     private const int UnsupportedTicks = 240;
@@ -17,6 +19,9 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, Action<Pulse
     private bool _isEstablished;
 
     public PeerEndpoint Target => channel.Target;
+
+    /// <summary>The time of the last response, or null if the voter is not known to take pulses.</summary>
+    public long? RespondedAtMs { get; private set; }
 
     /// <summary>Ends the backoff, because the voter has sent a pulse itself.</summary>
     public void Resume() => _skippedTicks = 0;
@@ -29,7 +34,16 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, Action<Pulse
         {
             _skippedTicks--;
         }
-        else if (_isEstablished || _inFlight == 0)
+        else
+        {
+            Send(request);
+        }
+    }
+
+    /// <summary>Sends a pulse, unless the link is backing off or still connecting.</summary>
+    public void Send(BeginQuorumEpochRequest request)
+    {
+        if (_skippedTicks == 0 && (_isEstablished || _inFlight == 0))
         {
             _inFlight++;
             channel.Send(request, Pulse.Version, RequestTimeout, result => strand.Post(() => OnResult(result)));
@@ -47,7 +61,8 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, Action<Pulse
             if (Pulse.Read(response?.UnknownTags) is { } pulse)
             {
                 _isEstablished = true;
-                received(pulse);
+                RespondedAtMs = time.MonotonicMs();
+                ended(Target.NodeId, pulse);
                 return;
             }
 
@@ -55,6 +70,8 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, Action<Pulse
                 || response?.ErrorCode is ErrorCode.InvalidRequest or ErrorCode.InconsistentClusterId;
             _skippedTicks = isUnsupported ? UnsupportedTicks : _isEstablished ? 0 : RetryTicks;
             _isEstablished &= _inFlight > 0;
+            RespondedAtMs = isUnsupported ? null : RespondedAtMs;
+            ended(Target.NodeId, null);
         }
     }
 }

@@ -3,11 +3,17 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Liveness;
 
-/// <summary>The last pulse of each node, and the rule that declares a node silent. A node that sends no pulses is
-/// never in the table.</summary>
+/// <summary>The last pulse of each node, and the rules that declare a node silent or running. A node that sends no
+/// pulses is never in the table.</summary>
 internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
 {
     private const int FreshTicks = 2;
+
+    // Three pulses in a row are missing. A running node has also replaced a broken connection by then.
+    private const int WaveringTicks = 3;
+
+    // TCP doubles its pause, so the last connection can resume this many times later than the first after a gap.
+    private const int RetransmitFactor = 2;
 
     // Kafka's timeouts have long taken over by then.
     private const int ForgottenTicks = 160;
@@ -17,14 +23,23 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     // Silence is counted in ticks, not by the clock, so that a pause of this node is not blamed on the others.
     private long _ticks;
 
+    /// <summary>True if this node is a broker too, and so one that is heard.</summary>
+    public bool IsBroker { get; set; }
+
     /// <summary>The nodes that this node has not heard within their timeout or its own.</summary>
     public int[] Suspects { get; private set; } = [];
 
+    /// <summary>The nodes that this node hears, on a connection that is still open.</summary>
+    public int[] Connected => [.. _entries.Values.Where(IsConnected).Select(static entry => entry.Id)];
+
+    private IEnumerable<Entry> Brokers => _entries.Values.Where(static entry => entry.Pulse.BrokerEpoch >= 0);
+
     /// <summary>Records a pulse. Returns the silence that it ends, in milliseconds.</summary>
-    public long Add(Pulse pulse, long nowMs)
+    /// <param name="connectionId">The incoming connection, or null for a response.</param>
+    public long Add(Pulse pulse, long nowMs, long? connectionId = null)
     {
         long silenceMs = _entries.TryGetValue(pulse.NodeId, out Entry? last) ? SilenceMs(last) : 0;
-        _entries[pulse.NodeId] = new Entry(pulse, _ticks, nowMs);
+        _entries[pulse.NodeId] = new Entry(pulse, _ticks, nowMs) { ConnectionId = connectionId ?? last?.ConnectionId };
         if (Suspects.Contains(pulse.NodeId))
         {
             Suspects = [.. Suspects.Where(id => id != pulse.NodeId)];
@@ -33,19 +48,43 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
         return silenceMs;
     }
 
+    /// <summary>Records the end of an incoming connection. Returns true if a node sent its pulses on it.</summary>
+    public bool OnClosed(long connectionId)
+    {
+        Entry? entry = _entries.Values.FirstOrDefault(entry => entry.ConnectionId == connectionId);
+        entry?.ConnectionId = null;
+        return entry is not null && OnFailed(entry.Id);
+    }
+
+    /// <summary>Records that a pulse did not reach a node. Returns true if that was its last connection.</summary>
+    public bool OnFailed(int id)
+    {
+        if (_entries.GetValueOrDefault(id) is not { ConnectionId: null, IsLost: false } entry)
+        {
+            return false;
+        }
+
+        entry.IsLost = true;
+        return true;
+    }
+
     public void Tick()
     {
         _ticks++;
         foreach (Entry entry in _entries.Values.Where(entry => _ticks - entry.Tick > ForgottenTicks).ToArray())
         {
-            _entries.Remove(entry.Pulse.NodeId);
+            _entries.Remove(entry.Id);
         }
 
-        Suspects =
-        [
-            .. _entries.Values.Where(entry => SilenceMs(entry) > Math.Max(entry.Pulse.TimeoutMs, timeout.CurrentMs))
-                .Select(static entry => entry.Pulse.NodeId),
-        ];
+        Suspects = [.. _entries.Values.Where(IsSuspect).Select(static entry => entry.Id)];
+        foreach (Entry entry in Brokers.Where(entry => IsAbsent(entry, entry)))
+        {
+            if (CrowdOf(entry) is { IsMajority: true } crowd)
+            {
+                long gapTicks = _ticks - crowd.Absent.Max(static other => other.Tick);
+                entry.InCrowdUntilTick = Math.Max(entry.InCrowdUntilTick, _ticks + (RetransmitFactor * gapTicks));
+            }
+        }
     }
 
     /// <summary>Returns the suspects that a majority of the voters suspects too. One voter never suffices, because
@@ -53,16 +92,78 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     public SilentNode[] Confirmed(VoterSet voters) => Suspects.Length == 0 ? [] :
     [
         .. from suspect in Suspects
-           where voters.All.Count(voter => Agrees(voter.Id, suspect)) >= Math.Max(voters.Majority, 2)
+           where voters.All.Count(voter => Agrees(voter.Id, suspect)) >= Witnesses(voters)
            let last = _entries[suspect]
            select new SilentNode(
-               suspect, last.Pulse.BrokerEpoch, last.Pulse.LeaderEpoch, last.AtMs + (last.Pulse.TimeoutMs / 2)),
+               suspect, last.Pulse.BrokerEpoch, last.Pulse.LeaderEpoch, last.AtMs + (last.Pulse.TimeoutMs / 2))
+           {
+               IsOneOfMany = _ticks <= last.InCrowdUntilTick,
+               Unheard = [.. Brokers.Where(other => IsAbsent(other, last)).Select(static other => other.Id)],
+           },
     ];
+
+    /// <summary>Returns the nodes whose pulses speak against their death, whatever refuses a connection to them. The
+    /// end of a process closes its connections to all voters.</summary>
+    public int[] Running(VoterSet voters) =>
+    [
+        .. from entry in _entries.Values
+           where IsConnected(entry) || voters.All.Count(voter => HasLost(voter.Id, entry.Id)) < voters.Majority
+               || WasResetWithOthers(entry)
+           select entry.Id,
+    ];
+
+    /// <summary>Returns the number of voters that must miss a node before it is replaced.</summary>
+    public static int Witnesses(VoterSet voters) => Math.Max(voters.Majority, 2);
 
     private bool Agrees(int voter, int suspect) => voter == nodeId || (_entries.TryGetValue(voter, out Entry? entry)
         && _ticks - entry.Tick <= FreshTicks && entry.Pulse.Suspects.Contains(suspect));
 
+    // A voter that sends no list cannot object.
+    private bool HasLost(int voter, int id) =>
+        voter != id && _entries.GetValueOrDefault(voter)?.Pulse.Connected.Contains(id) != true;
+
+    // Most brokers do not die in the same moment. They get the time to reconnect, and more if none is left.
+    private bool WasResetWithOthers(Entry entry) =>
+        entry.Pulse.BrokerEpoch >= 0 && CrowdOf(entry) is { IsMajority: true, Absent.Length: > 1 } crowd
+        && (crowd.Present == 0 || _ticks - entry.Tick <= WaveringTicks);
+
+    /// <summary>Compares the brokers that went missing with this one, or within a timeout before it, to those that
+    /// are heard.</summary>
+    private Crowd CrowdOf(Entry entry) => new(
+        [
+            .. Brokers.Where(other =>
+                IsAbsent(other, entry) && SilenceMs(other) - SilenceMs(entry) <= TimeoutMs(entry)),
+        ],
+        Brokers.Count(other => !IsAbsent(other, entry)) + (IsBroker ? 1 : 0));
+
+    // The timeout of the judged node is the measure, because the timeouts of the others may have grown.
+    private bool IsAbsent(Entry entry, Entry judged) =>
+        entry.IsLost || SilenceMs(entry) >= (long)TimeoutMs(judged) / SilenceTimeout.TicksPerTimeout * WaveringTicks;
+
+    private bool IsConnected(Entry entry) => !entry.IsLost && !IsSuspect(entry);
+
+    private bool IsSuspect(Entry entry) => SilenceMs(entry) > TimeoutMs(entry);
+
+    private int TimeoutMs(Entry entry) => Math.Max(entry.Pulse.TimeoutMs, timeout.CurrentMs);
+
     private long SilenceMs(Entry entry) => (_ticks - entry.Tick) * timeout.TickMs;
 
-    private sealed record Entry(Pulse Pulse, long Tick, long AtMs);
+    private readonly record struct Crowd(Entry[] Absent, int Present)
+    {
+        public bool IsMajority => Absent.Length > Present;
+    }
+
+    private sealed record Entry(Pulse Pulse, long Tick, long AtMs)
+    {
+        public int Id => Pulse.NodeId;
+
+        /// <summary>The open connection on which the node sends its pulses.</summary>
+        public long? ConnectionId { get; set; }
+
+        /// <summary>True if the connections have closed since the pulse.</summary>
+        public bool IsLost { get; set; }
+
+        /// <summary>The last tick at which the silence is explained by a gap that hit most brokers.</summary>
+        public long InCrowdUntilTick { get; set; } = -1;
+    }
 }

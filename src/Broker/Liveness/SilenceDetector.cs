@@ -7,7 +7,8 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Liveness;
 
-/// <summary>Exchanges pulses with the voters, and reports nodes that have fallen silent.</summary>
+/// <summary>Exchanges pulses with the voters, and reports the nodes that run, the nodes that have fallen silent,
+/// and this node's own contact with the voters.</summary>
 /// <remarks>Has its own strand and connections, and never waits for a disk, so a busy node still sends pulses.
 /// </remarks>
 internal sealed class SilenceDetector : IDisposable
@@ -19,9 +20,11 @@ internal sealed class SilenceDetector : IDisposable
     private readonly SilenceTimeout _timeout;
     private readonly PulseTable _table;
     private readonly Strand _strand;
+    private readonly Strand _reports;
     private readonly SortedDictionary<int, PulseLink> _links = [];
     private ITimer? _timer;
     private VoterSet? _voters;
+    private int[] _running = [];
     private long _dueMs;
     private bool _isDisposed;
 
@@ -32,6 +35,7 @@ internal sealed class SilenceDetector : IDisposable
         _timeout = new SilenceTimeout(timeoutMs);
         _table = new PulseTable(NodeId, _timeout);
         _strand = new Strand { OnFatalError = onFatalError };
+        _reports = new Strand { OnFatalError = onFatalError, Dispatcher = services.Offload };
     }
 
     private int NodeId => _services.Quorum.NodeId;
@@ -50,6 +54,15 @@ internal sealed class SilenceDetector : IDisposable
     /// <summary>Returns a handler that responds to pulses, and passes other requests to the quorum.</summary>
     public IRequestHandler Before(IRequestHandler quorum) => new Handler(this, quorum);
 
+    /// <summary>Tells the voters at once if a node sent its pulses on this connection. Any thread.</summary>
+    public void ConnectionClosed(long connectionId) => _strand.Post(() =>
+    {
+        if (!_isDisposed && _table.OnClosed(connectionId))
+        {
+            OnLost();
+        }
+    });
+
     public void Dispose() => _strand.Post(() =>
     {
         _isDisposed = true;
@@ -65,6 +78,7 @@ internal sealed class SilenceDetector : IDisposable
         }
 
         _timeout.OnTick(_services.Time.MonotonicMs() - _dueMs, _services.GcPauseMs());
+        _table.IsBroker = _services.BrokerEpoch() >= 0;
         _table.Tick();
         VoterSet voters = _services.Quorum.Voters;
         if (!ReferenceEquals(voters, _voters))
@@ -74,7 +88,7 @@ internal sealed class SilenceDetector : IDisposable
                 .Select(static voter => voter.Endpoint with { NodeId = voter.Id })]);
         }
 
-        BeginQuorumEpochRequest request = new() { ClusterId = _clusterId, UnknownTags = OwnPulse() };
+        BeginQuorumEpochRequest request = NewRequest();
         foreach (PulseLink link in _links.Values)
         {
             link.OnTick(request);
@@ -100,9 +114,12 @@ internal sealed class SilenceDetector : IDisposable
 
         foreach (PeerEndpoint voter in voters.Where(voter => !_links.ContainsKey(voter.NodeId)))
         {
-            _links.Add(voter.NodeId, new PulseLink(_services.Transport.Open(voter, "pulse"), _strand, OnPulse));
+            IRpcChannel channel = _services.Transport.Open(voter, "pulse");
+            _links.Add(voter.NodeId, new PulseLink(channel, _strand, _services.Time, OnResponse));
         }
     }
+
+    private BeginQuorumEpochRequest NewRequest() => new() { ClusterId = _clusterId, UnknownTags = OwnPulse() };
 
     // A node without links promises no further pulses, so it names no epoch in which it could be replaced.
     private TaggedFields OwnPulse()
@@ -111,10 +128,36 @@ internal sealed class SilenceDetector : IDisposable
         return new Pulse(
             NodeId, _links.Count > 0 ? _services.BrokerEpoch() : -1,
             _links.Count > 0 && leader.IsLeader(NodeId) ? leader.Epoch : -1, _timeout.CurrentMs, _table.Suspects)
-            .ToFields();
+        {
+            Connected = _table.Connected,
+        }.ToFields();
     }
 
-    private void OnPulse(Pulse pulse)
+    private void OnResponse(int voterId, Pulse? pulse)
+    {
+        if (pulse is not null)
+        {
+            OnPulse(pulse, connectionId: null);
+        }
+        else if (!_isDisposed && _table.OnFailed(voterId))
+        {
+            OnLost();
+        }
+    }
+
+    // The next tick would be too late: the voters need each other's word to replace a killed node.
+    private void OnLost()
+    {
+        BeginQuorumEpochRequest request = NewRequest();
+        foreach (PulseLink link in _links.Values)
+        {
+            link.Send(request);
+        }
+
+        Report();
+    }
+
+    private void OnPulse(Pulse pulse, long? connectionId)
     {
         if (_isDisposed || pulse.NodeId == NodeId)
         {
@@ -122,7 +165,7 @@ internal sealed class SilenceDetector : IDisposable
         }
 
         _links.GetValueOrDefault(pulse.NodeId)?.Resume();
-        long silenceMs = _table.Add(pulse, _services.Time.MonotonicMs());
+        long silenceMs = _table.Add(pulse, _services.Time.MonotonicMs(), connectionId);
         if (silenceMs > Math.Max(pulse.TimeoutMs, _timeout.CurrentMs) / 2)
         {
             _services.Offload(() => BrokerLogMessages.SilenceEnded(_services.Logger, pulse.NodeId, silenceMs));
@@ -136,11 +179,24 @@ internal sealed class SilenceDetector : IDisposable
 
     private void Report()
     {
-        foreach (SilentNode node in _table.Confirmed(_services.Quorum.Voters))
+        VoterSet voters = _services.Quorum.Voters;
+        _services.OnContact(ContactMs(voters), _timeout.CurrentMs);
+        int[] running = _table.Running(voters);
+        if (!running.SequenceEqual(_running))
+        {
+            _running = running;
+            _reports.Post(() => _services.OnRunning(running));
+        }
+
+        foreach (SilentNode node in _table.Confirmed(voters))
         {
             _services.Offload(() => _services.OnSilent(node));
         }
     }
+
+    // Only a response counts: a voter's own pulses still arrive for a while when the other direction is cut.
+    private long? ContactMs(VoterSet voters) => _links.Values.Select(static link => link.RespondedAtMs)
+        .Where(static atMs => atMs is not null).Order().ElementAtOrDefault(PulseTable.Witnesses(voters) - 1);
 
     private sealed class Handler(SilenceDetector detector, IRequestHandler quorum) : IRequestHandler
     {
@@ -155,7 +211,7 @@ internal sealed class SilenceDetector : IDisposable
             TaskCompletionSource<IApiMessage?> response = new();
             detector._strand.Post(() =>
             {
-                detector.OnPulse(pulse);
+                detector.OnPulse(pulse, context.ConnectionId);
                 response.SetResult(new BeginQuorumEpochResponse { UnknownTags = detector.OwnPulse() });
             });
             return new ValueTask<IApiMessage?>(response.Task);

@@ -4,7 +4,8 @@ namespace KRaftSharp.Broker.Liveness;
 /// </summary>
 internal sealed class SilenceTimeout(int configuredMs)
 {
-    private const int TicksPerTimeout = 8;
+    public const int TicksPerTimeout = 8;
+
     private const int NormalDelayMs = 8;
     private const int MaxDelayMs = 100;
     private const int DelayTicks = 32;

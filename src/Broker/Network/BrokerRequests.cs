@@ -8,7 +8,7 @@ namespace KRaftSharp.Broker.Network;
 /// <summary>Sends requests to other brokers, over one connection per broker.</summary>
 internal sealed class BrokerRequests(
     ITransport transport, Func<MetadataImage> image, string interBrokerListener, string purpose)
-    : IMetadataSubscriber, IDisposable
+    : IDisposable
 {
     private readonly ConcurrentDictionary<int, IRpcChannel> _channels = new();
 
@@ -45,18 +45,6 @@ internal sealed class BrokerRequests(
                 completion(response.Status == RpcStatus.Ok ? response.Response as TResponse : null);
             }
         });
-    }
-
-    /// <summary>Fails the requests to newly fenced brokers, which may never respond.</summary>
-    public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
-    {
-        foreach (int broker in delta.ChangedBrokers)
-        {
-            if (image.Cluster.Broker(broker) is { IsFenced: true } && _channels.TryGetValue(broker, out var channel))
-            {
-                channel.Disconnect();
-            }
-        }
     }
 
     public void Dispose()

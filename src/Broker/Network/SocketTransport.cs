@@ -13,6 +13,10 @@ public sealed class SocketTransport(string clientId, TimeProvider time, ILogger 
     internal SocketWatch? Watch { get; init; }
 
     /// <inheritdoc/>
+    public void Probe(PeerEndpoint target, TimeSpan timeout, Action<RpcStatus> completion) =>
+        _ = PortProbe.RunAsync(target, timeout, time, completion);
+
+    /// <inheritdoc/>
     public IRpcChannel Open(PeerEndpoint target, string purpose) =>
         new PeerSocketChannel(target, purpose, clientId, time, logger) { Security = Security, Watch = Watch };
 }

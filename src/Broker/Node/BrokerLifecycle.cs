@@ -201,7 +201,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         }
         else
         {
-            _controller.Send(Heartbeat(), BrokerHeartbeatRequest.HighestVersion, _timeout,
+            // After a short cut, a new connection is faster than TCP's next retry, which may come after the session.
+            _controller.Send(Heartbeat(), BrokerHeartbeatRequest.HighestVersion, _timeout / 2,
                 response => _strand.Post(() => OnHeartbeat(response)));
         }
     }

@@ -106,7 +106,6 @@ internal sealed class BrokerPart
         loader.Subscribe(_cleaner);
         loader.Subscribe(_groups.Coordinator);
         _shares.Subscribe(loader);
-        _transactions.Subscribe(loader);
         loader.Subscribe(_telemetry.Telemetry);
         loader.Subscribe(_quotas);
         loader.Subscribe(_lifecycle);

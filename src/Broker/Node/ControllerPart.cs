@@ -24,7 +24,11 @@ internal sealed class ControllerPart
         HandlerTable table = ControllerApis.NewTable(core.NewApiServices(), controller, silence, core.RequestLogger);
         Processor = new RequestProcessor(table, core.Environment.Time, core.RequestLogger)
         {
-            ConnectionClosed = connection => controller.ConnectionClosed(connection.Id),
+            ConnectionClosed = connection =>
+            {
+                silence?.ConnectionClosed(connection.Id);
+                controller.ConnectionClosed(connection.Id);
+            },
             OnFatalError = core.Environment.OnFatalError,
         };
     }

@@ -32,6 +32,7 @@ public sealed class KafkaNode
     private readonly NodeStorage _storage;
     private readonly ControllerChannel _userChannel;
     private readonly SilenceDetector? _silence;
+    private readonly BrokerConnections _connections;
 
     /// <exception cref="NodeConfigException">The storage is unformatted or belongs to another node or
     /// cluster.</exception>
@@ -60,6 +61,7 @@ public sealed class KafkaNode
             AuthorizerOptions.From(config), () => loader.Current, IsCurrent,
             environment.Loggers.CreateLogger(Authorizer.LoggerName));
         _core = new NodeCore(environment, config, properties.ClusterId, quorum, loader, logger, authorizer);
+        _connections = new BrokerConnections(config.NodeId);
         _userChannel = _core.NewControllerChannel("user-requests");
         UserRequests = new UserRequests(_core.NewApiServices(), _userChannel, _core.Loader);
         _silence = SilenceConfig.TimeoutMs(config) is { } timeoutMs ? NewSilenceDetector(timeoutMs, quorum) : null;
@@ -74,7 +76,7 @@ public sealed class KafkaNode
 
         if (config.IsBroker)
         {
-            _broker = new BrokerPart(_core, _storage);
+            _broker = new BrokerPart(_core with { Environment = _connections.Track(environment) }, _storage);
         }
 
         Listeners = [.. config.Listeners.Select(ServedBy)];
@@ -162,6 +164,7 @@ public sealed class KafkaNode
             }
         }));
         _core.Loader.Subscribe(Authorizer);
+        _core.Loader.Subscribe(_connections);
         _controller?.Start(_core.Loader);
         Task unfenced = _broker?.StartAsync(_core.Loader) ?? Task.CompletedTask;
         await _core.Quorum.StartAsync();
@@ -206,7 +209,15 @@ public sealed class KafkaNode
             {
                 _controller?.Controller.OnSilent(node);
                 quorum.OnSilent(node);
-            });
+            })
+        {
+            OnRunning = nodes =>
+            {
+                _controller?.Controller.OnRunning(nodes);
+                quorum.OnRunning(nodes);
+            },
+            OnContact = (contactMs, silenceMs) => Replicas?.RenewLease(contactMs, silenceMs),
+        };
         return new SilenceDetector(timeoutMs, ClusterId, services, environment.OnFatalError);
     }
 

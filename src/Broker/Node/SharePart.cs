@@ -81,7 +81,6 @@ internal sealed class SharePart : IDisposable
         loader.Subscribe(_states);
         loader.Subscribe(_groups);
         loader.Subscribe(_shares);
-        loader.Subscribe(_brokers);
     }
 
     public void ConnectionClosed(ConnectionContext connection) => _shares.ConnectionClosed(connection.Id);

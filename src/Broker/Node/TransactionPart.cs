@@ -79,8 +79,6 @@ internal sealed class TransactionPart : IDisposable
 
     public PartitionVerifier Verifier { get; }
 
-    public void Subscribe(MetadataLoader loader) => loader.Subscribe(_brokers);
-
     public void AddTo(BrokerApis apis) => apis.AddTransactions(Coordinator, _ids, Verifier, _writer, _groups);
 
     public void Dispose()

@@ -20,6 +20,6 @@ internal sealed class BrokerSession(int brokerId, long epoch)
     /// it.</summary>
     public long? ShutdownOffset { get; set; }
 
-    /// <summary>The connection of the last request, or null if it has closed.</summary>
+    /// <summary>The connection of the last request, or null if it has closed or fallen silent.</summary>
     public long? ConnectionId { get; set; }
 }

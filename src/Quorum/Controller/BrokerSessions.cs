@@ -46,12 +46,12 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
     public bool Confirms(SilentNode node) => Find(node.NodeId) is { } session && session.Epoch == node.BrokerEpoch
         && !(session.HasContact && session.LastContactMs > node.SinceMs);
 
-    /// <summary>Unbinds and returns the session of a closed connection, or null.</summary>
-    public BrokerSession? Disconnect(long connectionId)
+    /// <summary>Unbinds the session of a closed connection. Returns false if there is none.</summary>
+    public bool Disconnect(long connectionId)
     {
         BrokerSession? session = _sessions.Values.FirstOrDefault(session => session.ConnectionId == connectionId);
         session?.ConnectionId = null;
-        return session;
+        return session is not null;
     }
 
     /// <summary>Returns the unfenced brokers whose sessions have expired.</summary>

@@ -143,7 +143,4 @@ internal sealed class ControllerDecisions
     public IReadOnlyList<VersionedRecord> ElectUnclean() => _partitions.ElectUnclean();
 
     public IReadOnlyList<VersionedRecord> RemoveExpiredTokens() => _tokens.RemoveExpired();
-
-    public bool IsUnfenced(int brokerId, long epoch) =>
-        _state.Image.Cluster.Broker(brokerId) is { IsFenced: false } broker && broker.Epoch == epoch;
 }

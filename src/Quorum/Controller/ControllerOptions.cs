@@ -32,13 +32,13 @@ public sealed record ControllerOptions
     /// <summary>unclean.leader.election.interval.ms.</summary>
     public long UncleanElectionIntervalMs { get; init; } = 300_000;
 
-    /// <summary>The listener for liveness probes. If a broker lacks it, its first listener is used.</summary>
+    /// <summary>The listener of a broker that liveness probes try first.</summary>
     public string InterBrokerListenerName { get; init; } = "PLAINTEXT";
 
-    /// <summary>The timeout of a liveness probe.</summary>
+    /// <summary>The first timeout of a liveness probe.</summary>
     public int ProbeTimeoutMs { get; init; } = 1000;
 
-    /// <summary>The backoff after an inconclusive probe.</summary>
+    /// <summary>The first backoff after an inconclusive probe.</summary>
     public int ProbeRetryMs { get; init; } = 20;
 
     /// <summary>The maximum number of records in one append. Larger decisions are rejected, as in Kafka.</summary>

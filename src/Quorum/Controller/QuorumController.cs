@@ -27,7 +27,7 @@ public sealed class QuorumController : IQuorumListener
     private readonly BrokerSessions _sessions;
     private readonly ControllerDecisions _decisions;
     private readonly ControllerSchedule _schedule;
-    private readonly LivenessProbes _probes;
+    private readonly EarlyFencing _early;
     private readonly RegistrationTracker _registrations;
     private readonly KRaftVersionUpgrade _upgrade;
     private readonly PendingResponses _pending = new();
@@ -57,7 +57,7 @@ public sealed class QuorumController : IQuorumListener
         _upgrade = new KRaftVersionUpgrade(quorum, _strand);
         _decisions = new ControllerDecisions(_state, _sessions);
         _schedule = new ControllerSchedule(options);
-        _probes = new LivenessProbes(options, transport, time, _strand, IsDisconnected, OnRefused);
+        _early = new EarlyFencing(_state, _sessions, transport, time, _strand, () => _isActive, Fence);
         _committed = new CommittedState(options.BootstrapRecords);
         _timer = time.CreateTimer(_ => _strand.Post(OnTimer), null, Never, Never);
     }
@@ -76,6 +76,7 @@ public sealed class QuorumController : IQuorumListener
     {
         Deactivate();
         _timer.Dispose();
+        _early.Probes.Stop();
     });
 
     /// <summary>Handles a request. Completes when its records are committed.</summary>
@@ -87,24 +88,14 @@ public sealed class QuorumController : IQuorumListener
         return new ValueTask<IApiMessage>(done.Task);
     }
 
-    /// <summary>Probes the broker whose heartbeats used the closed connection. Fences it immediately if it refuses the
-    /// probe's connection.</summary>
-    public void ConnectionClosed(long connectionId) => _strand.Post(() =>
-    {
-        if (_isActive && _sessions.Disconnect(connectionId) is { } session)
-        {
-            Probe(session.BrokerId);
-        }
-    });
+    /// <summary>Fences the broker whose heartbeats used the closed connection, if its process has ended.</summary>
+    public void ConnectionClosed(long connectionId) => _strand.Post(() => _early.OnConnectionClosed(connectionId));
 
-    /// <summary>Fences a silent broker before its session expires. Any thread.</summary>
-    public void OnSilent(SilentNode node) => _strand.Post(() =>
-    {
-        if (_sessions.Confirms(node))
-        {
-            Fence(node.NodeId, "a majority of the controllers has not heard it within kraftsharp.silence.timeout.ms");
-        }
-    });
+    /// <summary>Fences a silent broker before its session expires, if others can take over. Any thread.</summary>
+    public void OnSilent(SilentNode node) => _strand.Post(() => _early.OnSilent(node));
+
+    /// <summary>Sets the nodes whose pulses show that they run. Any thread.</summary>
+    public void OnRunning(IReadOnlyCollection<int> nodes) => _strand.Post(() => _early.OnRunning(nodes));
 
     public void HandleCommit(IReadOnlyList<CommittedBatch> batches) => _strand.Post(() => Commit(batches));
 
@@ -217,6 +208,7 @@ public sealed class QuorumController : IQuorumListener
     private void Commit(IReadOnlyList<CommittedBatch> batches)
     {
         _committed.Commit(batches);
+        _early.Probes.OnImage(_committed.Image.Cluster);
         if (!_isActive)
         {
             _state.Image = _committed.Image;
@@ -237,6 +229,7 @@ public sealed class QuorumController : IQuorumListener
         {
             Invariant.Require(!_isActive || reader.SnapshotId.EndOffset == 0, "a leader never loads a snapshot");
             _committed.Load(reader);
+            _early.Probes.OnImage(_committed.Image.Cluster);
             if (!_isActive)
             {
                 _state.Image = _committed.Image;
@@ -266,11 +259,7 @@ public sealed class QuorumController : IQuorumListener
             Append(records, isAtomic: true, "bootstrap", out _);
         }
 
-        foreach (BrokerRegistration broker in _committed.Image.Cluster.Brokers.Values)
-        {
-            Probe(broker.Id);
-        }
-
+        _early.Probes.Check();
         Arm();
     }
 
@@ -315,7 +304,7 @@ public sealed class QuorumController : IQuorumListener
         long nowMs = _time.MonotonicMs();
         foreach (int brokerId in _sessions.Expired(_state.Image.Cluster, nowMs))
         {
-            Fence(brokerId, "no heartbeat within broker.session.timeout.ms");
+            Fence(brokerId, "no heartbeat within broker.session.timeout.ms", []);
         }
 
         if (_schedule.TakeRebalance(nowMs))
@@ -356,28 +345,12 @@ public sealed class QuorumController : IQuorumListener
         _timer.Change(TimeSpan.FromMilliseconds(Math.Max(0, next - _time.MonotonicMs())), Never);
     }
 
-    private void Probe(int brokerId)
-    {
-        if (_state.Image.Cluster.Broker(brokerId) is { IsFenced: false } broker)
-        {
-            _probes.Start(broker);
-        }
-    }
-
-    private bool IsDisconnected(int brokerId, long epoch) => _isActive && _decisions.IsUnfenced(brokerId, epoch)
-        && _sessions.Find(brokerId)?.ConnectionId is null;
-
-    private void OnRefused(int brokerId)
-    {
-        Fence(brokerId, "its listener refused the connection");
-        Arm();
-    }
-
-    private void Fence(int brokerId, string reason)
+    private void Fence(int brokerId, string reason, IReadOnlyCollection<int> unheard)
     {
         if (_isActive && _state.Image.Cluster.Broker(brokerId) is { IsFenced: false } broker)
         {
             IReadOnlyList<VersionedRecord> records = _decisions.Fence(broker);
+            Successors.Prefer(_state, records, unheard);
             ControllerLogMessages.Fenced(_logger, _options.NodeId, brokerId, broker.Epoch, reason, records.Count);
             Append(records, isAtomic: false, "fencing", out _);
         }

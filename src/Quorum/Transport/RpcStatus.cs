@@ -8,7 +8,7 @@ public enum RpcStatus
     /// <summary>The connection closed before the response. The request may have been processed.</summary>
     Disconnected,
 
-    /// <summary>The connection was refused, which means that the process has ended (decision 11).</summary>
+    /// <summary>The connection was refused: no process listens there, or a firewall rejects it.</summary>
     Refused,
 
     /// <summary>The request timed out and the connection was closed.</summary>

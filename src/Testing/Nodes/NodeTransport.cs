@@ -8,6 +8,9 @@ internal sealed class NodeTransport(
 {
     public IRpcChannel Open(PeerEndpoint target, string purpose) => new Channel(this, inner.Open(target, purpose));
 
+    public void Probe(PeerEndpoint target, TimeSpan timeout, Action<RpcStatus> completion) => inner.Probe(
+        target, timeout, status => life.Run(() => completion(IsCut(target) ? RpcStatus.TimedOut : status)));
+
     private bool IsCut(PeerEndpoint target) => network.IsCut(nodeId, target.Port);
 
     // A lost message is detected only by its timeout.

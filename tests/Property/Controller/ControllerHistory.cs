@@ -78,6 +78,7 @@ internal sealed class ControllerHistory(int[] steps, bool hasElr = true)
                 AllocateIds(broker, isStale: _dice.Below(6) == 0);
                 break;
             case 12:
+                _bench.Transport.Respond(broker, RpcStatus.Ok);
                 _bench.Controller.ConnectionClosed(broker);
                 _bench.Transport.Respond(broker, _dice.Below(2) == 0 ? RpcStatus.Refused : RpcStatus.Ok);
                 break;

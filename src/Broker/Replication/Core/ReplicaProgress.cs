@@ -19,10 +19,17 @@ internal sealed class ReplicaProgress(int id)
     /// <summary>The broker epoch of the last fetch, or null if none came since this node became leader.</summary>
     public long? BrokerEpoch { get; private set; }
 
+    /// <summary>The time at which the leader epoch began on this node.</summary>
+    public long EpochStartMs { get; private set; }
+
+    /// <summary>The leader epoch of the last fetch that was ahead of this node. Written by any thread.</summary>
+    public int NamedEpoch { get; set; } = -1;
+
     /// <summary>Starts a new leader epoch. An ISR member counts as caught up until the lag time has passed.</summary>
     /// <param name="isNewLeader">False if this node was already the leader. The known offsets then stay valid.</param>
     public void Reset(long nowMs, long leaderEndOffset, bool isNewLeader, bool isInSync)
     {
+        EpochStartMs = nowMs;
         _lastCaughtUpMs = isInSync ? nowMs : null;
         if (isNewLeader)
         {

@@ -12,6 +12,7 @@ internal sealed class ReplicaFetcher : IDisposable
 {
     private const short MaxFetchVersion = 18;
     private const int ThrottlePauseMs = 200;
+    private const int ReportIntervalMs = 30_000;
     private const int RetriesPerMs = 20; // each retry costs a timer and a part of a request
 
     private readonly int _leaderId;
@@ -23,9 +24,11 @@ internal sealed class ReplicaFetcher : IDisposable
     private readonly ITimer _retry;
     private IRpcChannel? _channel;
     private int _delayedCount;
+    private long _nextReportMs = long.MinValue;
     private bool _isBusy;
     private bool _isBackingOff;
     private bool _lastRequestFailed;
+    private bool _isAbandoned;
     private bool _isClosed;
 
     public ReplicaFetcher(int leaderId, FetcherServices services)
@@ -53,8 +56,16 @@ internal sealed class ReplicaFetcher : IDisposable
         Pump();
     });
 
-    public void Remove(Partition partition) =>
-        _strand.Post(() => Drop((partition.TopicId, partition.TopicPartition.Partition)));
+    public void Remove(Partition partition) => _strand.Post(() =>
+    {
+        Drop((partition.TopicId, partition.TopicPartition.Partition));
+        if (_partitions.Count == 0)
+        {
+            // The leader may never respond, and the next partition must not wait for that.
+            _isAbandoned = _isBusy;
+            _channel?.Disconnect();
+        }
+    });
 
     /// <summary>Ends the backoff early, because the leader may be back or have a new endpoint.</summary>
     public void RetryNow() => _strand.Post(() =>
@@ -139,7 +150,7 @@ internal sealed class ReplicaFetcher : IDisposable
             return;
         }
 
-        _isBusy = true;
+        (_isBusy, _isAbandoned) = (true, false);
         TimeSpan timeout = TimeSpan.FromMilliseconds(options.ReplicaSocketTimeoutMs);
         _channel.Send(request, MaxFetchVersion, timeout, response => _strand.Post(
             static (fetcher, response) => ((ReplicaFetcher)fetcher!).OnResponse((RpcResult)response!), this, response));
@@ -198,7 +209,7 @@ internal sealed class ReplicaFetcher : IDisposable
             return;
         }
 
-        _lastRequestFailed = false;
+        (_lastRequestFailed, _nextReportMs) = (false, long.MinValue);
         if (response.ErrorCode != ErrorCode.None)
         {
             ReplicationLogMessages.SessionLost(_services.Logger, _leaderId, response.ErrorCode);
@@ -320,10 +331,16 @@ internal sealed class ReplicaFetcher : IDisposable
 
     private void OnUnreachable(RpcStatus status)
     {
-        ReplicationLogMessages.LeaderUnreachable(_services.Logger, _leaderId, status);
+        long nowMs = _services.Time.MonotonicMs();
+        if (!_isAbandoned && nowMs >= _nextReportMs)
+        {
+            _nextReportMs = nowMs + ReportIntervalMs;
+            ReplicationLogMessages.LeaderUnreachable(_services.Logger, _leaderId, status);
+        }
+
         StartSession();
-        bool isImmediate = status == RpcStatus.Disconnected && !_lastRequestFailed;
-        _lastRequestFailed = true;
+        bool isImmediate = _isAbandoned || (status == RpcStatus.Disconnected && !_lastRequestFailed);
+        _lastRequestFailed = !_isAbandoned;
         ContinueFetching(isImmediate);
     }
 

@@ -26,11 +26,14 @@ internal sealed class AppendBurst
     }
 
     /// <summary>Dequeues appends and rejects those that cannot be written. Returns false if none remain.</summary>
-    public bool Collect(ReplicationState state, long logEndOffset)
+    public bool Collect(ReplicationState state, long logEndOffset, PartitionServices services)
     {
+        bool mayBeReplaced = services.Lease.MayBeReplaced(state, services.NowMs);
         while (_queued!.TryDequeue(out PartitionAppend? append))
         {
-            ErrorCode error = CheckAppend(state, append.Operation.RequiredAcks);
+            ErrorCode error = mayBeReplaced
+                ? ErrorCode.NotLeaderOrFollower
+                : CheckAppend(state, append.Operation.RequiredAcks);
             if (error == ErrorCode.None && append.ExpectedOffset >= 0
                 && (append.ExpectedOffset != logEndOffset || _appends.Count > 0))
             {

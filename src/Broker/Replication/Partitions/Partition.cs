@@ -216,7 +216,7 @@ public sealed partial class Partition
 
     private void OnWriteQueued()
     {
-        if (!_burst.Collect(_state, Log.LogEndOffset))
+        if (!_burst.Collect(_state, Log.LogEndOffset, _services))
         {
             return;
         }

@@ -36,6 +36,8 @@ internal sealed class PartitionServices
 
     public FlushSlots Flushes { get; } = new();
 
+    public LeaderLease Lease { get; } = new();
+
     public long NowMs => Time.MonotonicMs();
 
     /// <summary>Returns the gate for a follower's fetches. Every partition that it replicates signals this

@@ -48,7 +48,7 @@ internal sealed class FetchOperation(
     {
         if (fetch.IsFollower)
         {
-            FollowerReports.Send(active, fetch, receivedAtMs, services.Options.ReplicaLagTimeMaxMs);
+            FollowerReports.Send(active, fetch, receivedAtMs, services);
             plan.Session?.DeactivateIdle();
         }
 

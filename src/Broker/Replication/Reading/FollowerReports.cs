@@ -12,14 +12,25 @@ internal static class FollowerReports
 {
     private const int ReportsPerLagTime = 4;
 
-    public static void Send(List<FetchEntry> entries, in FetchParameters fetch, long nowMs, long lagTimeMaxMs)
+    public static void Send(List<FetchEntry> entries, in FetchParameters fetch, long nowMs, PartitionServices services)
     {
+        if (services.Lease.OnFetch(fetch.ReplicaId, nowMs, fetch.MaxWaitMs))
+        {
+            services.FollowerGate(fetch.ReplicaId).ShortenPolls(nowMs);
+        }
+
+        long lagTimeMaxMs = services.Options.ReplicaLagTimeMaxMs;
         var wakes = new WakeList();
         foreach (FetchEntry entry in entries)
         {
             if (entry.Partition is not { View: var view } partition)
             {
                 continue;
+            }
+
+            if (entry.CurrentLeaderEpoch > view.LeaderEpoch)
+            {
+                FollowerOf(view, fetch.ReplicaId)?.NamedEpoch = entry.CurrentLeaderEpoch;
             }
 
             // Most partitions of a session are idle. They need only enough reports to keep the follower in sync.
@@ -42,4 +53,7 @@ internal static class FollowerReports
 
         wakes.Exit();
     }
+
+    private static ReplicaProgress? FollowerOf(ReplicaView view, int id) =>
+        Array.Find(view.Followers, follower => follower.Id == id);
 }

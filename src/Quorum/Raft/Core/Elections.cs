@@ -92,6 +92,11 @@ internal sealed class Elections(
             state.BecomeFollower(nowMs, request.Epoch, request.LeaderId, "the leader is still active");
         }
 
+        if (error == ErrorCode.None)
+        {
+            peers.OnAnnounced(request.LeaderId);
+        }
+
         outbox.Respond(token, new RaftResponse.Epoch(error, state.Leader));
     }
 
@@ -134,7 +139,18 @@ internal sealed class Elections(
         ConcludeElection(nowMs);
     }
 
-    /// <summary>Treats a silent peer like one that refuses connections.</summary>
+    /// <summary>Gives up a leader that refuses connections, once nothing speaks against its death.</summary>
+    /// <remarks>An observer starts no election, so it needs no proof.</remarks>
+    public void CheckRefusingLeader(long nowMs)
+    {
+        if (state.Follower is { WasRefused: true } follower
+            && (!log.CanLead || peers.IsDeadIfRefusing(follower.LeaderId)))
+        {
+            OnLeaderGone(nowMs, follower);
+        }
+    }
+
+    /// <summary>Treats a silent peer like a dead one.</summary>
     public void OnPeerSilent(long nowMs, SilentNode node)
     {
         if (state.Tally is not null && log.Voters.Contains(node.NodeId))

@@ -166,6 +166,7 @@ internal sealed class FollowerRole(
     {
         follower.FetchDeadlineMs = nowMs + options.FetchTimeoutMs;
         follower.HasFetched = true;
+        follower.WasRefused = false;
         follower.LeaderGone = false;
         follower.ElectionAtMs = long.MaxValue;
         elections.ResetBackoff();

@@ -10,6 +10,8 @@ internal sealed class PeerTable(RaftOptions options, LogState log, RaftOutbox ou
     /// <summary>Bootstrap servers have no id yet: the first is -2, as in Kafka.</summary>
     private const int FirstBootstrapId = -2;
 
+    private readonly HashSet<int> _responded = [];
+    private readonly HashSet<int> _announced = [];
     private PeerEndpoint? _leaderEndpoint;
     private long _lastRequestId;
 
@@ -21,12 +23,25 @@ internal sealed class PeerTable(RaftOptions options, LogState log, RaftOutbox ou
 
     public PeerSlot VoterChange { get; } = new();
 
+    /// <summary>The nodes whose pulses show that they run.</summary>
+    public IReadOnlyCollection<int> Running { get; set; } = [];
+
     public PeerEndpoint? OwnEndpoint => log.Voters.TryGet(options.NodeId, out Voter? listed) && log.KRaftVersion == 0
         ? listed.Value.Endpoint
         : options.OwnVoter?.Endpoint ?? listed?.Endpoint;
 
     public bool IsReachable(int id, PeerEndpoint? endpoint) =>
         id >= 0 && id != options.NodeId && (endpoint is not null || log.Voters.Contains(id));
+
+    public void OnResponded(int id) => _responded.Add(id);
+
+    public void OnAnnounced(int leaderId) => _announced.Add(leaderId);
+
+    /// <summary>Tests if a refused connection shows that a leader has died. It does not while its pulses arrive, nor
+    /// at an address that has never led to it although it runs.</summary>
+    /// <remarks>A leader that is known only from the quorum-state file may have died long ago.</remarks>
+    public bool IsDeadIfRefusing(int leaderId) =>
+        !Running.Contains(leaderId) && (_responded.Contains(leaderId) || !_announced.Contains(leaderId));
 
     public void SetLeaderEndpoint(PeerEndpoint endpoint) => _leaderEndpoint = endpoint;
 

@@ -101,6 +101,10 @@ internal sealed class RaftReplica
             case RaftInput.PeerSilent(var node):
                 _elections.OnPeerSilent(nowMs, node);
                 break;
+            case RaftInput.PeersRunning(var nodes):
+                _peers.Running = nodes;
+                _elections.CheckRefusingLeader(nowMs);
+                break;
             case RaftInput.ResignRequested(var epoch):
                 if (Role == RaftRole.Leader && _state.Epoch == epoch)
                 {

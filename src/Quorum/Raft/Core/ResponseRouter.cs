@@ -21,6 +21,7 @@ internal sealed class ResponseRouter(
         }
 
         (int peer, PeerSlot? slot) = peers.Take(requestId);
+        peers.OnResponded(peer);
         RaftRole role = state.Role;
         LeaderAndEpoch before = state.Leader;
         bool isConsistent = state.Learn(nowMs, response.Leader, response.LeaderEndpoint, "reported by another replica");
@@ -79,8 +80,8 @@ internal sealed class ResponseRouter(
             return;
         }
 
-        slot.BackOff(
-            nowMs, options.RetryBackoffMs, state.Role == RaftRole.Unattached ? DiscoveryBackoffLimitMs : 1000);
+        bool isFetching = state.Role is RaftRole.Unattached or RaftRole.Follower;
+        slot.BackOff(nowMs, options.RetryBackoffMs, isFetching ? DiscoveryBackoffLimitMs : 1000);
         switch (state.Role)
         {
             case RaftRole.Prospective or RaftRole.Candidate when status == RpcStatus.Refused:
@@ -93,7 +94,8 @@ internal sealed class ResponseRouter(
                 state.EndEpochPending.Remove(peer);
                 break;
             case RaftRole.Follower when status == RpcStatus.Refused:
-                elections.OnLeaderGone(nowMs, state.Follower!);
+                state.Follower!.WasRefused = true;
+                elections.CheckRefusingLeader(nowMs);
                 break;
             default:
                 break;

@@ -102,6 +102,10 @@ public sealed class RaftDriver : IQuorum
     /// <summary>Stops waiting for a silent leader or voter. Any thread.</summary>
     public void OnSilent(SilentNode node) => _context.Strand.Post(() => _loop?.Process(new RaftInput.PeerSilent(node)));
 
+    /// <summary>Sets the nodes whose pulses show that they run. Any thread.</summary>
+    public void OnRunning(IReadOnlyCollection<int> nodes) =>
+        _context.Strand.Post(() => _loop?.Process(new RaftInput.PeersRunning(nodes)));
+
     public ISnapshotWriter? CreateSnapshot(LogPoint id, long lastContainedTimestampMs) =>
         _loop?.CreateSnapshot(id, lastContainedTimestampMs);
 

@@ -59,6 +59,9 @@ internal abstract record RaftInput
 
     public sealed record PeerSilent(SilentNode Node) : RaftInput;
 
+    /// <summary>The nodes whose pulses show that they run.</summary>
+    public sealed record PeersRunning(IReadOnlyCollection<int> Nodes) : RaftInput;
+
     public sealed record ResignRequested(int Epoch) : RaftInput;
 
     public sealed record ShutdownRequested : RaftInput

@@ -17,6 +17,9 @@ internal sealed class FollowerState(int leaderId, long fetchDeadlineMs)
     /// 11).</summary>
     public bool LeaderGone { get; set; }
 
+    /// <summary>True if the leader's address has refused a connection since the last response.</summary>
+    public bool WasRefused { get; set; }
+
     /// <summary>The time to start an election after the loss of the leader.</summary>
     public long ElectionAtMs { get; set; } = long.MaxValue;
 

@@ -7,6 +7,9 @@ namespace KRaftSharp.Tests.Unit.Broker.Liveness;
 
 public sealed class PulseTests
 {
+    private static readonly VoterSet ThreeVoters =
+        VoterSet.FromEndpoints(Enumerable.Range(1, 3).Select(id => new PeerEndpoint(id, "host", id)));
+
     [Fact]
     public void Read_RandomBytes_GivesNothingOrTheSameBytes()
     {
@@ -59,6 +62,66 @@ public sealed class PulseTests
 
         Repeat(2000, () => timeout.OnTick(0, 0));
         Assert.Equal(1000, timeout.CurrentMs);
+    }
+
+    [Fact]
+    public void Read_ListOfConnectedNodes_ComesBack() =>
+        Assert.Equal([4, 5], Pulse.Read(new Pulse(1, 2, 3, 1000, []) { Connected = [4, 5] }.ToFields())!.Connected);
+
+    [Theory]
+    [InlineData(0, 0, false)]
+    [InlineData(9, 0, true)]
+    [InlineData(9, 10, true)]
+    [InlineData(9, 22, false)]
+    public void Confirmed_SecondOfThreeBrokersIsSilent_IsOneOfManyUntilTcpHasRetried(
+        int ticksTogether, int ticksAfter, bool isOneOfMany)
+    {
+        PulseTable table = WithThreeBrokers();
+        Repeat(ticksTogether, () => TickWith(table, 13));
+        Repeat(ticksTogether == 0 ? 9 : ticksAfter, () => TickWith(table, 12, 13));
+
+        Assert.Equal(isOneOfMany, table.Confirmed(ThreeVoters).Single(node => node.NodeId == 11).IsOneOfMany);
+    }
+
+    [Fact]
+    public void Running_ConnectionClosed_EndsWhenAMajorityHasLostTheNode()
+    {
+        PulseTable table = WithThreeBrokers();
+
+        Assert.True(table.OnClosed(11));
+        Assert.Contains(11, table.Running(ThreeVoters));
+        table.Add(new Pulse(2, -1, -1, 1000, []) { Connected = [12, 13] }, 0);
+
+        Assert.Equal([2, 3, 12, 13], table.Running(ThreeVoters));
+    }
+
+    [Fact]
+    public void Running_ConnectionsOfMostBrokersClosed_GivesThemTimeToReconnect()
+    {
+        PulseTable table = WithThreeBrokers();
+        table.OnClosed(11);
+        table.OnClosed(12);
+
+        Repeat(3, () => TickWith(table, 13));
+        Assert.Contains(11, table.Running(ThreeVoters));
+        TickWith(table, 13);
+
+        Assert.DoesNotContain(11, table.Running(ThreeVoters));
+    }
+
+    private static PulseTable WithThreeBrokers()
+    {
+        PulseTable table = new(1, new SilenceTimeout(1000));
+        TickWith(table, 11, 12, 13);
+        return table;
+    }
+
+    // Voters 2 and 3 hear the same brokers as this one.
+    private static void TickWith(PulseTable table, params int[] brokers)
+    {
+        table.Tick();
+        Array.ForEach(brokers, id => table.Add(new Pulse(id, id, -1, 1000, []), 0, connectionId: id));
+        Array.ForEach([2, 3], id => table.Add(new Pulse(id, -1, -1, 1000, table.Suspects) { Connected = brokers }, 0));
     }
 
     private static void Repeat(int count, Action action) => Enumerable.Range(0, count).ToList().ForEach(_ => action());

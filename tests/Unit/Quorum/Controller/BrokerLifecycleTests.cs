@@ -1,7 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
-using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Tests.Unit.Quorum.Controller;
 
@@ -120,58 +119,6 @@ public sealed class BrokerLifecycleTests
         Assert.True(bench.Image.Cluster.Broker(0)!.IsFenced);
         Assert.False(bench.Image.Cluster.Broker(1)!.IsFenced);
         Assert.Equal(1, bench.Image.Topics.Partition("t", 0)!.Leader);
-    }
-
-    [Fact]
-    public void Connection_BrokenAndItsListenerRefuses_IsFencedAtOnce()
-    {
-        ControllerBench bench = ControllerBench.WithBrokers(2);
-        bench.CreateTopicOn("t", 0, 1);
-
-        bench.Controller.ConnectionClosed(0);
-        Assert.Equal(1, bench.Transport.Respond(0, RpcStatus.Refused));
-
-        Assert.True(bench.Image.Cluster.Broker(0)!.IsFenced);
-        Assert.Equal(1, bench.Image.Topics.Partition("t", 0)!.Leader);
-        Assert.Equal(1, bench.Image.Topics.Partition("t", 0)!.LeaderEpoch);
-    }
-
-    [Fact]
-    public void Connection_BrokenButItsListenerResponds_IsNotFenced()
-    {
-        ControllerBench bench = ControllerBench.WithBrokers(2);
-
-        bench.Controller.ConnectionClosed(0);
-        Assert.Equal(1, bench.Transport.Respond(0, RpcStatus.Disconnected));
-        bench.Time.Advance(20);
-        Assert.Equal(1, bench.Transport.Respond(0, RpcStatus.Ok));
-
-        Assert.False(bench.Image.Cluster.Broker(0)!.IsFenced);
-    }
-
-    [Fact]
-    public void Connection_HeartbeatOnANewOneBeforeTheError_IsNotFenced()
-    {
-        ControllerBench bench = ControllerBench.WithBrokers(2);
-
-        bench.Controller.ConnectionClosed(0);
-        bench.Heartbeat(0, connection: 60);
-        bench.Transport.Respond(0, RpcStatus.Refused);
-
-        Assert.False(bench.Image.Cluster.Broker(0)!.IsFenced);
-    }
-
-    [Fact]
-    public void Activation_UnfencedBrokerRefuses_IsFencedAtOnce()
-    {
-        ControllerBench bench = ControllerBench.WithBrokers(2);
-        bench.Quorum.Lose();
-        bench.Quorum.Lead();
-
-        Assert.Equal(1, bench.Transport.Respond(0, RpcStatus.Refused));
-
-        Assert.True(bench.Image.Cluster.Broker(0)!.IsFenced);
-        Assert.False(bench.Image.Cluster.Broker(1)!.IsFenced);
     }
 
     [Fact]

@@ -81,6 +81,18 @@ public sealed class Kip996Tests
     }
 
     [Fact]
+    public void Follower_RefusedByALeaderThatHasNeverResponded_WaitsForTheFetchTimeout()
+    {
+        ReplicaFixture replica = new();
+        replica.Request<RaftResponse.Epoch>(new RaftRequest.BeginEpoch(2, 3, null));
+        FailFetch(replica, RpcStatus.Refused);
+
+        replica.Advance(20);
+
+        Assert.Equal(RaftRole.Follower, replica.Replica.Role);
+    }
+
+    [Fact]
     public void Prospective_Denied_FollowsItsLeaderAgain()
     {
         ReplicaFixture replica = new();

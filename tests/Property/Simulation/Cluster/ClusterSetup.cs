@@ -34,7 +34,8 @@ internal sealed class ClusterSetup
 
     /// <param name="hasCoordinators">True to shorten group and transaction timeouts to a second or two.</param>
     /// <param name="mayPart">True to use three separate controller machines in some runs.</param>
-    public ClusterSetup(SimWorld world, bool hasCoordinators = false, bool mayPart = false)
+    /// <param name="mustPart">True to use them in this run.</param>
+    public ClusterSetup(SimWorld world, bool hasCoordinators = false, bool mayPart = false, bool mustPart = false)
     {
         _hasCoordinators = hasCoordinators;
         _doClocksJump = world.Scenario.Faults.Any(fault => fault.Kind == FaultKind.ClockJump);
@@ -44,7 +45,7 @@ internal sealed class ClusterSetup
         // Small in half of the runs, so that catching up takes many fetches.
         _fetchBytes = Text(_random.Below(2) == 0 ? 1 << 20 : _random.Between(200, 2000));
         _snapshotBytes = Text(_random.Between(2, 40) * 1000);
-        ArePartedRoles = mayPart && _random.Below(4) == 0;
+        ArePartedRoles = mustPart || (mayPart && _random.Below(4) == 0);
         _controllerIds = ArePartedRoles
             ? [.. Enumerable.Range(BrokerCount, OwnControllers)]
             : [.. Enumerable.Range(0, BrokerCount)];

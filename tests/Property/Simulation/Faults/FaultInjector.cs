@@ -103,6 +103,9 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
             case FaultKind.FailedFlush:
                 SpoilDisk(fault, target);
                 break;
+            case var kind when FirewallFaults.Covers(kind):
+                FirewallFaults.Strike(world, cluster.Machines, fault, target);
+                break;
             default:
                 SpoilLinks(fault, target);
                 break;

@@ -72,4 +72,25 @@ internal enum FaultKind
     /// <summary>SIGKILL of one or all nodes when a transaction, offset or generation commit next reaches a given
     /// step.</summary>
     KillAtCommitStep,
+
+    /// <summary>Traffic between the target and the other nodes is blocked. Clients still reach it.</summary>
+    CutFromNodes,
+
+    /// <summary>Traffic from the target to the other nodes is blocked.</summary>
+    MuteToNodes,
+
+    /// <summary>The target's connections to and from controller ports are blocked.</summary>
+    CutControllerPort,
+
+    /// <summary>Traffic is blocked between brokers and controllers, or around a minority of combined nodes.</summary>
+    CutGroups,
+
+    /// <summary>A firewall rejects other nodes at the target's broker port, or separate controllers at all.</summary>
+    RejectBrokerPort,
+
+    /// <summary>A firewall rejects other nodes at the target's controller port.</summary>
+    RejectControllerPort,
+
+    /// <summary>All connections to the target's controller port are reset once.</summary>
+    ResetConnections,
 }

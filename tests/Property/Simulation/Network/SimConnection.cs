@@ -16,6 +16,7 @@ internal sealed class SimConnection
     private SimContext? _serverLife;
     private ISimSession? _session;
     private bool _isMade; // the handshake takes a round trip
+    private bool _isHalfOpen; // one end is gone, and the other has not been told
     private bool _clientClosed;
     private bool _serverClosed;
 
@@ -32,6 +33,8 @@ internal sealed class SimConnection
         client.Connections.Add(this);
         _toServer.Add(Arrive);
     }
+
+    public bool LeadsTo(SimHost server, int port) => ReferenceEquals(server, _server) && port == _port;
 
     /// <summary>Sends a frame to the server; it may arrive even if this end closes meanwhile.</summary>
     public void Send(byte[] frame)
@@ -62,8 +65,18 @@ internal sealed class SimConnection
     }
 
     /// <summary>Handles the death of one end. Frames in flight can be lost.</summary>
-    public void LoseEnd(SimHost host)
+    /// <param name="isSilent">True if the other end gets no close.</param>
+    public void LoseEnd(SimHost host, bool isSilent)
     {
+        if (isSilent)
+        {
+            _isHalfOpen = true;
+            _clientClosed |= ReferenceEquals(host, _client);
+            _serverClosed |= ReferenceEquals(host, _server);
+            (ReferenceEquals(host, _client) ? _toServer : _toClient).Clear();
+            return;
+        }
+
         if (ReferenceEquals(host, _client) && !_clientClosed)
         {
             _clientClosed = true;
@@ -90,7 +103,8 @@ internal sealed class SimConnection
     private void Arrive()
     {
         _isMade = true;
-        if (!_server.IsUp || !_server.Listeners.TryGetValue(_port, out ISimListener? listener))
+        if (!_server.IsUp || !_server.Listeners.TryGetValue(_port, out ISimListener? listener)
+            || _network.IsRejected(_client.Id, _server.Id, _port))
         {
             _serverClosed = true;
             _toClient.Add(() => EndClient(refused: true));
@@ -104,7 +118,12 @@ internal sealed class SimConnection
 
     private void Deliver(byte[] frame)
     {
-        if (_serverLife is { } life && !_serverClosed)
+        if (_serverLife is not null && (_isHalfOpen || _network.IsRejected(_client.Id, _server.Id, _port)))
+        {
+            _isHalfOpen = true;
+            _toClient.Add(() => EndClient(refused: false));
+        }
+        else if (_serverLife is { } life && !_serverClosed)
         {
             _network.Scheduler.Trace.Mix(frame);
             InContext(life, () => _session!.Receive(frame));
@@ -131,6 +150,10 @@ internal sealed class SimConnection
                 _network.Scheduler.Trace.Mix(frame);
                 InContext(_clientLife, () => _end.Receive(frame));
             }
+            else if (_isHalfOpen)
+            {
+                _toServer.Add(EndSession);
+            }
         });
     }
 
@@ -146,7 +169,7 @@ internal sealed class SimConnection
 
     /// <summary>Breaks the connection in mid-frame and notifies both ends. The partial frame and all later ones are
     /// dropped, as FrameReaderTests verifies for real connections.</summary>
-    private void Break()
+    public void Break()
     {
         _toServer.Cut();
         _toClient.Cut();
@@ -181,9 +204,12 @@ internal sealed class SimConnection
     private sealed class Direction(SimConnection connection, int from, int to)
     {
         private const int RetryMs = 200;
+        private const int HandshakeRetryMs = 1000;
+        private const int MaxDoublings = 6;
         private readonly Queue<(long AtTicks, Action Arrive)> _frames = new();
         private long _lastTicks;
         private int _generation;
+        private int _retries;
         private bool _scheduled;
 
         public void Add(Action arrive)
@@ -240,12 +266,15 @@ internal sealed class SimConnection
 
             _scheduled = false;
             SimNetwork network = connection._network;
-            if (network.IsBlocked(from, to) || (!connection._isMade && network.IsBlocked(to, from)))
+            if (network.IsBlocked(from, to, connection._port)
+                || (!connection._isMade && network.IsBlocked(to, from, connection._port)))
             {
-                ScheduleNext(RetryMs * TimeSpan.TicksPerMillisecond);
+                int pauseMs = connection._isMade ? RetryMs << Math.Min(_retries++, MaxDoublings) : HandshakeRetryMs;
+                ScheduleNext((network.HasTcpPauses ? pauseMs : RetryMs) * TimeSpan.TicksPerMillisecond);
                 return;
             }
 
+            _retries = 0;
             _frames.Dequeue().Arrive();
             ScheduleNext();
         }

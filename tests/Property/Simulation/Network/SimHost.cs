@@ -15,5 +15,8 @@ internal sealed class SimHost(int id)
     /// <summary>The open connections of this host, in creation order.</summary>
     public List<SimConnection> Connections { get; } = [];
 
+    /// <summary>True from a power loss until the network has dropped the process.</summary>
+    public bool IsLosingPower { get; set; }
+
     public bool IsUp => Life is { IsAlive: true, IsFrozen: false };
 }

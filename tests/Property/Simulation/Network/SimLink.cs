@@ -8,6 +8,12 @@ internal sealed class SimLink
     /// <summary>True while the link is cut. Frames are retransmitted and arrive late, as with TCP.</summary>
     public bool IsBlocked { get; set; }
 
+    /// <summary>The server port whose connections are cut.</summary>
+    public int? BlockedPort { get; set; }
+
+    /// <summary>The server port at which a firewall answers each packet with a reset.</summary>
+    public int? RejectedPort { get; set; }
+
     /// <summary>The latency range in microseconds.</summary>
     public (int MinUs, int MaxUs) Delay { get; set; } = (100, 1500);
 
@@ -26,6 +32,8 @@ internal sealed class SimLink
     public void Heal()
     {
         IsBlocked = false;
+        BlockedPort = null;
+        RejectedPort = null;
         BreaksPermille = 0;
         ResponseLossPermille = 0;
         StallsPermille = 0;

@@ -16,6 +16,11 @@ internal sealed class SimNetwork(SimScheduler scheduler, Prng random)
 
     public Prng Rng => random;
 
+    /// <summary>True if retransmissions back off as in TCP, and a power loss closes no connection: the other end
+    /// learns of it only when it sends to the restarted machine. Otherwise both take moments, which fits more faults
+    /// into a run.</summary>
+    public bool HasTcpPauses { get; set; }
+
     public IEnumerable<int> HostIds => _hosts.Keys;
 
     public SimHost Host(int id)
@@ -48,9 +53,19 @@ internal sealed class SimNetwork(SimScheduler scheduler, Prng random)
         return link;
     }
 
-    public bool IsAnyBlocked => _links.Values.Any(link => link.IsBlocked);
+    public bool IsAnyBlocked =>
+        _links.Values.Any(link => link.IsBlocked || (link.BlockedPort ?? link.RejectedPort) > 0);
 
     public bool IsBlocked(int from, int to) => from != to && Link(from, to).IsBlocked;
+
+    public bool IsBlocked(int from, int to, int port) =>
+        IsBlocked(from, to) || (from != to && Link(from, to).BlockedPort == port);
+
+    public bool IsRejected(int from, int to, int port) => from != to && Link(from, to).RejectedPort == port;
+
+    /// <summary>Breaks the connections that a host has accepted on a port.</summary>
+    public static void Reset(SimHost host, int port) =>
+        host.Connections.FindAll(connection => connection.LeadsTo(host, port)).ForEach(static one => one.Break());
 
     /// <summary>Draws the time that a frame takes.</summary>
     public long DrawDelayTicks(int from, int to)
@@ -93,9 +108,10 @@ internal sealed class SimNetwork(SimScheduler scheduler, Prng random)
         host.Listeners.Clear();
         foreach (SimConnection connection in host.Connections.ToList())
         {
-            connection.LoseEnd(host);
+            connection.LoseEnd(host, isSilent: HasTcpPauses && host.IsLosingPower);
         }
 
+        host.IsLosingPower = false;
         host.Connections.Clear();
     }
 }

@@ -42,6 +42,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new OwnClientSimulation(),
         new RegistrySimulation(),
         new SilenceSimulation(),
+        new OutageSimulation(),
     ];
 
     /// <summary>Returns 0 on success, 1 after a violation, and 2 for invalid arguments.</summary>

@@ -17,7 +17,7 @@ internal sealed class SilenceSimulation : ISimulation
 
     public Scenario Draw(ulong seed)
     {
-        Scenario any = Scenario.FromSeed(seed, 6000, 10_000);
+        Scenario any = Scenario.FromSeed(seed, 6000, 10_000, AnyFault);
         Prng random = new(seed);
         Fault[] faults = CaseOf(seed) switch
         {
@@ -41,6 +41,7 @@ internal sealed class SilenceSimulation : ISimulation
     {
         SimWorld world = new(scenario, isVerbose);
         SilenceCase kind = CaseOf(scenario.Seed);
+        world.Network.HasTcpPauses = kind == SilenceCase.AnyFaults;
         ClusterSetup setup = new(world, hasCoordinators: true, mayPart: true)
         {
             HasDefaultTimeouts = id => kind != SilenceCase.Mixed || id != 0 || world.Scheduler.NowMs < ReplacedAtMs,
@@ -63,6 +64,13 @@ internal sealed class SilenceSimulation : ISimulation
     }
 
     private static SilenceCase CaseOf(ulong seed) => (SilenceCase)(seed % 4);
+
+    private static Fault AnyFault(Prng random, int nodes, int durationMs)
+    {
+        Fault fault = Scenario.DrawFault(random, nodes, durationMs);
+        var firewall = (FaultKind)random.Between((int)FaultKind.CutFromNodes, (int)FaultKind.ResetConnections);
+        return random.Below(3) == 0 ? fault with { Kind = firewall } : fault;
+    }
 
     private static Target DrawTarget(Prng random) =>
         random.Below(2) == 0 ? Target.ActiveController : (Target)random.Below(3);

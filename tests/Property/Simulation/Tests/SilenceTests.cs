@@ -6,4 +6,7 @@ public sealed class SilenceTests
 {
     [Fact]
     public void Silence_FixedSeeds_BreakNoInvariant() => SimulationAssert.Seeds(new SilenceSimulation(), 1, 12, 50);
+
+    [Fact]
+    public void Outages_FixedSeeds_BreakNoInvariant() => SimulationAssert.Seeds(new OutageSimulation(), 1, 24, 50);
 }

@@ -89,6 +89,7 @@ internal abstract class SimMachine
         {
             Say($"loses power ({loss})");
             Disk.LoseMachine(loss, _world.Rng);
+            Host.IsLosingPower = true;
             EndProcess();
         }
     }

@@ -7,7 +7,7 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Log;
 
 /// <summary>Stages batches one by one, writes them together, and rolls segments. On the owner's strand.</summary>
-internal sealed class LogAppender(LogState log, LogFlusher flusher) : IDisposable
+internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator truncator) : IDisposable
 {
     private readonly List<ReadOnlyMemory<byte>> _stagedBytes = [];
     private readonly List<BatchInfo> _stagedBatches = [];
@@ -61,6 +61,12 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher) : IDisposabl
 
         try
         {
+            bool startsInBatch = firstOffset < log.EndOffset;
+            if (startsInBatch)
+            {
+                truncator.RestartFilesAt(firstOffset);
+            }
+
             long nowMs = log.NowMs();
             var batches = new RecordBatchEnumerator(records.Span);
             int runStart = 0;
@@ -83,6 +89,10 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher) : IDisposabl
 
             StageRun(records, runStart, batches.BytesUsed);
             WriteStaged(lastOffset + 1);
+            if (startsInBatch)
+            {
+                log.Epochs.TruncateFromStart(log.StartOffset);
+            }
         }
         catch (StorageException error)
         {
@@ -210,7 +220,9 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher) : IDisposabl
                     log.StartOffset);
             }
 
-            if (batch.BaseOffset < expected)
+            // DeleteRecords can move the log start into a batch. A copy that begins there gets the whole batch.
+            bool holdsLogStart = expected == log.StartOffset && batch.LastOffset >= expected;
+            if (batch.BaseOffset < 0 || (batch.BaseOffset < expected && !holdsLogStart))
             {
                 return LogAppendResult.Failed(
                     ErrorCode.OffsetOutOfRange,

@@ -169,7 +169,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             {
                 CheckFlushed(segment, limit, isLast);
             }
-            else if (Recover(segment, limit, setsEpochs: true) && !isLast)
+            else if (Recover(segment, limit, isUnflushed: true) && !isLast)
             {
                 DiscardFrom(i + 1);
                 isLast = true;
@@ -193,7 +193,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         }
 
         long length = segment.File.Length;
-        Recover(segment, limitOffset, setsEpochs: false);
+        Recover(segment, limitOffset, isUnflushed: false);
         long end = isLast ? openOptions.RecoveryPoint : limitOffset;
         if (segment.SizeBytes < length && segment.NextOffset < end)
         {
@@ -221,9 +221,9 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     }
 
     /// <summary>Scans a segment, truncates it at the first invalid batch and rebuilds its indexes.</summary>
-    /// <param name="setsEpochs">True if the checkpoint may lack epochs of this segment.</param>
+    /// <param name="isUnflushed">True if the checkpoint may lack its epochs, and damage ends the log.</param>
     /// <returns>True if records are missing at the end, so later segments must be discarded.</returns>
-    private bool Recover(LogSegment segment, long limitOffset, bool setsEpochs)
+    private bool Recover(LogSegment segment, long limitOffset, bool isUnflushed)
     {
         long length = segment.File.Length;
         segment.Reset();
@@ -240,7 +240,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             }
 
             segment.IndexBatch(batch, (int)scanner.BatchPosition, openOptions.Options.IndexIntervalBytes);
-            if (setsEpochs)
+            if (isUnflushed)
             {
                 _epochs.Confirm(batch.LeaderEpoch, batch.BaseOffset);
             }
@@ -250,17 +250,36 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
 
         segment.Publish((int)scanner.Position, expected);
         segment.IsDirty = true;
-        if (scanner.Position < length)
+        bool isTorn = scanner.Position < length;
+        if (!isTorn && !EndsEarly(segment, limitOffset))
         {
-            segment.File.Truncate(scanner.Position);
-            return true;
+            return false;
         }
 
-        // The file may end early at a batch boundary. Only compaction leaves such a gap legitimately.
-        return limitOffset != long.MaxValue && expected < limitOffset
-            && limitOffset > Math.Max(openOptions.CleanedTo, openOptions.RecoveryPoint)
-            && (!openOptions.Options.IsCompacted || IsLastWithBatches(segment));
+        KeepIntactRest(segment, dropsLater: isUnflushed);
+        if (isTorn)
+        {
+            segment.File.Truncate(scanner.Position);
+        }
+
+        return true;
     }
+
+    /// <summary>Tests for a gap after the last batch. Only compaction leaves one legitimately.</summary>
+    private bool EndsEarly(LogSegment segment, long limitOffset) =>
+        limitOffset != long.MaxValue && segment.NextOffset < limitOffset
+        && limitOffset > Math.Max(openOptions.CleanedTo, openOptions.RecoveryPoint)
+        && (!openOptions.Options.IsCompacted || IsLastWithBatches(segment));
+
+    private void KeepIntactRest(LogSegment segment, bool dropsLater) => openOptions.Cutting?.Invoke(
+        new LogCut(
+            openOptions.TopicPartition, openOptions.TopicId, _directory,
+            $"the log is damaged or incomplete at offset {segment.NextOffset}")
+        {
+            LogStartOffset = openOptions.LogStartOffset,
+            Tail = LogCut.TailAfterDamage(segment.File, segment.SizeBytes),
+            Segments = dropsLater ? _segments[(_segments.IndexOf(segment) + 1)..] : [],
+        });
 
     private bool IsLastWithBatches(LogSegment segment) =>
         _segments.Skip(_segments.IndexOf(segment) + 1).All(static later => later.File.Length == 0);

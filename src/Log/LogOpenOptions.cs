@@ -37,6 +37,10 @@ public sealed record LogOpenOptions
     /// <summary>The checkpointed high watermark. It is clamped to the log.</summary>
     public long HighWatermark { get; init; }
 
+    /// <summary>The offset below which records may be committed although <see cref="HighWatermark"/> is lower, because
+    /// its checkpoint is old or missing. It is clamped to the log.</summary>
+    public long UnconfirmedEnd { get; init; }
+
     /// <summary>The checkpointed end of the compacted range, or -1.</summary>
     public long CleanedTo { get; init; } = -1;
 
@@ -61,6 +65,9 @@ public sealed record LogOpenOptions
 
     /// <summary>Called with a description when loading finds that flushed records are lost. Any thread.</summary>
     internal Action<string>? Damaged { get; init; }
+
+    /// <summary>Called before batches are cut that may have been acknowledged. Any thread.</summary>
+    internal Action<LogCut>? Cutting { get; init; }
 
     /// <summary>Called when a truncation has moved the recovery point back, before anything is appended.</summary>
     internal Action<PartitionLog>? RecoveryPointLowered { get; init; }

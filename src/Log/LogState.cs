@@ -2,6 +2,7 @@ using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log;
@@ -23,6 +24,7 @@ internal sealed class LogState
         Recovery = new RecoveryState(loaded.RecoveryPoint);
         (StartOffset, EndOffset) = (loaded.LogStartOffset, Segments.Active.NextOffset);
         SetHighWatermark(openOptions.HighWatermark);
+        UnconfirmedEnd = Math.Min(openOptions.UnconfirmedEnd, EndOffset);
     }
 
     public LogOpenOptions OpenOptions { get; }
@@ -45,9 +47,14 @@ internal sealed class LogState
 
     public long HighWatermark { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>The end of the records that an earlier process may have known as committed.</summary>
+    public long UnconfirmedEnd { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public long CleanedTo { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public long LastStableOffset => Math.Min(HighWatermark, Volatile.Read(ref _firstUnstableOffset));
+
+    public Uuid TopicId => _owner.TopicId;
 
     public string Directory => Segments.Directory;
 

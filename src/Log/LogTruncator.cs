@@ -25,11 +25,27 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         LogSegment segment = log.Segments.All[last];
         long end = offset;
         int position = segment.SizeBytes;
+        SegmentTail? tail = null;
         if (SegmentReader.TryFindBatch(segment, offset, segment.SizeBytes, out int found, out _))
         {
             position = found;
             using var scanner = new BatchScanner(segment.File, position, segment.SizeBytes);
-            end = scanner.MoveNext() ? Math.Min(offset, scanner.BaseOffset) : offset;
+            if (scanner.MoveNext())
+            {
+                end = Math.Min(offset, scanner.BaseOffset);
+                tail = new SegmentTail(segment.File, position, segment.SizeBytes, scanner.BaseOffset);
+            }
+        }
+
+        if (MayBeCommitted(end))
+        {
+            if (last == 0 && position == 0)
+            {
+                TruncateFully(end, null); // keeps the files without a copy
+                return true;
+            }
+
+            Keep(end, tail, log.Segments.All[(last + 1)..]);
         }
 
         EndAt(end);
@@ -48,9 +64,9 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         return 0;
     });
 
-    private void TruncateFully(long offset, long? highWatermark)
+    /// <summary>Replaces all files by an empty segment. The log's start and end offsets stay.</summary>
+    public void RestartFilesAt(long offset)
     {
-        EndAt(Math.Min(offset, log.EndOffset));
         log.Segments.Reset(() => log.CreateSegment(offset), log.Options.FileDeleteDelayMs);
         log.Epochs.Clear();
         log.CleanedTo = Math.Min(log.CleanedTo, offset);
@@ -58,16 +74,47 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         log.Producers.Reset(offset);
         log.Recovery.Restart(offset);
         log.OnRecoveryPointLowered();
+    }
+
+    private void TruncateFully(long offset, long? highWatermark)
+    {
+        // A reset to a later offset follows the leader's log start: retention or a user has deleted these records.
+        if (offset < log.EndOffset && MayBeCommitted(log.StartOffset))
+        {
+            Keep(log.StartOffset, null, log.Segments.All);
+        }
+
+        EndAt(Math.Min(offset, log.EndOffset));
+        RestartFilesAt(offset);
         log.EndOffset = offset;
         log.StartOffset = offset;
         log.HighWatermark = Math.Clamp(highWatermark ?? offset, offset, offset);
         log.PublishFirstUnstableOffset();
     }
 
+    /// <summary>Tests if a record at or after an offset may be committed, and is not deleted.</summary>
+    private bool MayBeCommitted(long offset) => log.OpenOptions.Cutting is not null
+        && Math.Max(offset, log.StartOffset) < Math.Max(log.HighWatermark, log.UnconfirmedEnd);
+
+    private void Keep(long offset, SegmentTail? tail, LogSegment[] segments)
+    {
+        string reason = $"the leader lacks the records up to offset {log.EndOffset - 1}, and "
+            + (Math.Max(offset, log.StartOffset) < log.HighWatermark
+                ? $"those below the high watermark {log.HighWatermark} were committed"
+                : "this node cannot tell after an unclean stop whether they were committed");
+        log.OpenOptions.Cutting!(new LogCut(log.OpenOptions.TopicPartition, log.TopicId, log.Directory, reason)
+        {
+            LogStartOffset = log.StartOffset,
+            Tail = tail,
+            Segments = segments,
+        });
+    }
+
     /// <summary>Publishes the new end offset before any bytes are removed.</summary>
     private void EndAt(long end)
     {
         log.EndOffset = end;
+        log.UnconfirmedEnd = Math.Min(log.UnconfirmedEnd, end);
         if (log.HighWatermark > end)
         {
             log.HighWatermark = end;

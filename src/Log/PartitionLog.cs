@@ -29,8 +29,8 @@ public sealed class PartitionLog : IDisposable
         _state = new LogState(this, openOptions, loaded);
         _reader = new LogReader(_state);
         _flusher = new LogFlusher(_state);
-        _appender = new LogAppender(_state, _flusher);
         _truncator = new LogTruncator(_state, _flusher);
+        _appender = new LogAppender(_state, _flusher, _truncator);
         _retention = new LogRetention(_state, _appender);
     }
 
@@ -134,7 +134,7 @@ public sealed class PartitionLog : IDisposable
     /// <remarks>
     /// Validates checksums, format and offsets, and writes nothing if a check fails. Offsets must increase from the log
     /// end on, but compaction may have left gaps. A trailing partial batch is ignored. Control batches are allowed.
-    /// Duplicates and sequences are not checked.
+    /// Duplicates and sequences are not checked. An empty log also takes a batch that contains its start offset.
     /// </remarks>
     /// <param name="records">The batches.</param>
     /// <param name="maxEpoch">The epoch of the sender. An Apache Kafka leader sends from its file, so after a loss of
@@ -199,11 +199,14 @@ public sealed class PartitionLog : IDisposable
     public ValueTask FlushRecordsAsync() => _flusher.FlushAsync(recordsOnly: true);
 
     /// <summary>Removes everything from <paramref name="offset"/> on. Returns false when there is nothing.</summary>
-    /// <remarks>A batch that spans the offset is removed entirely, and the log then ends at its base offset.</remarks>
+    /// <remarks>A batch that spans the offset is removed entirely, and the log then ends at its base offset. A log
+    /// of a log manager first keeps the removed part as a stray log if it may have been committed.</remarks>
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
     public bool TruncateTo(long offset) => _truncator.TruncateTo(offset);
 
     /// <summary>Removes everything and starts at <paramref name="offset"/>.</summary>
+    /// <remarks>An offset at or beyond the log end declares all records deleted. A lower one is a cut, as in
+    /// <see cref="TruncateTo"/>.</remarks>
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
     public void TruncateFullyAndStartAt(long offset, long? highWatermark = null) =>
         _truncator.TruncateFullyAndStartAt(offset, highWatermark);

@@ -1,28 +1,70 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Chooses log directories for replicas, reports them to the controller, and tracks replicas in failed
 /// directories (KIP-112, KIP-858).</summary>
-internal sealed class ReplicaDirectories(
-    LogManager logs, DirectoryAssigner assigner, Func<LogDirectory, bool> isCordoned)
+internal sealed partial class ReplicaDirectories(
+    LogManager logs, DirectoryAssigner assigner, Func<LogDirectory, bool> isCordoned, ILogger logger)
 {
     private readonly ConcurrentDictionary<TopicPartition, Uuid> _lost = new();
+    private readonly ConcurrentDictionary<TopicPartition, Uuid> _refused = new();
 
-    /// <summary>True when the replica's directory has failed. Thread-safe.</summary>
-    public bool IsLost(TopicPartition name) => _lost.ContainsKey(name);
+    /// <summary>The replicas whose folder belongs to another log, in order. Thread-safe.</summary>
+    public IEnumerable<TopicPartition> Refused => _refused.IsEmpty ? [] : _refused.Keys.Order();
+
+    /// <summary>True when the replica's directory has failed, or its folder is taken. Thread-safe.</summary>
+    public bool IsLost(TopicPartition name) => _lost.ContainsKey(name) || _refused.ContainsKey(name);
 
     public void MarkLost(TopicPartition name, Uuid topicId) => _lost[name] = topicId;
 
-    public void Forget(TopicPartition name, Uuid topicId) =>
+    public void Forget(TopicPartition name, Uuid topicId)
+    {
         _lost.TryRemove(KeyValuePair.Create(name, topicId));
+        _refused.TryRemove(KeyValuePair.Create(name, topicId));
+    }
+
+    /// <summary>Opens or creates the log of a replica. Returns null, and logs why, if it cannot have one.</summary>
+    /// <param name="assigned">The directory id in the metadata.</param>
+    public PartitionLog? Open(TopicPartition name, Uuid topicId, LogOptions options, Uuid assigned)
+    {
+        if (ChooseDirectory(name, topicId, assigned) is not { } directory)
+        {
+            _refused.TryRemove(name, out _);
+            ReplicationLogMessages.ReplicaLost(logger, name);
+            return null;
+        }
+
+        try
+        {
+            PartitionLog log = logs.GetOrCreate(name, topicId, options, directory.Path);
+            _refused.TryRemove(name, out _);
+            ReportDirectory(topicId, name.Partition, assigned, directory);
+            return log;
+        }
+        catch (ForeignFolderException error)
+        {
+            if (_refused.GetValueOrDefault(name) != topicId)
+            {
+                _refused[name] = topicId;
+                LogRefused(logger, name, topicId, error.Message);
+            }
+
+            return null;
+        }
+    }
+
+    [LoggerMessage(4390, LogLevel.Error, "{Partition} (topic id {TopicId}): replica is offline, because {Conflict}")]
+    private static partial void LogRefused(ILogger logger, TopicPartition partition, Uuid topicId, string conflict);
 
     /// <summary>Returns the directory for a replica's log, or null if that directory has failed.</summary>
-    /// <param name="assigned">The directory id in the metadata.</param>
-    public LogDirectory? ChooseDirectory(TopicPartition name, Uuid topicId, Uuid assigned)
+    private LogDirectory? ChooseDirectory(TopicPartition name, Uuid topicId, Uuid assigned)
     {
         if (_lost.TryGetValue(name, out Uuid lostId) && lostId == topicId)
         {
@@ -53,7 +95,7 @@ internal sealed class ReplicaDirectories(
     }
 
     /// <summary>Reports a replica's directory to the controller if the metadata differs.</summary>
-    public void ReportDirectory(Uuid topicId, int partition, Uuid assigned, LogDirectory directory)
+    private void ReportDirectory(Uuid topicId, int partition, Uuid assigned, LogDirectory directory)
     {
         if (!directory.Id.IsZero && directory.Id != assigned)
         {

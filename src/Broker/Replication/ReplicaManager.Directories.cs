@@ -60,17 +60,33 @@ public sealed partial class ReplicaManager
     internal void Attach(TopicPartition name) => _strand.Post(() =>
     {
         _detached.Remove(name);
-        if (!_isClosed && _image.Topics.TryGet(name.Topic, out TopicImage? topic)
-            && topic.Partitions.TryGetValue(name.Partition, out PartitionRegistration? now)
-            && Array.IndexOf(now.Replicas, Options.BrokerId) >= 0)
-        {
-            Serve(name, topic.Id, now, OptionsOf(name.Topic, _image));
-        }
-        else if (!_isClosed)
+        if (!_isClosed && !ServeIfAssigned(name))
         {
             _managerServices.Logs.Delete(name);
         }
     });
+
+    /// <summary>Tries the replicas again whose folder was taken, because a log has given up its name.</summary>
+    private void RetryRefused() => _strand.Post(() =>
+    {
+        foreach (TopicPartition name in _isClosed ? [] : _directories.Refused)
+        {
+            ServeIfAssigned(name);
+        }
+    });
+
+    private bool ServeIfAssigned(TopicPartition name)
+    {
+        if (!_image.Topics.TryGet(name.Topic, out TopicImage? topic)
+            || !topic.Partitions.TryGetValue(name.Partition, out PartitionRegistration? now)
+            || Array.IndexOf(now.Replicas, Options.BrokerId) < 0)
+        {
+            return false;
+        }
+
+        Serve(name, topic.Id, now, OptionsOf(name.Topic, _image));
+        return true;
+    }
 
     private void Serve(TopicPartition name, Uuid topicId, PartitionRegistration now, TopicReplicaOptions options)
     {

@@ -71,7 +71,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         _assigner = new DirectoryAssigner(
             options.BrokerId, settings.Controller, settings.BrokerEpoch, settings.Time, settings.Logger,
             settings.OnFatalError);
-        _directories = new ReplicaDirectories(settings.Logs, _assigner, settings.IsCordoned);
+        _directories = new ReplicaDirectories(settings.Logs, _assigner, settings.IsCordoned, settings.Logger);
         _moves = new ReplicaMoves(settings, this);
         Deadlines = new DeadlineWheel(settings.Time);
         Sessions = new FetchSessionCache(
@@ -307,7 +307,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         }
     }
 
-    /// <summary>Returns the replica, or null if its log directory has failed.</summary>
+    /// <summary>Returns the replica, or null if it cannot have a log.</summary>
     private Partition? GetOrCreate(TopicPartition name, Uuid topicId, TopicReplicaOptions options, Uuid assigned)
     {
         if (_partitions.TryGet(name, out Partition? existing))
@@ -320,14 +320,11 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Remove(name, existing.TopicId);
         }
 
-        if (_directories.ChooseDirectory(name, topicId, assigned) is not { } directory)
+        if (_directories.Open(name, topicId, options.Log, assigned) is not { } log)
         {
-            ReplicationLogMessages.ReplicaLost(_managerServices.Logger, name);
             return null;
         }
 
-        PartitionLog log = _managerServices.Logs.GetOrCreate(name, topicId, options.Log, directory.Path);
-        _directories.ReportDirectory(topicId, name.Partition, assigned, directory);
         var partition = new Partition(log, _services)
         {
             Observer = _observers.FirstOrDefault(observer => observer.Topic == name.Topic),
@@ -366,6 +363,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
                 _managerServices.Logs.SetAside(
                     name, "the metadata has neither this replica nor this broker's registration");
             }
+
+            RetryRefused();
         });
     }
 
@@ -386,6 +385,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
                 _managerServices.Logs.SetAside(log.TopicPartition, "the metadata does not assign it to this broker");
             }
         }
+
+        RetryRefused();
     }
 
     private bool HasOwnRegistration(ClusterImage cluster) =>

@@ -27,17 +27,28 @@ internal sealed class ReplicaMove(
 
     public async Task RunAsync()
     {
+        PartitionLog? future = null;
         try
         {
             await pacer.NextSliceAsync(0);
-            PartitionLog future = logs.CreateFuture(_source, target);
+            if (pacer.IsStopped)
+            {
+                return;
+            }
+
+            future = logs.CreateFuture(_source, target);
+            long caughtUpAtBytes;
             do
             {
                 await CatchUpAsync(future);
+
+                // Not the size of the copy: it lacks the batches that the source still has below its log start.
+                caughtUpAtBytes = _source.SizeBytes;
                 await future.FlushAsync();
                 await pacer.NextSliceAsync(0);
             }
-            while (!pacer.IsStopped && future.LogEndOffset + 1 < _source.LogEndOffset && IsFarBehind(future));
+            while (!pacer.IsStopped && future.LogEndOffset + 1 < _source.LogEndOffset
+                && _source.SizeBytes - caughtUpAtBytes > SliceBytes);
 
             if (!pacer.IsStopped && await moves.DetachAsync(partition))
             {
@@ -46,11 +57,11 @@ internal sealed class ReplicaMove(
                 return;
             }
 
-            logs.DropFuture(Name);
+            logs.DropFuture(future);
         }
         catch (StorageException error)
         {
-            logs.DropFuture(Name);
+            logs.DropFuture(future);
             moves.Failed(error);
         }
         finally
@@ -59,8 +70,6 @@ internal sealed class ReplicaMove(
             pacer.Dispose();
         }
     }
-
-    private bool IsFarBehind(PartitionLog future) => _source.SizeBytes - future.SizeBytes > SliceBytes;
 
     private async Task CatchUpAsync(PartitionLog future)
     {
@@ -100,6 +109,11 @@ internal sealed class ReplicaMove(
 
         using LogReadResult read = _source.Read(
             future.LogEndOffset, SliceBytes, _source.LogEndOffset, minOneBatch: true);
+        if (read.Error == ErrorCode.OffsetOutOfRange && future.LogEndOffset < _source.LogStartOffset)
+        {
+            return 1; // the log start has just moved, and the next slice begins there
+        }
+
         if (read.Error != ErrorCode.None || read.Records.IsEmpty)
         {
             return 0;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Directories;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
@@ -33,6 +34,11 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
             Cancel(name);
         }
 
+        if (!CanMove(partition, target))
+        {
+            return ErrorCode.KafkaStorageError;
+        }
+
         var pacer = new SlicePacer(options.Time) { MaxBytesPerSecond = options.MoveBytesPerSecond() };
         var move = new ReplicaMove(partition, target, options.Logs, this, pacer);
         _moves[name] = move;
@@ -46,7 +52,7 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
         if (_moves.TryRemove(name, out ReplicaMove? move))
         {
             move.Cancel();
-            options.Logs.DropFuture(name);
+            options.Logs.DropFuture(options.Logs.Future(name));
         }
     }
 
@@ -67,4 +73,17 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
     public void Ended(ReplicaMove move) => _moves.TryRemove(KeyValuePair.Create(move.Name, move));
 
     public void Failed(Exception error) => options.OnFatalError(error);
+
+    private bool CanMove(Partition partition, LogDirectory target)
+    {
+        try
+        {
+            return options.Logs.CanMove(partition.Log, target);
+        }
+        catch (StorageException error)
+        {
+            Failed(error);
+            return false;
+        }
+    }
 }

@@ -12,6 +12,9 @@ public static class OffsetCheckpoint
     public const string CleanedTo = "cleaner-offset-checkpoint";
     public const string HighWatermarks = "replication-offset-checkpoint";
 
+    /// <summary>The ends of records that may be committed above the high watermark. Kafka has no such file.</summary>
+    internal const string UnconfirmedEnds = "kraftsharp-unconfirmed-offset-checkpoint";
+
     private const int Fields = 3;
 
     /// <summary>Reads the offsets. A missing or malformed file gives an empty result.</summary>

@@ -121,6 +121,12 @@ internal sealed class DirectoryLoader(
             }
             else if (DirectoryNames.TryParse(name, out TopicPartition partition))
             {
+                if (manager.Owners.LinkedFolder(path) is { } other)
+                {
+                    openOptions.Warn?.Invoke($"{path} is not loaded, because it is a link to {other}. Remove it.");
+                    continue;
+                }
+
                 // The logs of a topic are adjacent, and share its name and options.
                 if (partition.Topic != topic)
                 {
@@ -133,6 +139,9 @@ internal sealed class DirectoryLoader(
         }
     }
 
+    private bool IsOfSameTopic(string path, PartitionLog log) =>
+        PartitionMetadata.Read(_storage, path) is var id && (id.IsZero || id == log.TopicId);
+
     private void HandleLeftovers(DirectoryScan scan)
     {
         int strays = 0;
@@ -140,7 +149,7 @@ internal sealed class DirectoryLoader(
         {
             string path = $"{scan.Directory.Path}/{name}";
             bool isFuture = DirectoryNames.TryParse(name, DirectoryNames.Future, out TopicPartition moving);
-            if (isFuture && manager.Get(moving) is { } source
+            if (isFuture && manager.Get(moving) is { } source && IsOfSameTopic(path, source)
                 && (source.LogEndOffset > 0 || StrayLog.SizeOf(_storage, path) == 0))
             {
                 interruptedMoves[moving] = scan.Directory;

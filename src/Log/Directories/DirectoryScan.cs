@@ -22,6 +22,9 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
     private readonly Dictionary<TopicPartition, long> _cleanedTo =
         OffsetCheckpoint.Read(storage, directory.Path, OffsetCheckpoint.CleanedTo);
 
+    private readonly Dictionary<TopicPartition, long> _unconfirmedEnds =
+        OffsetCheckpoint.Read(storage, directory.Path, OffsetCheckpoint.UnconfirmedEnds);
+
     public LogDirectory Directory => directory;
 
     public IReadOnlyList<string> Names { get; } = storage.ListDirectories(directory.Path);
@@ -62,6 +65,9 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
             RecoveryPoint = recoveryPoint,
             LogStartOffset = _logStarts.GetValueOrDefault(partition),
             HighWatermark = _highWatermarks.GetValueOrDefault(partition),
+            UnconfirmedEnd = CleanEpoch is not null && _highWatermarks.ContainsKey(partition)
+                ? _unconfirmedEnds.GetValueOrDefault(partition)
+                : long.MaxValue,
             CleanedTo = _cleanedTo.GetValueOrDefault(partition, -1),
         };
     }

@@ -1,6 +1,7 @@
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Log.Directories;
 
@@ -31,6 +32,22 @@ public sealed class LogDirectory(string path, Uuid id)
         new(path, OffsetCheckpoint.HighWatermarks, static log => log.HighWatermark);
 
     internal void CountLogs(int change) => Interlocked.Add(ref _logCount, change);
+
+    /// <summary>Records at a clean shutdown which high watermarks are still those of an unclean one.</summary>
+    internal void WriteUnconfirmedEnds(IStorage storage, IReadOnlyList<PartitionLog> logs)
+    {
+        Dictionary<TopicPartition, long> ends = logs.Where(static log => log.State.UnconfirmedEnd > log.HighWatermark)
+            .ToDictionary(static log => log.TopicPartition, static log => log.State.UnconfirmedEnd);
+        string file = $"{path}/{OffsetCheckpoint.UnconfirmedEnds}";
+        if (ends.Count > 0)
+        {
+            OffsetCheckpoint.Write(storage, path, OffsetCheckpoint.UnconfirmedEnds, ends);
+        }
+        else if (storage.FileExists(file))
+        {
+            storage.Delete(file);
+        }
+    }
 
     /// <summary>Detects a removed volume. No write would: an idle directory gets none, and an empty mount point
     /// accepts them.</summary>

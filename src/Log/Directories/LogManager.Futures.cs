@@ -39,19 +39,36 @@ public sealed partial class LogManager
             {
                 HadCleanShutdown = true,
                 LogStartOffset = current.LogStartOffset,
+                Cutting = null, // the source keeps what it loses
             });
         _futures[partition] = future;
         return future;
     }
 
     /// <summary>Cancels a move and deletes its future log.</summary>
-    public void DropFuture(TopicPartition partition)
+    /// <remarks>Takes the log and not its name, which a later move may use by now.</remarks>
+    public void DropFuture(PartitionLog? future)
     {
-        if (_futures.TryRemove(partition, out PartitionLog? future))
+        if (future is not null && _futures.TryRemove(KeyValuePair.Create(future.TopicPartition, future)))
         {
             future.Dispose();
             DeleteNow(future.Directory);
         }
+    }
+
+    /// <summary>Tests that a log can get its name in another directory, and warns if not. Any thread.</summary>
+    /// <exception cref="StorageException">The disk failed.</exception>
+    public bool CanMove(PartitionLog log, LogDirectory target)
+    {
+        string path = SegmentFiles.Path(target.Path, log.TopicPartition.ToString());
+        string? conflict = Owners.Conflict(target.Path, log.TopicPartition, log.TopicId, () => Logs)
+            ?? (_storage.DirectoryExists(path) ? $"{path} exists. Move that folder out of the log directory." : null);
+        if (conflict is not null)
+        {
+            _options.Warn?.Invoke($"{log.TopicPartition}: the log stays in {log.Directory}, because {conflict}");
+        }
+
+        return conflict is null;
     }
 
     /// <summary>Replaces a log by its complete future log, which must no longer be in use. On the manager's
@@ -68,11 +85,17 @@ public sealed partial class LogManager
         {
             _options.Warn?.Invoke($"{partition}: move cancelled, because the log could not be copied past offset "
                 + $"{future.LogEndOffset}. It stays in {current.Directory}.");
-            DropFuture(partition);
+            DropFuture(future);
             return;
         }
 
         LogDirectory directory = DirectoryOf(future.Directory)!;
+        if (future.TopicId != current.TopicId || !CanMove(current, directory))
+        {
+            DropFuture(future);
+            return;
+        }
+
         string path = SegmentFiles.Path(directory.Path, partition.ToString());
         (long logStart, long highWatermark) = (current.LogStartOffset, current.HighWatermark);
         await future.CloseAsync();
@@ -90,6 +113,7 @@ public sealed partial class LogManager
                 HadCleanShutdown = true,
                 LogStartOffset = logStart,
                 HighWatermark = highWatermark,
+                UnconfirmedEnd = current.State.UnconfirmedEnd,
                 CleanedTo = current.CleanedTo,
             }));
         Checkpoint(directory);

@@ -26,6 +26,7 @@ public sealed partial class LogManager : IDisposable
         _options = openOptions;
         _storage = openOptions.Storage;
         _deletion = new DelayedDeletion(openOptions.Storage, openOptions.Time);
+        Owners = new FolderOwners(openOptions.Storage, openOptions.Directories);
     }
 
     /// <summary>True if the previous process shut down cleanly.</summary>
@@ -39,6 +40,8 @@ public sealed partial class LogManager : IDisposable
 
     /// <summary>A snapshot of all logs, sorted by partition.</summary>
     public IReadOnlyList<PartitionLog> Logs => _logs.InOrder;
+
+    internal FolderOwners Owners { get; }
 
     /// <summary>Loads the logs of all directories, and recovers them after an unclean shutdown.</summary>
     /// <exception cref="StorageException">No directory can be used.</exception>
@@ -65,6 +68,7 @@ public sealed partial class LogManager : IDisposable
     /// <summary>The log of a partition. One with another topic id is deleted first if this process has served
     /// it, and set aside otherwise.</summary>
     /// <exception cref="StorageException">The disk failed.</exception>
+    /// <exception cref="ForeignFolderException">The folder of this name is not the partition's own.</exception>
     public PartitionLog GetOrCreate(
         TopicPartition partition, Uuid topicId, LogOptions options, string? directory = null)
     {
@@ -95,6 +99,11 @@ public sealed partial class LogManager : IDisposable
 
         LogDirectory parent = _directories[directory?.TrimEnd('/') ?? Emptiest(static _ => true).Path];
         string path = SegmentFiles.Path(parent.Path, partition.ToString());
+        if (Owners.Conflict(parent.Path, partition, topicId, () => Logs) is { } conflict)
+        {
+            throw new ForeignFolderException(conflict);
+        }
+
         bool isNew = !_storage.DirectoryExists(path);
         DropStaleCheckpoints(partition, parent);
         _storage.CreateDirectory(path);
@@ -112,6 +121,7 @@ public sealed partial class LogManager : IDisposable
         {
             HadCleanShutdown = true,
             IsNew = isNew,
+            UnconfirmedEnd = long.MaxValue,
         });
         Add(log);
         return log;
@@ -125,6 +135,12 @@ public sealed partial class LogManager : IDisposable
         if (!TryRemove(partition, out PartitionLog? log))
         {
             return false;
+        }
+
+        if (PartitionMetadata.Read(_storage, log.Directory) is { IsZero: false } found && found != log.TopicId)
+        {
+            SetAside(log, $"its folder now has the topic id {found} instead of {log.TopicId}");
+            return true;
         }
 
         string path = Retire(log, DirectoryNames.Deleted);
@@ -153,6 +169,16 @@ public sealed partial class LogManager : IDisposable
 
     internal string NewPath(string directory, TopicPartition partition, string suffix) =>
         $"{directory}/{DirectoryNames.WithSuffix(partition, _options.Random.NextUuid(), suffix)}";
+
+    private void KeepAside(LogCut cut)
+    {
+        string path = NewPath(cut.Directory[..cut.Directory.LastIndexOf('/')], cut.Partition, DirectoryNames.Stray);
+        if (CutKeeper.Keep(_storage, cut, path) is { } start)
+        {
+            _options.Warn?.Invoke($"{cut.Partition}: the records from offset {start} on are cut from the log and kept "
+                + $"in {path}, because {cut.Reason}. 'kraftsharp dump --deep DIR' prints them. {StrayLog.Advice}");
+        }
+    }
 
     private string Retire(PartitionLog log, string suffix)
     {
@@ -223,6 +249,7 @@ public sealed partial class LogManager : IDisposable
             Checkpoint(directory);
             if (!failed.Contains(directory.Path))
             {
+                directory.WriteUnconfirmedEnds(_storage, LogsIn(directory.Path));
                 CleanShutdownMarker.Write(_storage, directory.Path, brokerEpoch);
             }
         }
@@ -270,6 +297,7 @@ public sealed partial class LogManager : IDisposable
             Random = options.SegmentJitterMs > 0 ? _options.Random.Fork() : null,
             Failed = _options.LogFailed,
             Flushed = _options.Flushed,
+            Cutting = KeepAside,
             RecoveryPointLowered = log => OnRecoveryPointLowered(directory, log),
         };
     }

@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Log.Directories;
 
-/// <summary>A log that this node or Apache Kafka has set aside in {topic}-{partition}.{id}-stray.</summary>
+/// <summary>A log, or a part that was cut from one, which was set aside in {topic}-{partition}.{id}-stray.</summary>
 public sealed record StrayLog(
     string Directory, string Name, TopicPartition Partition, Uuid TopicId, long LogStartOffset, long SizeBytes)
 {
@@ -31,8 +31,9 @@ public sealed record StrayLog(
     }
 
     /// <summary>Keeps the log start, which leaves the checkpoint, and the topic name, which may be cut.</summary>
-    internal static void WriteOrigin(IStorage storage, string path, TopicPartition partition, long logStart) =>
-        OffsetCheckpoint.Write(storage, path, OffsetCheckpoint.LogStarts, [new(partition, logStart)], isDurable: false);
+    internal static void WriteOrigin(
+        IStorage storage, string path, TopicPartition partition, long logStart, bool isDurable = false) =>
+        OffsetCheckpoint.Write(storage, path, OffsetCheckpoint.LogStarts, [new(partition, logStart)], isDurable);
 
     internal static long SizeOf(IStorage storage, string path) => SegmentFiles.BaseOffsets(storage, path).Sum(offset =>
     {

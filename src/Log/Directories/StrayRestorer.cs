@@ -24,6 +24,12 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
     /// <exception cref="InvalidOperationException">The log cannot be restored; nothing was changed.</exception>
     public async Task<RestoreResult> RestoreAsync(StrayLog stray, TopicPartition target, bool replaces)
     {
+        FolderOwners owners = new(storage, directories);
+        if (directories.Select(each => owners.NameConflict(each, target)).OfType<string>().FirstOrDefault() is { } why)
+        {
+            throw new ForeignFolderException($"{stray.Name} was not restored into {target}: {why}");
+        }
+
         string? current = directories.FirstOrDefault(each => storage.DirectoryExists($"{each}/{target}"));
         string directory = current ?? stray.Directory;
         string path = $"{directory}/{target}";

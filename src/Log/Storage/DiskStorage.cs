@@ -48,6 +48,8 @@ public sealed class DiskStorage : IStorage
 
     public bool DirectoryExists(string path) => Directory.Exists(path);
 
+    public string? LinkTarget(string path) => Guard(path, () => new DirectoryInfo(path).LinkTarget);
+
     public void CreateDirectory(string path) => Guard(path, () => Directory.CreateDirectory(path));
 
     public IReadOnlyList<string> ListFiles(string directory) =>

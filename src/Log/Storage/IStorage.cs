@@ -12,6 +12,9 @@ public interface IStorage
 
     bool DirectoryExists(string path);
 
+    /// <summary>Returns the target of a symbolic link, which need not exist; null for any other path.</summary>
+    string? LinkTarget(string path) => null;
+
     /// <summary>Creates a directory and its parents if they do not exist.</summary>
     void CreateDirectory(string path);
 

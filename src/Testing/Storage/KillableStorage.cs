@@ -19,6 +19,8 @@ internal sealed class KillableStorage(IStorage inner, NodeLifetime life) : IStor
 
     public bool DirectoryExists(string path) => inner.DirectoryExists(path);
 
+    public string? LinkTarget(string path) => inner.LinkTarget(path);
+
     public void CreateDirectory(string path)
     {
         ThrowIfKilled(path);

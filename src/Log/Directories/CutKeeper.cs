@@ -1,0 +1,87 @@
+using System.Buffers;
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log.Directories;
+
+/// <summary>Turns the part that is cut from a log into a stray log.</summary>
+/// <remarks>After a crash at any step, each batch is in the log or in the stray log.</remarks>
+internal static class CutKeeper
+{
+    private const int ChunkBytes = 1024 * 1024;
+
+    /// <param name="path">The directory to create, beside that of the log.</param>
+    /// <returns>The first offset that was kept, or null if the cut has no batches.</returns>
+    /// <exception cref="StorageException">The disk failed. The log must not be cut.</exception>
+    public static long? Keep(IStorage storage, LogCut cut, string path)
+    {
+        List<LogSegment> segments = [.. cut.Segments.Where(static segment => segment.SizeBytes > 0)];
+        if ((cut.Tail?.BaseOffset ?? segments.FirstOrDefault()?.BaseOffset) is not { } baseOffset)
+        {
+            return null;
+        }
+
+        long start = Math.Max(baseOffset, cut.LogStartOffset);
+        try
+        {
+            Create(storage, cut, path, start);
+        }
+        catch (StorageException error) when (error.Kind == StorageErrorKind.NoSpace)
+        {
+            storage.DeleteDirectory(path); // the log still has everything
+            throw;
+        }
+
+        // The newest first, so that a crash leaves no gap in the log. A rename needs neither time nor space.
+        foreach (LogSegment segment in Enumerable.Reverse(segments))
+        {
+            if (segment.File.Length > segment.SizeBytes)
+            {
+                segment.File.Truncate(segment.SizeBytes);
+            }
+
+            segment.File.Flush();
+            storage.Rename(
+                SegmentFiles.Path(cut.Directory, segment.BaseOffset, SegmentFiles.Log),
+                SegmentFiles.Path(path, segment.BaseOffset, SegmentFiles.Log));
+            storage.SyncDirectory(path);
+            storage.SyncDirectory(cut.Directory);
+        }
+
+        return start;
+    }
+
+    private static void Create(IStorage storage, LogCut cut, string path, long start)
+    {
+        storage.CreateDirectory(path);
+        if (!cut.TopicId.IsZero)
+        {
+            PartitionMetadata.Write(storage, path, cut.TopicId, isDurable: true);
+        }
+
+        StrayLog.WriteOrigin(storage, path, cut.Partition, start, isDurable: true);
+        if (cut.Tail is { } tail)
+        {
+            string name = SegmentFiles.Path(path, tail.BaseOffset, SegmentFiles.Log);
+            Copy(storage, tail, name + SegmentFiles.Temporary);
+            storage.Rename(name + SegmentFiles.Temporary, name);
+            storage.SyncDirectory(path);
+        }
+
+        storage.SyncDirectory(path[..path.LastIndexOf('/')]);
+    }
+
+    private static void Copy(IStorage storage, SegmentTail tail, string name)
+    {
+        using IStorageFile copy = storage.Open(name, StorageOpenMode.CreateOrTruncate);
+        using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(ChunkBytes);
+        for (long at = tail.Position; at < tail.End; at += ChunkBytes)
+        {
+            Span<byte> chunk = buffer.Memory.Span[..(int)Math.Min(ChunkBytes, tail.End - at)];
+            copy.Write(chunk[..tail.File.Read(chunk, at)], at - tail.Position);
+        }
+
+        copy.Flush();
+    }
+}

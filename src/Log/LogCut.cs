@@ -1,0 +1,38 @@
+using System.Buffers.Binary;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Protocol.Topics;
+
+namespace KRaftSharp.Log;
+
+/// <summary>Batches that are about to leave the end of a log although they may have been acknowledged.</summary>
+/// <param name="Directory">The directory of the log.</param>
+/// <param name="Reason">The cause, as the end of a sentence.</param>
+internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Directory, string Reason)
+{
+    /// <summary>The log start offset, which may be inside the first batch.</summary>
+    public long LogStartOffset { get; init; }
+
+    /// <summary>The end of a segment whose file stays in the log.</summary>
+    public SegmentTail? Tail { get; init; }
+
+    /// <summary>The later segments, whose files the receiver may take.</summary>
+    public IReadOnlyList<LogSegment> Segments { get; init; } = [];
+
+    /// <summary>Returns the intact batches that directly follow an invalid one, or null.</summary>
+    public static SegmentTail? TailAfterDamage(IStorageFile file, long damagedAt)
+    {
+        Span<byte> start = stackalloc byte[RecordBatchLayout.LogOverhead];
+        if (file.Read(start, damagedAt) < start.Length
+            || BinaryPrimitives.ReadInt32BigEndian(start[RecordBatchLayout.LengthAt..]) is not (> 0 and int length))
+        {
+            return null;
+        }
+
+        long next = damagedAt + start.Length + length;
+        using var scanner = new BatchScanner(file, next, file.Length, checksCrc: true);
+        return scanner.MoveNext() ? new SegmentTail(file, next, file.Length, scanner.BaseOffset) : null;
+    }
+}

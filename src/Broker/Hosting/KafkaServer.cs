@@ -90,6 +90,9 @@ public sealed class KafkaServer : IAsyncDisposable
             {
                 Security = security,
                 Watch = watch,
+                SetupTimeouts = new(
+                    config.GetLong("socket.connection.setup.timeout.ms"),
+                    config.GetLong("socket.connection.setup.timeout.max.ms")),
             });
     }
 

@@ -11,13 +11,13 @@ namespace KRaftSharp.Broker.Network;
 
 /// <summary>One connection of a channel: connects, negotiates versions, logs in, then sends and receives until it
 /// fails.</summary>
-internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, string clientId, TimeProvider time)
-    : IDisposable
+internal sealed class ChannelSession(
+    PeerSocketChannel channel, Dialer dialer, SetupProgress setup, string clientId, TimeProvider time)
+    : IChannelSession
 {
     private const short ApiVersionsVersion = 3;
     private const int MaxResponseBytes = 512 * 1024 * 1024;
     private const double UsedLifetime = 0.85;
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     private readonly RequestBuffer _requests = new();
     private readonly FrameReader _frames = new(MaxResponseBytes, null);
@@ -29,10 +29,8 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
     private TlsStream? _tls;
     private long? _replaceAtMs;
 
-    /// <summary>True after the handshake while no write is in progress. On the channel's strand.</summary>
     public bool IsWritable { get; set; }
 
-    /// <summary>True when the SASL session is about to end.</summary>
     public bool IsExpiring => _replaceAtMs is { } due && time.MonotonicMs() >= due;
 
     public void Dispose()
@@ -68,7 +66,6 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
         return true;
     }
 
-    /// <summary>Writes the added calls. Notifies the channel if the write fails or completes later.</summary>
     public async Task FlushAsync()
     {
         try
@@ -87,20 +84,15 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
         }
     }
 
-    /// <summary>Runs until the connection ends, and then notifies the channel.</summary>
     public async Task RunAsync()
     {
         try
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-            limit.CancelAfter(ConnectTimeout);
-            using Socket socket = _socket = await dialer.DialAsync(limit.Token);
+            using Socket socket = _socket = await dialer.DialAsync(setup, _closing.Token);
             using CancellationTokenRegistration abort = _closing.Token.Register(socket.Dispose);
             socket.Blocking = false;
             _plain = new SocketStream(socket, channel.Watch);
-            _versions = channel.Security is { } security
-                ? await LogInAsync(security)
-                : await NegotiatedVersions.RequestAsync(ApiVersionsVersion, ExchangeAsync);
+            _versions = channel.Security is { } security ? await LogInAsync(security) : await NegotiateAsync();
             channel.OnWritable(this, isNew: true);
             while (true)
             {
@@ -130,6 +122,12 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
         }
     }
 
+    private Task<NegotiatedVersions> NegotiateAsync()
+    {
+        setup.Enter(SetupStep.Versions);
+        return NegotiatedVersions.RequestAsync(ApiVersionsVersion, ExchangeAsync);
+    }
+
     private async Task<NegotiatedVersions> LogInAsync(IPeerSecurity security)
     {
         ThreadSwitch pool = new(NodeScheduler.RunInPool);
@@ -139,15 +137,17 @@ internal sealed class ChannelSession(PeerSocketChannel channel, Dialer dialer, s
             await pool;
             if (security.UsesTls)
             {
+                setup.Enter(SetupStep.Tls);
                 _tls = new TlsStream(_plain!, isServer: false);
                 _tls.Transport.AfterReceive = _ => pool;
                 await security.ConnectTlsAsync(_tls.Ssl, channel.Target.Host, _closing.Token);
                 _tls.Transport.AfterReceive = null;
             }
 
-            NegotiatedVersions versions = await NegotiatedVersions.RequestAsync(ApiVersionsVersion, ExchangeAsync);
+            NegotiatedVersions versions = await NegotiateAsync();
             if (security.NewSaslClient(channel.Target.Host) is { } client)
             {
+                setup.Enter(SetupStep.Login);
                 long lifetimeMs = await SaslLogin.RunAsync(CallAsync, versions, client, _closing.Token);
                 _replaceAtMs = lifetimeMs > 0 ? lastSentMs + (long)(lifetimeMs * UsedLifetime) : null;
             }

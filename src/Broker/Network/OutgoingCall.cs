@@ -4,7 +4,7 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Broker.Network;
 
 /// <summary>An outgoing request, encoded at the caller's preferred version.</summary>
-internal sealed class OutgoingCall(ApiKey key, int correlationId, long deadlineMs, Action<RpcResult> completion)
+internal sealed class OutgoingCall(ApiKey key, int correlationId, long timeoutMs, Action<RpcResult> completion)
 {
     private Action<RpcResult>? _completion = completion;
 
@@ -12,12 +12,14 @@ internal sealed class OutgoingCall(ApiKey key, int correlationId, long deadlineM
 
     public int CorrelationId => correlationId;
 
-    public long DeadlineMs => deadlineMs;
+    public long DeadlineMs { get; private set; }
 
     public short Version { get; set; }
 
     /// <summary>The encoded request, length included; null once it was sent.</summary>
     public EncodedFrame? Frame { get; set; }
+
+    public void StartTimeout(long nowMs) => DeadlineMs = nowMs + timeoutMs;
 
     public EncodedFrame TakeFrame()
     {
@@ -39,13 +41,11 @@ internal sealed class OutgoingCall(ApiKey key, int correlationId, long deadlineM
         }
     }
 
-    /// <summary>Fails the call. The callback runs on the thread pool, never inline.</summary>
-    public void Fail(RpcStatus status)
+    /// <summary>Fails the call. The callback runs through <paramref name="defer"/>, never inline.</summary>
+    public void Fail(RpcStatus status, Action<Action> defer)
     {
         Frame?.Dispose();
         Frame = null;
-        ThreadPool.UnsafeQueueUserWorkItem(
-            static failure => failure.Call.Complete(new RpcResult(failure.Status, null, 0, null)),
-            (Call: this, Status: status), preferLocal: true);
+        defer(() => Complete(new RpcResult(status, null, 0, null)));
     }
 }

@@ -8,6 +8,8 @@ namespace KRaftSharp.Broker.Network;
 
 /// <summary>A channel to one node. It connects and reconnects on demand. Requests wait until the new connection has
 /// negotiated versions.</summary>
+/// <remarks>The setup of a connection has a limit of its own. If a request's deadline ended it, a lookup or a login
+/// that takes longer than one request would keep two nodes apart for ever.</remarks>
 internal sealed class PeerSocketChannel : IRpcChannel
 {
     private readonly string _purpose;
@@ -17,9 +19,8 @@ internal sealed class PeerSocketChannel : IRpcChannel
     private readonly Strand _strand = new();
     private readonly Queue<OutgoingCall> _unsent = new();
     private readonly Queue<OutgoingCall> _sent = new();
-    private readonly Dialer _dialer;
     private readonly ITimer _timer;
-    private ChannelSession? _session;
+    private IChannelSession? _session;
     private long _timerDueMs = long.MaxValue;
     private int _lastCorrelationId;
     private volatile bool _awaitsRecords;
@@ -28,7 +29,6 @@ internal sealed class PeerSocketChannel : IRpcChannel
     public PeerSocketChannel(PeerEndpoint target, string purpose, string clientId, TimeProvider time, ILogger logger)
     {
         Target = target;
-        _dialer = new Dialer(target.Host, target.Port);
         _purpose = purpose;
         _clientId = clientId;
         _time = time;
@@ -45,6 +45,12 @@ internal sealed class PeerSocketChannel : IRpcChannel
 
     public SocketWatch? Watch { get; init; }
 
+    public required ChannelSetup Setup { private get; init; }
+
+    public required Func<PeerSocketChannel, SetupProgress, IChannelSession> NewSession { private get; init; }
+
+    public required Action<Action> Defer { private get; init; }
+
     /// <summary>True if the last request was a fetch. Thread-safe.</summary>
     public bool AwaitsRecords => _awaitsRecords;
 
@@ -53,12 +59,12 @@ internal sealed class PeerSocketChannel : IRpcChannel
     {
         short version = Math.Min(maxVersion, request.HighestVersion);
         int correlationId = Interlocked.Increment(ref _lastCorrelationId);
-        OutgoingCall call = new(
-            request.Key, correlationId, _time.MonotonicMs() + (long)timeout.TotalMilliseconds, completion)
+        OutgoingCall call = new(request.Key, correlationId, (long)timeout.TotalMilliseconds, completion)
         {
             Version = version,
             Frame = RequestFrame.Encode(request, version, correlationId, _clientId),
         };
+        call.StartTimeout(_time.MonotonicMs());
         _strand.Post(static (channel, call) => ((PeerSocketChannel)channel!).OnSend((OutgoingCall)call!), this, call);
     }
 
@@ -73,13 +79,19 @@ internal sealed class PeerSocketChannel : IRpcChannel
     });
 
     /// <summary>Resumes sending after the handshake of a new session, or after a write that had to wait.</summary>
-    internal void OnWritable(ChannelSession session, bool isNew) => _strand.Post(() =>
+    internal void OnWritable(IChannelSession session, bool isNew) => _strand.Post(() =>
     {
         if (ReferenceEquals(session, _session))
         {
             if (isNew)
             {
                 BrokerLogMessages.Connected(_logger, _purpose, Target.Host, Target.Port);
+                Setup.Succeeded();
+                foreach (OutgoingCall call in _unsent)
+                {
+                    // With only the rest of its time, a call would close the connection that took so long.
+                    call.StartTimeout(_time.MonotonicMs());
+                }
             }
 
             session.IsWritable = true;
@@ -87,17 +99,18 @@ internal sealed class PeerSocketChannel : IRpcChannel
         }
     });
 
-    internal void OnBroken(ChannelSession session, RpcStatus status, string reason) => _strand.Post(() =>
+    internal void OnBroken(IChannelSession session, RpcStatus status, string reason) => _strand.Post(() =>
     {
         if (ReferenceEquals(session, _session))
         {
             BrokerLogMessages.ChannelFailed(_logger, _purpose, Target.Host, Target.Port, status, reason);
+            Setup.Failed(reason, isSecured: Security is not null);
         }
 
         Break(session, status);
     });
 
-    internal void OnFrame(ChannelSession session, ReadOnlyMemory<byte> frame, IDisposable owner) => _strand.Post(() =>
+    internal void OnFrame(IChannelSession session, ReadOnlyMemory<byte> frame, IDisposable owner) => _strand.Post(() =>
     {
         if (!ReferenceEquals(session, _session))
         {
@@ -109,7 +122,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
             || ResponseFrame.Decode(frame, call.Key, call.Version, call.CorrelationId) is not { } body)
         {
             owner.Dispose();
-            call?.Fail(RpcStatus.Disconnected);
+            call?.Fail(RpcStatus.Disconnected, Defer);
             Break(session, RpcStatus.Disconnected);
             return;
         }
@@ -125,7 +138,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
     {
         if (_isDisposed)
         {
-            call.Fail(RpcStatus.Disconnected);
+            call.Fail(RpcStatus.Disconnected, Defer);
             return;
         }
 
@@ -142,7 +155,8 @@ internal sealed class PeerSocketChannel : IRpcChannel
         if (_session is null || (isExpiring && _sent.Count == 0))
         {
             _session?.Dispose();
-            _session = new ChannelSession(this, _dialer, _clientId, _time);
+            _session = NewSession(this, Setup.Begin());
+            WatchSetup();
             _ = _session.RunAsync();
         }
         else if (_session.IsWritable && !isExpiring)
@@ -157,7 +171,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
         {
             if (!_session!.TryAdd(call))
             {
-                call.Fail(RpcStatus.UnsupportedVersion);
+                call.Fail(RpcStatus.UnsupportedVersion, Defer);
                 continue;
             }
 
@@ -167,7 +181,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
         _ = _session!.FlushAsync();
     }
 
-    private void Break(ChannelSession? session, RpcStatus status)
+    private void Break(IChannelSession? session, RpcStatus status)
     {
         session?.Dispose();
         if (session is null || !ReferenceEquals(session, _session))
@@ -176,15 +190,16 @@ internal sealed class PeerSocketChannel : IRpcChannel
         }
 
         _session = null;
+        Setup.Cancel();
         FailAll(_sent, status);
         FailAll(_unsent, status);
     }
 
-    private static void FailAll(Queue<OutgoingCall> calls, RpcStatus status)
+    private void FailAll(Queue<OutgoingCall> calls, RpcStatus status)
     {
         while (calls.TryDequeue(out OutgoingCall? call))
         {
-            call.Fail(status);
+            call.Fail(status, Defer);
         }
     }
 
@@ -207,29 +222,51 @@ internal sealed class PeerSocketChannel : IRpcChannel
         }
 
         long nowMs = _time.MonotonicMs();
-        long nextMs = long.MaxValue;
-        bool anyLate = false;
-        foreach (OutgoingCall call in _sent.Concat(_unsent))
+        ExpireUnsent(nowMs);
+        if (_sent.Any(call => call.DeadlineMs <= nowMs))
         {
-            if (call.DeadlineMs <= nowMs)
+            while (_sent.TryDequeue(out OutgoingCall? call))
             {
-                anyLate = true;
-                call.Fail(RpcStatus.TimedOut);
+                call.Fail(call.DeadlineMs <= nowMs ? RpcStatus.TimedOut : RpcStatus.Disconnected, Defer);
             }
-            else
-            {
-                nextMs = Math.Min(nextMs, call.DeadlineMs);
-            }
-        }
 
-        if (anyLate)
-        {
             // Responses arrive in order, so the late one blocks all that follow.
             Break(_session, RpcStatus.Disconnected);
         }
-        else if (nextMs != long.MaxValue)
+        else if (!Setup.HasTimeLeft())
         {
-            ArmTimer(nextMs);
+            Break(_session, RpcStatus.Disconnected);
+        }
+
+        WatchSetup();
+        foreach (OutgoingCall call in _sent.Concat(_unsent))
+        {
+            ArmTimer(call.DeadlineMs);
         }
     });
+
+    /// <summary>Fails the late calls that wait for the connection. Its setup continues for the next.</summary>
+    private void ExpireUnsent(long nowMs)
+    {
+        for (int left = _unsent.Count; left > 0; left--)
+        {
+            OutgoingCall call = _unsent.Dequeue();
+            if (call.DeadlineMs <= nowMs)
+            {
+                call.Fail(RpcStatus.TimedOut, Defer);
+            }
+            else
+            {
+                _unsent.Enqueue(call);
+            }
+        }
+    }
+
+    private void WatchSetup()
+    {
+        if (Setup.NextCheckInMs is { } delayMs)
+        {
+            ArmTimer(_time.MonotonicMs() + delayMs);
+        }
+    }
 }

@@ -1,6 +1,5 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.Network;
 
@@ -19,7 +18,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
     private readonly Dialer _dialer;
     private readonly ConnectBackoff _backoff;
     private readonly Timer _timer;
-    private readonly ILogger _logger;
+    private readonly ConnectionTelemetry _telemetry;
     private readonly long _maxIdleMs;
     private CancellationTokenSource _aborting = new();
     private Task _connection = Task.CompletedTask;
@@ -42,7 +41,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         _dialer = SocketLink.NewDialer(address, options);
         _backoff = new ConnectBackoff(options);
         _maxIdleMs = (long)options.ConnectionsMaxIdle.TotalMilliseconds;
-        _logger = options.Loggers.CreateLogger(ClientLogMessages.NetworkCategory);
+        _telemetry = new ConnectionTelemetry(address, options);
         _timer = new Timer(static state => ((BrokerSocketChannel)state!).OnTimer(), this, -1, -1);
     }
 
@@ -128,19 +127,21 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(ending.Token);
             limit.CancelAfter(timeout);
-            ChannelConnection connection = await ChannelConnection.OpenAsync(_dialer, Address, _options, limit.Token);
+            ChannelConnection connection = await ChannelConnection.OpenAsync(
+                _dialer, Address, _options, _telemetry.BeginSetup(), limit.Token);
             using SocketLink link = connection.Link;
             using CancellationTokenRegistration abort = ending.Token.Register(link.Dispose);
             lock (_gate)
             {
                 (_current, _state, _isWriting) = (connection, ChannelState.Ready, true);
                 _backoff.Connected();
+                _calls.RestartTimeouts(NowMs);
                 _renewAtMs = connection.LifetimeMs > 0
                     ? NowMs + (long)(connection.LifetimeMs * RenewedAfter)
                     : long.MaxValue;
             }
 
-            ConnectionTelemetry.Made(_logger, Address, _options.ClientId);
+            _telemetry.Made();
             _ = WriteAsync(connection);
             while (await link.ReceiveAsync() is { } frame)
             {
@@ -156,7 +157,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         {
             string reason = IsClosed ? "the client is closed"
                 : ending.IsCancellationRequested ? $"{Address} does not respond, and the cluster has fenced it"
-                : ConnectionErrors.Describe(error, Address, timeout);
+                : ConnectionErrors.Describe(error, Address, timeout, _telemetry.SlowestStep);
             await EndAsync(reason, error, hasResponded);
         }
     }
@@ -338,8 +339,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
 
         if (!IsClosed)
         {
-            ConnectionTelemetry.Ended(
-                _logger, Address, before, _backoff.Failures, sent, timedOut, reason, _options.ClientId);
+            _telemetry.Ended(before, _backoff.Failures, sent, timedOut, reason, error);
         }
 
         foreach (PendingCall call in sent)
@@ -388,6 +388,6 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         _ = WriteAsync(writeOn);
         expired.ForEach(call => call.Fail(ResponseStatus.TimedOut, throttleMs > 0
             ? $"{Address} throttles this client for another {throttleMs} ms because it exceeded a quota"
-            : $"no connection to {Address} was ready in time"));
+            : $"no connection to {Address} was ready in time; the slowest step was {_telemetry.SlowestStep}"));
     }
 }

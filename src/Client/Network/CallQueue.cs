@@ -30,6 +30,16 @@ internal sealed class CallQueue(long maxDelayMs)
         Unsent.Enqueue(call);
     }
 
+    /// <summary>Gives the unsent requests their whole timeout on a new connection. With only the rest of it, a request
+    /// would close a connection whose setup was slow, again and again.</summary>
+    public void RestartTimeouts(long nowMs)
+    {
+        foreach (PendingCall call in Unsent)
+        {
+            call.DeadlineMs = Math.Max(call.DeadlineMs, nowMs + call.TimeoutMs);
+        }
+    }
+
     /// <summary>Starts a throttle time. The broker reads nothing meanwhile, so timeouts count from its end.</summary>
     public void Throttle(int throttleMs, long nowMs)
     {

@@ -13,21 +13,27 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
     private const int HandshakeId = NegotiatedVersions.HandshakeCorrelationId;
 
     public static async Task<ChannelConnection> OpenAsync(
-        Dialer dialer, BrokerAddress address, ClientOptions options, CancellationToken cancellation)
+        Dialer dialer, BrokerAddress address, ClientOptions options, SetupProgress setup,
+        CancellationToken cancellation)
     {
         // Some gateways close the connection at an ApiVersions version that they do not know.
         foreach (short version in new short[] { ApiTable.Get(ApiKey.ApiVersions)!.HighestVersion, 3, 0 })
         {
-            SocketLink link = await SocketLink.ConnectAsync(dialer, address, options, cancellation);
+            SocketLink link = await SocketLink.ConnectAsync(dialer, address, options, setup, cancellation);
             NegotiatedVersions? versions = null;
             try
             {
                 using CancellationTokenRegistration abort = cancellation.Register(link.Dispose);
+                setup.Enter(SetupStep.Versions);
                 versions = await NegotiatedVersions.RequestAsync(version, ExchangeAsync);
-                return new ChannelConnection(link, versions, options.UsesSasl
-                    ? await SaslLogin.RunAsync(
-                        CallAsync, versions, SaslClients.Create(options.Sasl!, address.Host), cancellation)
-                    : 0);
+                if (!options.UsesSasl)
+                {
+                    return new ChannelConnection(link, versions, 0);
+                }
+
+                setup.Enter(SetupStep.Login);
+                return new ChannelConnection(link, versions, await SaslLogin.RunAsync(
+                    CallAsync, versions, SaslClients.Create(options.Sasl!, address.Host), cancellation));
             }
             catch (Exception error)
             {

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Client.Network;
@@ -8,6 +9,9 @@ namespace KRaftSharp.Client.Network;
 internal sealed class ConnectBackoff(ClientOptions options)
 {
     private readonly Prng _random = new((ulong)Random.Shared.NextInt64());
+    private readonly SetupTimeouts _timeouts = new(
+        (long)options.ConnectTimeout.TotalMilliseconds, (long)options.ConnectTimeoutMax.TotalMilliseconds);
+
     private BrokerResponse? _backoffResult;
     private long _backoffUntilMs;
 
@@ -15,16 +19,7 @@ internal sealed class ConnectBackoff(ClientOptions options)
     public int Failures { get; private set; }
 
     /// <summary>The connect timeout. It grows with each failure, to allow for slow networks (KIP-601).</summary>
-    public TimeSpan Timeout
-    {
-        get
-        {
-            double ms = options.ConnectTimeout.TotalMilliseconds * Math.Pow(2, Math.Min(Failures, 30));
-            double max = Math.Max(
-                options.ConnectTimeoutMax.TotalMilliseconds, options.ConnectTimeout.TotalMilliseconds);
-            return TimeSpan.FromMilliseconds(Math.Min(ms, max));
-        }
-    }
+    public TimeSpan Timeout => TimeSpan.FromMilliseconds(_timeouts.After(Failures));
 
     /// <summary>Returns the result for requests during the backoff; null if connecting is allowed.</summary>
     public BrokerResponse? BackoffResultAt(long nowMs) => nowMs < _backoffUntilMs ? _backoffResult : null;

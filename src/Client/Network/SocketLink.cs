@@ -64,11 +64,13 @@ internal sealed class SocketLink : IDisposable
     /// <exception cref="SocketException">The connection was refused, or the host is unknown.</exception>
     /// <exception cref="System.Security.Authentication.AuthenticationException">The TLS handshake failed.</exception>
     public static async Task<SocketLink> ConnectAsync(
-        Dialer dialer, BrokerAddress address, ClientOptions options, CancellationToken cancellation)
+        Dialer dialer, BrokerAddress address, ClientOptions options, SetupProgress setup,
+        CancellationToken cancellation)
     {
-        Socket socket = await dialer.DialAsync(cancellation);
+        Socket socket = await dialer.DialAsync(setup, cancellation);
         try
         {
+            setup.Enter(options.UsesTls ? SetupStep.Tls : SetupStep.Versions);
             SslStream? tls = options.UsesTls
                 ? await TlsStreams.OpenAsync(socket, address.Host, options.Tls, cancellation)
                 : null;

@@ -20,6 +20,10 @@ public sealed class Dialer(string host, int port)
     public Func<Socket, IPEndPoint, CancellationToken, ValueTask> Connect { get; init; } =
         static (socket, target, cancellation) => socket.ConnectAsync(target, cancellation);
 
+    /// <summary>The interval at which a connect that hangs gets a fresh lookup and attempt beside it, or null. TCP's
+    /// own retries become rare, and would notice late that the host is back or has another address.</summary>
+    public TimeSpan? RedialInterval { get; init; }
+
     internal Func<string, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
 
     /// <summary>Connects for an HTTP client: a <see cref="SocketsHttpHandler.ConnectCallback"/>.</summary>
@@ -33,11 +37,56 @@ public sealed class Dialer(string host, int port)
     /// <summary>Starts the next call with another address, because the last connection failed its handshake.</summary>
     public void SkipAddress() => _first++;
 
+    /// <inheritdoc cref="DialAsync(SetupProgress?, CancellationToken)"/>
+    public Task<Socket> DialAsync(CancellationToken cancellation) => DialAsync(null, cancellation);
+
     /// <summary>Returns a socket that is connected to the first address that accepts.</summary>
     /// <exception cref="SocketException">The host is unknown, or all of its addresses failed.</exception>
-    public async Task<Socket> DialAsync(CancellationToken cancellation)
+    public async Task<Socket> DialAsync(SetupProgress? progress, CancellationToken cancellation)
     {
+        progress?.Enter(SetupStep.Lookup);
         IPEndPoint[] targets = await ResolveAsync().WaitAsync(cancellation);
+        progress?.Enter(SetupStep.Connect);
+        if (RedialInterval is not { } interval)
+        {
+            return await RaceAsync(targets, cancellation);
+        }
+
+        using var loser = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<Socket> first = RaceAsync(targets, loser.Token);
+        Task<Socket> again = RedialAsync(interval, loser.Token);
+        Task<Socket> ended = await Task.WhenAny(first, again);
+        loser.Cancel();
+        _ = DiscardAsync(ended == first ? again : first);
+        return await ended;
+    }
+
+    private async Task<Socket> RedialAsync(TimeSpan interval, CancellationToken cancellation)
+    {
+        Task pause = Task.Delay(interval, cancellation);
+        while (true)
+        {
+            await pause;
+            try
+            {
+                IPEndPoint[] targets = await ResolveAsync().WaitAsync(cancellation);
+                using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+                limit.CancelAfter(interval);
+                return await RaceAsync(targets, limit.Token);
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                pause = Task.CompletedTask;
+            }
+            catch (SocketException error) when (error.SocketErrorCode != SocketError.ConnectionRefused)
+            {
+                pause = Task.Delay(interval, cancellation); // the first attempt may still succeed
+            }
+        }
+    }
+
+    private async Task<Socket> RaceAsync(IPEndPoint[] targets, CancellationToken cancellation)
+    {
         using var losers = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Dictionary<Task, int> attempts = [];
         SocketException? failure = null;

@@ -41,6 +41,25 @@ public sealed class DialerTests : IDisposable
     }
 
     [Fact]
+    public async Task Dial_HostGetsAnotherAddressWhileTheConnectHangs_FindsIt()
+    {
+        Queue<IPAddress> addresses = new([Second]);
+        Dialer dialer = new("kafka", Port)
+        {
+            RedialInterval = TimeSpan.FromMilliseconds(200),
+            Resolve = _ => Task.FromResult<IPAddress[]>(
+                [addresses.TryDequeue(out IPAddress? old) ? old : IPAddress.Loopback]),
+            Connect = (socket, target, cancellation) => target.Address.Equals(Second)
+                ? new ValueTask(Task.Delay(Timeout.Infinite, cancellation))
+                : socket.ConnectAsync(target, cancellation),
+        };
+
+        using Socket socket = await dialer.DialAsync(default).WaitAsync(Wait.Patience);
+
+        Assert.Equal(_listener.LocalEndpoint, socket.RemoteEndPoint);
+    }
+
+    [Fact]
     public async Task Dial_AfterAFailedHandshake_StartsWithAnotherAddress()
     {
         using TcpListener other = new(Second, Port);

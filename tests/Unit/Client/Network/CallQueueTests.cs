@@ -34,6 +34,16 @@ public sealed class CallQueueTests
         Assert.Same(other, Assert.Single(_queue.Unsent));
     }
 
+    [Fact]
+    public void SlowSetup_RequestIsAlmostLate_GetsItsWholeTimeoutOnTheNewConnection()
+    {
+        PendingCall call = Add(new MetadataRequest(), nowMs: 0);
+
+        _queue.RestartTimeouts(nowMs: 99);
+
+        Assert.Equal(199, call.DeadlineMs);
+    }
+
     private PendingCall Add(IApiMessage request, long nowMs)
     {
         PendingCall call = new(request, VersionRange.All, timeoutMs: 100, expectsResponse: true, endsInline: false);

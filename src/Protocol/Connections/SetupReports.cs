@@ -1,0 +1,51 @@
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Protocol.Connections;
+
+/// <summary>Decides which slow or failed setups of connections to one address are logged. Thread-safe.</summary>
+public sealed class SetupReports(TimeProvider time)
+{
+    private const int FailureIntervalMs = 60_000;
+
+    private readonly Lock _gate = new();
+    private readonly HashSet<SetupStep> _slow = [];
+    private readonly Dictionary<(SetupStep Step, bool IsTimeout), long> _failedAtMs = [];
+
+    /// <summary>Returns the slowest step of a slow setup, once until a setup is fast again. Otherwise null.</summary>
+    public SetupStep? TakeSlowStep(SetupProgress setup)
+    {
+        lock (_gate)
+        {
+            return setup.ElapsedMs >= SetupProgress.SlowMs && setup.Slowest is var step && _slow.Add(step)
+                ? step
+                : null;
+        }
+    }
+
+    public void Succeeded(SetupProgress setup)
+    {
+        lock (_gate)
+        {
+            if (setup.ElapsedMs < SetupProgress.SlowMs)
+            {
+                _slow.Clear();
+            }
+        }
+    }
+
+    /// <summary>Returns true for the first failure of its kind, and then once a minute.</summary>
+    public bool TakeFailure(SetupStep step, bool isTimeout)
+    {
+        lock (_gate)
+        {
+            long nowMs = time.MonotonicMs();
+            if (_failedAtMs.TryGetValue((step, isTimeout), out long lastMs) && nowMs - lastMs < FailureIntervalMs)
+            {
+                return false;
+            }
+
+            _failedAtMs[(step, isTimeout)] = nowMs;
+            return true;
+        }
+    }
+}

@@ -15,11 +15,11 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
     private AppendRules? _rules; // created by the first append: many logs never get one
     private int _stagedSize;
 
-    private const string OfflineMessage = "The log's disk has failed";
+    private const string OfflineMessage = "The log's disk has failed, or the log is closed";
 
     public void AppendAsLeader(ReadOnlySpan<LeaderAppend> appends, int leaderEpoch, Span<LogAppendResult> results)
     {
-        if (!log.IsOffline)
+        if (!log.IsOffline && !log.IsClosed)
         {
             try
             {
@@ -49,7 +49,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
 
     public LogAppendResult AppendAsFollower(ReadOnlyMemory<byte> records, int maxEpoch)
     {
-        if (log.IsOffline)
+        if (log.IsOffline || log.IsClosed)
         {
             return LogAppendResult.Failed(ErrorCode.KafkaStorageError, OfflineMessage, log.StartOffset);
         }

@@ -99,7 +99,10 @@ public sealed partial class LogManager
         string path = SegmentFiles.Path(directory.Path, partition.ToString());
         (long logStart, long highWatermark) = (current.LogStartOffset, current.HighWatermark);
         await future.CloseAsync();
-        _futures.TryRemove(partition, out _);
+        if (!_futures.TryRemove(KeyValuePair.Create(partition, future)))
+        {
+            return; // cancelled meanwhile
+        }
 
         // Rename the copy first. If a crash leaves both logs, the next start keeps the longer one.
         ReplacementMarker.Write(_storage, future.Directory);

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
@@ -17,8 +18,15 @@ internal sealed class FollowerStep(
     /// <summary>The error of the append or truncation. Set before the round is notified.</summary>
     public ErrorCode Error { get; private set; }
 
-    /// <summary>True if the leader's log has diverged from this one.</summary>
-    public bool Truncates { get; } = data.DivergingEpoch.EndOffset >= 0 || data.DivergingEpoch.Epoch >= 0;
+    /// <summary>True if the step cuts or restarts the log, which waits for the disk.</summary>
+    public bool Truncates => HasDiverged || StartsInBatch;
+
+    private bool HasDiverged => data.DivergingEpoch.EndOffset >= 0 || data.DivergingEpoch.Epoch >= 0;
+
+    /// <summary>True if the leader's log starts at the requested offset, inside its first batch.</summary>
+    private bool StartsInBatch => data.LogStartOffset >= fetched.SentOffset
+        && data.Records is { Length: >= sizeof(long) } records
+        && BinaryPrimitives.ReadInt64BigEndian(records.Span) < fetched.SentOffset;
 
     public void Run(ReplicationState state)
     {
@@ -29,7 +37,7 @@ internal sealed class FollowerStep(
             if (state.Role == PartitionRole.Follower && state.LeaderEpoch == fetched.LeaderEpoch
                 && log.LogEndOffset == fetched.SentOffset)
             {
-                if (Truncates)
+                if (HasDiverged)
                 {
                     Truncate(log);
                 }
@@ -86,6 +94,12 @@ internal sealed class FollowerStep(
     {
         if (data.Records is { Length: > 0 } records)
         {
+            if (StartsInBatch && log.LogStartOffset < log.LogEndOffset)
+            {
+                // The logs diverged below the leader's log start, so all of these records are deleted.
+                log.TruncateFullyAndStartAt(log.LogEndOffset);
+            }
+
             LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch);
             if (!result.IsSuccess)
             {

@@ -55,9 +55,10 @@ internal sealed class FetchEntry(FetchKey key)
     /// <summary>Takes the values of a request that names this partition.</summary>
     public void Update(FetchRequest.FetchPartition requested, bool isFollower)
     {
-        if (isFollower && requested.CurrentLeaderEpoch != CurrentLeaderEpoch)
+        if (isFollower
+            && (requested.CurrentLeaderEpoch != CurrentLeaderEpoch || requested.FetchOffset == FetchOffset))
         {
-            // A follower drops responses from an earlier leader epoch.
+            // A follower drops responses from an earlier leader epoch, and while it swaps the logs of a move.
             Sent = (NotSent, NotSent);
         }
 

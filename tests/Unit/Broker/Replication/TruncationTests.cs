@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication;
@@ -70,7 +71,34 @@ public sealed class TruncationTests
         Assert.All([1, 2, 3], broker => Assert.Equal(logStart, _cluster.Log(broker).LogStartOffset));
     }
 
-    private void ChangeLeaderAfterTwoUnreplicatedRecords()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(7)]
+    public void FormerLeader_NewLeadersLogStartsInsideABatch_CatchesUp(long logStart)
+    {
+        using RecordBatchBuilder batch = new();
+        for (int i = 0; i < 10; i++)
+        {
+            batch.Append(0, null, new byte[1]);
+        }
+
+        _cluster.PauseReplication(1, isMetadata: true);
+        ChangeLeaderAfterTwoUnreplicatedRecords(waitsFor: 2);
+        _cluster.Connect(2).Produce(batch.Build().ToArray());
+        _cluster.Call<DeleteRecordsResponse>(
+            new DeleteRecordsRequest
+            {
+                Topics = [new() { Name = Orders.Name, Partitions = [new() { Offset = logStart }] }],
+            },
+            node: 2);
+
+        _cluster.ResumeReplication(1, isMetadata: true);
+        _cluster.AdvanceUntil(() => _cluster.Log(1).HighWatermark == 11);
+
+        Assert.Equal(logStart, _cluster.Log(1).LogStartOffset);
+    }
+
+    private void ChangeLeaderAfterTwoUnreplicatedRecords(int waitsFor = 1)
     {
         _cluster.Connect().Produce();
         _cluster.PauseReplication(2);
@@ -78,7 +106,8 @@ public sealed class TruncationTests
         _cluster.Connect().Produce(acks: 1);
         _cluster.Connect().Produce(acks: 1);
         Assert.Equal(3, _cluster.Log(1).LogEndOffset);
-        _cluster.Fence(1);
+        _cluster.Run(() => _cluster.Nodes[1].SetOperatorFence(true));
+        _cluster.AdvanceUntil(() => _cluster.Nodes[waitsFor].Image.Cluster.Broker(1)!.IsFenced);
         _cluster.ResumeReplication(2);
         _cluster.ResumeReplication(3);
         _cluster.Advance(1000);

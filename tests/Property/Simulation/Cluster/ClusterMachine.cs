@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Security.Authentication;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Tests.Property.Simulation.Checkers;
 using KRaftSharp.Tests.Property.Simulation.Network;
 using KRaftSharp.Tests.Property.Simulation.World;
@@ -38,12 +39,15 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
     /// <summary>Receives each image in which a login is looked up.</summary>
     public Action<MetadataImage>? OnLogin { get; set; }
 
+    /// <summary>Creates the outgoing connections of each process.</summary>
+    public Func<SimProcess, ITransport> NewTransport { get; set; } = static process => process.Transport;
+
     protected override void Launch(SimProcess process)
     {
         Process = process;
         setup.Format(process);
         var environment = new NodeEnvironment(
-            process.Storage, process.Transport, process.Time, process.Rng, new SimLoggerFactory(this, World))
+            process.Storage, NewTransport(process), process.Time, process.Rng, new SimLoggerFactory(this, World))
         {
             OnFatalError = OnFault,
             FirstProducerEpoch = setup.FirstProducerEpoch,

@@ -29,6 +29,7 @@ internal static class FinalReadings
         LogBatches.Visit(log, log.LogStartOffset, log.LogEndOffset, batch =>
         {
             List<(long Offset, string Value)> records = RecordTexts.Of(batch);
+            records.RemoveAll(record => record.Offset < log.LogStartOffset);
             records.ForEach(record => all.Take(record.Offset, record.Value));
             if (RecordTexts.MarkerOf(batch) is { } marker)
             {

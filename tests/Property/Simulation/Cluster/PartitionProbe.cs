@@ -85,6 +85,7 @@ internal sealed class PartitionProbe(PartitionChecker offsets, CommittedLogCheck
     private void TakeAppends(ClusterMachine machine, Partition partition, string name, Seen seen)
     {
         PartitionLog log = partition.Log;
+        seen.Batches.RemoveRange(0, seen.Batches.TakeWhile(batch => batch.LastOffset < log.LogStartOffset).Count());
         long from = seen.Batches.Count > 0 ? seen.Batches[^1].LastOffset + 1 : log.LogStartOffset;
         LogBatches.Visit(log, from, log.LogEndOffset, batch =>
         {

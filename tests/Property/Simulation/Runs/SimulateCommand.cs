@@ -8,8 +8,10 @@ using KRaftSharp.Tests.Property.Simulation.Operations;
 using KRaftSharp.Tests.Property.Simulation.OwnClients;
 using KRaftSharp.Tests.Property.Simulation.Quorum;
 using KRaftSharp.Tests.Property.Simulation.Registries;
+using KRaftSharp.Tests.Property.Simulation.Setups;
 using KRaftSharp.Tests.Property.Simulation.Shares;
 using KRaftSharp.Tests.Property.Simulation.Silence;
+using KRaftSharp.Tests.Property.Simulation.Trims;
 
 namespace KRaftSharp.Tests.Property.Simulation.Runs;
 
@@ -34,6 +36,8 @@ internal sealed class SimulateCommand(TextWriter output)
         new ClusterSimulation(),
         new ClusterSimulation { Reassigns = true },
         new OperationSimulation(),
+        new TrimSimulation(),
+        new SetupSimulation(),
         new AccessSimulation(),
         new CoordinatorSimulation(),
         new CoordinatorSimulation { Reassigns = true },

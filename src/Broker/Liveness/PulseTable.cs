@@ -29,7 +29,7 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     /// <summary>The nodes that this node has not heard within their timeout or its own.</summary>
     public int[] Suspects { get; private set; } = [];
 
-    /// <summary>The nodes that this node hears, on a connection that is still open.</summary>
+    /// <summary>The nodes that this node hears, on a connection that is open or should soon be again.</summary>
     public int[] Connected => [.. _entries.Values.Where(IsConnected).Select(static entry => entry.Id)];
 
     private IEnumerable<Entry> Brokers => _entries.Values.Where(static entry => entry.Pulse.BrokerEpoch >= 0);
@@ -65,6 +65,12 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
         }
 
         entry.IsLost = true;
+        if (entry.Pulse.BrokerEpoch >= 0 && CrowdOf(entry) is { IsMajority: true, Absent.Length: > 1 } crowd)
+        {
+            // Most brokers do not die in the same moment, so they get the time to reconnect.
+            Array.ForEach(crowd.Absent, other => other.ReconnectsUntilTick = _ticks + WaveringTicks);
+        }
+
         return true;
     }
 
@@ -97,6 +103,7 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
            select new SilentNode(
                suspect, last.Pulse.BrokerEpoch, last.Pulse.LeaderEpoch, last.AtMs + (last.Pulse.TimeoutMs / 2))
            {
+               TimeoutMs = TimeoutMs(last),
                IsOneOfMany = _ticks <= last.InCrowdUntilTick,
                Unheard = [.. Brokers.Where(other => IsAbsent(other, last)).Select(static other => other.Id)],
            },
@@ -108,7 +115,7 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     [
         .. from entry in _entries.Values
            where IsConnected(entry) || voters.All.Count(voter => HasLost(voter.Id, entry.Id)) < voters.Majority
-               || WasResetWithOthers(entry)
+               || IsLostWithAllOthers(entry)
            select entry.Id,
     ];
 
@@ -122,10 +129,9 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     private bool HasLost(int voter, int id) =>
         voter != id && _entries.GetValueOrDefault(voter)?.Pulse.Connected.Contains(id) != true;
 
-    // Most brokers do not die in the same moment. They get the time to reconnect, and more if none is left.
-    private bool WasResetWithOthers(Entry entry) =>
-        entry.Pulse.BrokerEpoch >= 0 && CrowdOf(entry) is { IsMajority: true, Absent.Length: > 1 } crowd
-        && (crowd.Present == 0 || _ticks - entry.Tick <= WaveringTicks);
+    // That may be a firewall, and no broker could take over anyway.
+    private bool IsLostWithAllOthers(Entry entry) =>
+        entry.Pulse.BrokerEpoch >= 0 && CrowdOf(entry) is { Present: 0, Absent.Length: > 1 };
 
     /// <summary>Compares the brokers that went missing with this one, or within a timeout before it, to those that
     /// are heard.</summary>
@@ -140,7 +146,8 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     private bool IsAbsent(Entry entry, Entry judged) =>
         entry.IsLost || SilenceMs(entry) >= (long)TimeoutMs(judged) / SilenceTimeout.TicksPerTimeout * WaveringTicks;
 
-    private bool IsConnected(Entry entry) => !entry.IsLost && !IsSuspect(entry);
+    private bool IsConnected(Entry entry) =>
+        (!entry.IsLost || _ticks <= entry.ReconnectsUntilTick) && !IsSuspect(entry);
 
     private bool IsSuspect(Entry entry) => SilenceMs(entry) > TimeoutMs(entry);
 
@@ -162,6 +169,9 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
 
         /// <summary>True if the connections have closed since the pulse.</summary>
         public bool IsLost { get; set; }
+
+        /// <summary>The last tick at which closed connections are explained by a reset that hit most brokers.</summary>
+        public long ReconnectsUntilTick { get; set; } = -1;
 
         /// <summary>The last tick at which the silence is explained by a gap that hit most brokers.</summary>
         public long InCrowdUntilTick { get; set; } = -1;

@@ -201,7 +201,7 @@ public sealed class KafkaNode
 
     private SilenceDetector NewSilenceDetector(int timeoutMs, RaftDriver quorum)
     {
-        NodeEnvironment environment = _core.Environment;
+        NodeEnvironment environment = _connections.Track(_core.Environment);
         LivenessServices services = new(
             quorum, environment.ControllerTransport, environment.PulseTime, _core.Logger,
             () => _broker?.Lifecycle.Epoch ?? -1, environment.GcPauseMs, environment.Offload ?? (work => work()),

@@ -13,6 +13,9 @@ internal sealed class BrokerSession(int brokerId, long epoch)
     /// <summary>True if the broker has contacted this controller since its activation.</summary>
     public bool HasContact { get; set; }
 
+    /// <summary>The time of the heartbeat that unfenced the broker.</summary>
+    public long UnfencedMs { get; set; } = long.MinValue;
+
     /// <summary>The broker's position in the metadata log.</summary>
     public long MetadataOffset { get; set; } = -1;
 

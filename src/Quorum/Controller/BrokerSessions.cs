@@ -43,8 +43,10 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
         && nowMs - session.LastContactMs < sessionTimeoutMs;
 
     /// <summary>True if the silent process is the registered one, and no heartbeat contradicts its silence.</summary>
+    /// <remarks>An early heartbeat does not: a broker that no longer receives anything can still send one.</remarks>
     public bool Confirms(SilentNode node) => Find(node.NodeId) is { } session && session.Epoch == node.BrokerEpoch
-        && !(session.HasContact && session.LastContactMs > node.SinceMs);
+        && session.UnfencedMs <= node.SinceMs
+        && !(session.HasContact && session.LastContactMs - node.TimeoutMs > node.SinceMs);
 
     /// <summary>Unbinds the session of a closed connection. Returns false if there is none.</summary>
     public bool Disconnect(long connectionId)

@@ -40,6 +40,7 @@ internal sealed class HeartbeatControl(
                 break;
             case Next.Unfenced when broker.IsFenced:
                 Unfence(broker, records);
+                session.UnfencedMs = nowMs;
                 break;
             case Next.ShuttingDown:
                 EnterShutdown(broker, records);

@@ -7,6 +7,9 @@ namespace KRaftSharp.Quorum.Transport;
 /// <param name="SinceMs">Any other message from it after this monotonic time proves that it runs.</param>
 public readonly record struct SilentNode(int NodeId, long BrokerEpoch, int LeaderEpoch, long SinceMs)
 {
+    /// <summary>The silence timeout that it has exceeded.</summary>
+    public int TimeoutMs { get; init; }
+
     /// <summary>True if most brokers fell silent with it, which points to the network or to the voters.</summary>
     public bool IsOneOfMany { get; init; }
 

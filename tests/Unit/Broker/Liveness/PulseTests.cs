@@ -102,9 +102,10 @@ public sealed class PulseTests
         table.OnClosed(11);
         table.OnClosed(12);
 
-        Repeat(3, () => TickWith(table, 13));
+        Repeat(3, () => TickWith(table, 12, 13));
         Assert.Contains(11, table.Running(ThreeVoters));
-        TickWith(table, 13);
+        Assert.Contains(11, table.Connected);
+        TickWith(table, 12, 13);
 
         Assert.DoesNotContain(11, table.Running(ThreeVoters));
     }

@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Tests.Unit.Quorum.Controller;
@@ -116,6 +117,22 @@ public sealed class EarlyFencingTests
         _bench.Controller.OnSilent(Silent());
 
         Assert.False(IsFenced);
+    }
+
+    [Theory]
+    [InlineData(1000, false, true)]
+    [InlineData(1001, false, false)]
+    [InlineData(1, true, false)]
+    public void Silence_WithAHeartbeatSince_FencesUnlessThatIsLateOrUnfenced(int afterMs, bool unfences, bool isFenced)
+    {
+        _bench.Heartbeat(0, wantFence: unfences);
+        SilentNode silent = Silent() with { SinceMs = _bench.Time.MonotonicMs(), TimeoutMs = 1000 };
+        _bench.Time.Advance(afterMs);
+        _bench.Heartbeat(0);
+
+        _bench.Controller.OnSilent(silent);
+
+        Assert.Equal(isFenced, IsFenced);
     }
 
     [Theory]

@@ -80,6 +80,20 @@ public sealed class Strand
         return true;
     }
 
+    /// <summary>Takes a counted item. The queue can look empty for a moment: a poster that is still writing an earlier
+    /// place hides the later ones while another closes the full segment.</summary>
+    private static WorkItem Take(ConcurrentQueue<WorkItem> queue)
+    {
+        SpinWait wait = default;
+        WorkItem item;
+        while (!queue.TryDequeue(out item))
+        {
+            wait.SpinOnce();
+        }
+
+        return item;
+    }
+
     private ConcurrentQueue<WorkItem> Queue() => Volatile.Read(ref _queue)
         ?? Interlocked.CompareExchange(ref _queue, new ConcurrentQueue<WorkItem>(), null) ?? _queue;
 
@@ -92,9 +106,9 @@ public sealed class Strand
         while (pending != 0)
         {
             // Run only counted items. The poster of an uncounted one may still find the strand idle and run it.
-            for (int done = 1; done <= pending && queue.TryDequeue(out WorkItem item); done++)
+            for (int done = 1; done <= pending; done++)
             {
-                Run(item);
+                Run(Take(queue));
                 if (++all % TurnLength == 0 && HandOver.Value is { } handOver)
                 {
                     // Others keep this strand busy; the other duties of this thread must not wait for them.

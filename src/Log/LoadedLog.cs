@@ -11,4 +11,8 @@ internal sealed record LoadedLog(
     ProducerTable Producers,
     ProducerSnapshots Snapshots,
     long LogStartOffset,
-    long RecoveryPoint);
+    long RecoveryPoint)
+{
+    /// <summary>True if the log has a <see cref="FlushMarker"/> that still holds.</summary>
+    public bool IsMarkedFlushed { get; init; }
+}

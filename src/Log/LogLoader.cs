@@ -20,6 +20,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private readonly string _directory = openOptions.Directory;
     private readonly long _nowMs = openOptions.Time.WallClockMs();
     private readonly LeaderEpochCache _epochs = new();
+    private readonly LogDamage _damage = new(openOptions);
     private List<LogSegment> _segments = [];
 
     public LoadedLog Load()
@@ -59,7 +60,11 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
 
         ProducerTable producers = LoadProducers(snapshots, logStart, logEnd);
         long recoveryPoint = openOptions.HadCleanShutdown ? logEnd : Math.Min(openOptions.RecoveryPoint, logEnd);
-        return new LoadedLog(_segments, _epochs, producers, snapshots, logStart, recoveryPoint);
+        _damage.CheckEnd(logEnd);
+        return new LoadedLog(_segments, _epochs, producers, snapshots, logStart, recoveryPoint)
+        {
+            IsMarkedFlushed = names.Contains(FlushMarker.FileName) && _damage.ConfirmFlushMarker(logEnd),
+        };
     }
 
     /// <summary>Rebuilds the producer state from the latest snapshot and the batches after it.</summary>
@@ -197,7 +202,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         long end = isLast ? openOptions.RecoveryPoint : limitOffset;
         if (segment.SizeBytes < length && segment.NextOffset < end)
         {
-            openOptions.Damaged?.Invoke($"{SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.Log)} is "
+            _damage.Report($"{SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.Log)} is "
                 + $"damaged and was cut: this replica has lost offsets {segment.NextOffset} to {end - 1}.");
         }
     }

@@ -32,6 +32,7 @@ public sealed class PartitionLog : IDisposable
         _truncator = new LogTruncator(_state, _flusher);
         _appender = new LogAppender(_state, _flusher, _truncator);
         _retention = new LogRetention(_state, _appender);
+        FlushMarker = new FlushMarker(_state, loaded.IsMarkedFlushed);
     }
 
     public TopicPartition TopicPartition => _state.OpenOptions.TopicPartition;
@@ -78,6 +79,8 @@ public sealed class PartitionLog : IDisposable
     public StorageException? Failure => _state.Failure;
 
     public LeaderEpochCache Epochs => _state.Epochs;
+
+    public FlushMarker FlushMarker { get; }
 
     public ProducerStateView Producers => new(_state.Producers);
 
@@ -230,7 +233,16 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Sets the high watermark, clamped to the log, and returns it.</summary>
     public long SetHighWatermark(long offset) => _state.SetHighWatermark(offset);
 
-    public void UpdateOptions(LogOptions options) => _state.Options = options;
+    /// <exception cref="StorageException">The disk failed.</exception>
+    public void UpdateOptions(LogOptions options)
+    {
+        if (options.FlushMessages != 1)
+        {
+            FlushMarker.Clear();
+        }
+
+        _state.Options = options;
+    }
 
     /// <summary>Flushes, takes a producer snapshot and closes all files.</summary>
     public async ValueTask CloseAsync()

@@ -242,6 +242,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             });
         }
 
+        request.Features.Add(new() { Name = KnownFeatures.LogReports, MaxSupportedVersion = 1 });
         return request;
     }
 

@@ -100,6 +100,7 @@ public sealed partial class ReplicaManager
             partition.Assign(
                 new PartitionAssignment(now.Leader, now.LeaderEpoch, now.PartitionEpoch, now.Replicas, now.Isr),
                 options.MinInsyncReplicas);
+            _reporter.OnAssigned(topicId, name.Partition, now);
             if (_managerServices.Logs.TakeInterruptedMove(name) is { IsOnline: true } target)
             {
                 _moves.Start(partition, target);

@@ -28,6 +28,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     private readonly PartitionServices _services;
     private readonly LogMaintenance _maintenance;
     private readonly DirectoryAssigner _assigner;
+    private readonly LogReporter _reporter;
     private readonly ReplicaMoves _moves;
     private readonly ReplicaDirectories _directories;
     private readonly ReplicationThrottles _throttles;
@@ -72,6 +73,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             options.BrokerId, settings.Controller, settings.BrokerEpoch, settings.Time, settings.Logger,
             settings.OnFatalError);
         _directories = new ReplicaDirectories(settings.Logs, _assigner, settings.IsCordoned, settings.Logger);
+        _reporter = new LogReporter(settings, this);
         _moves = new ReplicaMoves(settings, this);
         Deadlines = new DeadlineWheel(settings.Time);
         Sessions = new FetchSessionCache(
@@ -127,6 +129,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             _fetchers.Dispose();
             _isrChanges.Dispose();
             _assigner.Dispose();
+            _reporter.Dispose();
             _moves.Dispose();
             Deadlines.Dispose();
             _maintenance.Dispose();

@@ -19,7 +19,7 @@ internal static class ElectCommand
         };
         Option<bool> unclean = new("--unclean")
         {
-            Description = "Elect any live replica if no in-sync replica is left; acknowledged records may be lost",
+            Description = "Elect the best live replica if none is in sync; acknowledged records may be lost",
         };
         Command command = new("elect", "Elect in-sync preferred replicas as leaders") { where, unclean };
         where.CompleteWith(Completions.Topics(options));

@@ -13,6 +13,7 @@ internal static class PartitionsCommand
             MovesCommand.Create(options),
             CancelCommand.Create(options),
             ElectCommand.Create(options),
+            RecoverCommand.Create(options),
             OffsetsCommand.Create(options),
         };
         options.AddTo(partitions);

@@ -11,6 +11,9 @@ internal sealed record ControllerDecision(
     /// <summary>A kraft.version upgrade that the quorum must apply or validate first.</summary>
     public short? KRaftVersion { get; init; }
 
+    /// <summary>The decision needs reports that have not arrived, and must be made again.</summary>
+    public static ControllerDecision Premature { get; } = new([], null);
+
     /// <summary>Creates a decision with a response and no records.</summary>
     public static ControllerDecision ResponseOnly(IApiMessage response) => new([], response);
 }

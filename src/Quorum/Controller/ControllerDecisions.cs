@@ -25,6 +25,7 @@ internal sealed class ControllerDecisions
     private readonly FeatureControl _features;
     private readonly ProducerIdControl _producerIds;
     private readonly DirectoryControl _directories;
+    private readonly RecoveryControl _recovery;
     private readonly MutationQuotas _mutations;
 
     public ControllerDecisions(ControllerState state, BrokerSessions sessions)
@@ -47,6 +48,7 @@ internal sealed class ControllerDecisions
         _features = new FeatureControl(state);
         _producerIds = new ProducerIdControl(state, _cluster);
         _directories = new DirectoryControl(state, _cluster, _partitions);
+        _recovery = new RecoveryControl(state, _cluster, _partitions);
         _mutations = new MutationQuotas(state);
     }
 
@@ -67,6 +69,7 @@ internal sealed class ControllerDecisions
             AlterConfigsRequest alter => _configs.Alter(alter),
             ElectLeadersRequest election => _partitions.ElectLeaders(election),
             AlterPartitionReassignmentsRequest alter => _reassignments.Alter(alter),
+            ListPartitionReassignmentsRequest list when OfflinePartitionsQuery.IsIn(list) => _recovery.Describe(),
             ListPartitionReassignmentsRequest list => _reassignments.List(list),
             AlterClientQuotasRequest alter => _quotas.Alter(alter),
             AlterUserScramCredentialsRequest alter => _scram.Alter(alter),
@@ -77,6 +80,9 @@ internal sealed class ControllerDecisions
             ExpireDelegationTokenRequest expiry => _tokens.Expire(expiry, context.Principal),
             AllocateProducerIdsRequest allocation => _producerIds.Allocate(allocation),
             UpdateFeaturesRequest update => _features.Update(update, context.Version),
+            AssignReplicasToDirsRequest carrier
+                when TaggedMessages.Read<LogReportsData>(carrier.UnknownTags) is { } reports =>
+                _recovery.Receive(carrier, reports),
             AssignReplicasToDirsRequest assignment => _directories.Assign(assignment),
             _ => throw new ArgumentException($"{request.Key} is not for the controller.", nameof(request)),
         };

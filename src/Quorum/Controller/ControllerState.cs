@@ -5,8 +5,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Quorum.Controller;
 
-/// <summary>The input of controller decisions: the latest image and the options. Only replay changes the
-/// image.</summary>
+/// <summary>The input of controller decisions: the latest image, the options and the brokers' reports. Only replay
+/// changes the image.</summary>
 internal sealed class ControllerState(ControllerOptions options, Prng prng)
 {
     public ControllerOptions Options => options;
@@ -22,6 +22,14 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>Returns the time in milliseconds since the Unix epoch, for delegation tokens.</summary>
     public Func<long> WallClockMs { get; init; } = static () => 0;
 
+    /// <summary>Returns the time of the monotonic clock, for the age of reports.</summary>
+    public Func<long> MonotonicMs { get; init; } = static () => 0;
+
+    /// <summary>Called with topic and partition when a leader is chosen from reported logs.</summary>
+    public Action<string, int, RecoveryCase> Recovered { get; init; } = static (_, _, _) => { };
+
+    public LogReports Reports => field ??= new LogReports(() => Image, MonotonicMs);
+
     public MetadataVersion MetadataVersion => Image.Features.MetadataVersion;
 
     /// <summary>True when eligible leader replicas are kept (KIP-966).</summary>
@@ -32,7 +40,11 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     public PartitionContext ContextOf(TopicImage topic) => new(
         topic.Id, MetadataVersion, Configs.IsUncleanElectionEnabled(Image.Configs, topic.Name), HasElr,
         HasElr ? Math.Min(Configs.MinInsyncReplicas(Image.Configs, topic.Name), FactorOf(topic)) : 1,
-        DefaultDirectoryOf);
+        DefaultDirectoryOf)
+    {
+        Reports = Reports,
+        Recovered = (index, found) => Recovered(topic.Name, index, found),
+    };
 
     /// <summary>Returns a predicate for the replicas that may lead: the broker is eligible and the log directory is
     /// online (KIP-858).</summary>

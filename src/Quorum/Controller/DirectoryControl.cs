@@ -37,7 +37,7 @@ internal sealed class DirectoryControl(ControllerState state, ClusterControl clu
                 {
                     bool isFirst = assigned.Add((topic.TopicId, partition));
                     error = isFirst
-                        ? Assign(request.BrokerId, directory.Id, topic.TopicId, partition, records)
+                        ? Assign(broker, directory.Id, topic.TopicId, partition, records)
                         : ErrorCode.InvalidRequest;
                     topicResult.Partitions.Add(new() { PartitionIndex = partition, ErrorCode = error });
                     if (error == ErrorCode.None && !broker.IsOnline(directory.Id))
@@ -55,7 +55,7 @@ internal sealed class DirectoryControl(ControllerState state, ClusterControl clu
     }
 
     private ErrorCode Assign(
-        int brokerId, Uuid directory, Uuid topicId, int partitionId, List<VersionedRecord> records)
+        BrokerRegistration broker, Uuid directory, Uuid topicId, int partitionId, List<VersionedRecord> records)
     {
         if (!state.Image.Topics.TryGet(topicId, out TopicImage? topic))
         {
@@ -67,7 +67,7 @@ internal sealed class DirectoryControl(ControllerState state, ClusterControl clu
             return ErrorCode.UnknownTopicOrPartition;
         }
 
-        int index = Array.IndexOf(partition.Replicas, brokerId);
+        int index = Array.IndexOf(partition.Replicas, broker.Id);
         if (index < 0)
         {
             return ErrorCode.NotLeaderOrFollower;
@@ -80,9 +80,18 @@ internal sealed class DirectoryControl(ControllerState state, ClusterControl clu
 
         List<Uuid> directories = [.. partition.Directories];
         directories[index] = directory;
-        records.Add(new VersionedRecord(
-            new PartitionChangeRecord { TopicId = topicId, PartitionId = partitionId, Directories = directories },
-            state.MetadataVersion.PartitionChangeRecordVersion));
+        PartitionChangeRecord change = new()
+        {
+            TopicId = topicId,
+            PartitionId = partitionId,
+            Directories = directories,
+        };
+        records.Add(new VersionedRecord(change, state.MetadataVersion.PartitionChangeRecordVersion));
+        if (!broker.IsOnline(partition.Directories[index]) && broker.IsOnline(directory))
+        {
+            partitions.Replace(broker.Id, topic, partitionId, partition.Merge(change), records);
+        }
+
         return ErrorCode.None;
     }
 }

@@ -9,6 +9,9 @@ internal enum Election
     /// <summary>Elects the preferred replica if it is eligible.</summary>
     Preferred,
 
-    /// <summary>Elects any live replica if no ISR member can lead. Acknowledged records may be lost.</summary>
+    /// <summary>Elects the best live replica if no ISR member can lead. Acknowledged records may be lost.</summary>
     Unclean,
+
+    /// <summary>The same at an operator's request, which does not wait for brokers that may be starting.</summary>
+    Forced,
 }

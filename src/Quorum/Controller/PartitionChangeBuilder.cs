@@ -9,8 +9,8 @@ namespace KRaftSharp.Quorum.Controller;
 /// <remarks>
 /// With ELR (KIP-966), a replica stays eligible if it leaves the ISR and the ISR is then below min.insync.replicas. The
 /// high watermark cannot advance in that state, so the replica has all acknowledged records. Without ELR, the last
-/// member always stays in the ISR. The leader epoch increases when the leader changes or a replica is removed. Before
-/// metadata version 3.6-IV0 it also increases when the ISR shrinks.
+/// member stays in the ISR unless it may have lost records. The leader epoch increases when the leader changes or a
+/// replica is removed. Before metadata version 3.6-IV0 it also increases when the ISR shrinks.
 /// </remarks>
 internal sealed class PartitionChangeBuilder(
     PartitionContext context, int partitionId, PartitionRegistration partition, Func<int, bool> mayLead)
@@ -37,13 +37,17 @@ internal sealed class PartitionChangeBuilder(
     /// <summary>A broker that may have lost records and must leave the ELR.</summary>
     public int? UncleanShutdown { get; init; }
 
+    /// <summary>A broker whose replica is a new one, because the directory of the old one is gone.</summary>
+    public int? Replaced { get; init; }
+
     /// <summary>Returns the change record, or null if nothing changes.</summary>
     public VersionedRecord? Build()
     {
         PartitionChangeRecord record = new() { TopicId = context.TopicId, PartitionId = partitionId };
         CompleteReassignment();
         _elr = TargetElr();
-        bool isUnclean = Elect(record);
+        LeaderChoice choice = Elect(record);
+        bool isUnclean = choice != LeaderChoice.Clean;
         if (record.Leader == PartitionRegistration.NoLeaderChange && partition.Replicas.Except(_replicas).Any())
         {
             record.Leader = partition.Leader;
@@ -59,7 +63,7 @@ internal sealed class PartitionChangeBuilder(
             record.EligibleLeaderReplicas = _elr;
         }
 
-        if ((_isr.Count > 0 || context.HasElr) && !_isr.SequenceEqual(partition.Isr))
+        if ((_isr.Count > 0 || context.HasElr || DropsLastMember()) && !_isr.SequenceEqual(partition.Isr))
         {
             record.Isr = _isr;
         }
@@ -71,7 +75,12 @@ internal sealed class PartitionChangeBuilder(
             record.Leader = partition.Leader;
         }
 
-        RememberLastLeader(record);
+        List<int> lastKnown = LastKnownElr(record, choice);
+        if (!lastKnown.SequenceEqual(partition.LastKnownElr))
+        {
+            record.LastKnownElr = lastKnown;
+        }
+
         SetAssignment(record);
         LeaderRecoveryState recovery = isUnclean ? LeaderRecoveryState.Recovering : TargetRecoveryState;
         if (recovery != partition.LeaderRecoveryState)
@@ -115,103 +124,121 @@ internal sealed class PartitionChangeBuilder(
                 .Order(),
         ];
 
-    /// <summary>Elects the leader. Returns true if the election is unclean.</summary>
-    private bool Elect(PartitionChangeRecord record)
+    /// <summary>True if the last member of an ISR without ELR must not lead again for its place alone.</summary>
+    private bool DropsLastMember()
     {
-        (int leader, bool isUnclean) = Choose();
+        if (!partition.Isr.Any(_replicas.Contains))
+        {
+            return true;
+        }
+
+        return _replicas.Count > 1 && UncleanShutdown is { } member && partition.Isr.Contains(member)
+            && (member == Replaced || context.Reports.AreSentByAll(_replicas));
+    }
+
+    private LeaderChoice Elect(PartitionChangeRecord record)
+    {
+        (int leader, LeaderChoice choice) = Choose();
         if (leader == partition.Leader)
         {
-            return false;
+            return LeaderChoice.Clean;
         }
 
         record.Leader = leader;
-        if (isUnclean || _elr.Contains(leader))
+        if (choice != LeaderChoice.Clean || _elr.Contains(leader))
         {
             _isr = [leader];
             _elr.Remove(leader);
         }
 
-        return isUnclean;
+        return choice;
     }
 
-    private (int Leader, bool IsUnclean) Choose()
+    private (int Leader, LeaderChoice Choice) Choose()
     {
         if (Election == Election.Preferred && IsValidLeader(_replicas[0]))
         {
-            return (_replicas[0], false);
+            return (_replicas[0], LeaderChoice.Clean);
         }
 
         if (IsValidLeader(partition.Leader))
         {
-            return (partition.Leader, false);
+            return (partition.Leader, LeaderChoice.Clean);
         }
 
         foreach (int replica in _replicas)
         {
             if (IsValidLeader(replica))
             {
-                return (replica, false);
+                return (replica, LeaderChoice.Clean);
             }
         }
 
-        // No replica is known to be complete. The last leader is the best candidate.
-        if (context.HasElr && _isr.Count == 0 && _elr.Count == 0 && partition.LastKnownElr is [var last]
-            && mayLead(last))
+        return ChooseUnclean();
+    }
+
+    private (int Leader, LeaderChoice Choice) ChooseUnclean()
+    {
+        if (_replicas is [var only] && mayLead(only))
         {
-            return (last, true);
+            return (only, LeaderChoice.Recovered);
         }
 
-        if (Election == Election.Unclean)
+        // Kafka's rule, for brokers that cannot say what they hold: the last leader is the best guess.
+        if (_isr.Count == 0 && _elr.Count == 0 && partition.LastKnownElr is [var last, ..] && last != Replaced
+            && _replicas.Contains(last) && mayLead(last) && !context.Reports.AreSentByAll(_replicas))
         {
-            foreach (int replica in _replicas)
-            {
-                if (mayLead(replica))
-                {
-                    return (replica, true);
-                }
-            }
+            return (last, LeaderChoice.Lossy);
         }
 
-        return (PartitionRegistration.NoLeader, false);
+        PartitionRegistration target = partition with
+        {
+            Replicas = [.. _replicas],
+            LastKnownElr = [.. partition.LastKnownElr.Where(member => member != Replaced)],
+        };
+        RecoveryCase found = context.Reports.CaseOf(context.TopicId, partitionId, target, mayLead);
+        if (!found.Permits(Election) || found.Best == PartitionRegistration.NoLeader)
+        {
+            return (PartitionRegistration.NoLeader, LeaderChoice.Clean);
+        }
+
+        context.Recovered(partitionId, found);
+        return (found.Best, found.IsComplete ? LeaderChoice.Recovered : LeaderChoice.Lossy);
     }
 
     private bool IsValidLeader(int replica) =>
         (_isr.Contains(replica) || (_isr.Count == 0 && _elr.Contains(replica))) && mayLead(replica);
 
-    /// <summary>Records the last leader when the ISR becomes empty, and clears it after the next election.</summary>
-    private void RememberLastLeader(PartitionChangeRecord record)
+    /// <summary>Returns the replicas that were in sync when the high watermark last moved, and are no longer eligible
+    /// (KIP-966). Without a leader, the last one comes first. Kafka keeps only that one.</summary>
+    private List<int> LastKnownElr(PartitionChangeRecord record, LeaderChoice choice)
     {
-        if (!context.HasElr)
+        if (!context.HasElr || _isr.Count >= context.MinIsr || choice == LeaderChoice.Lossy)
         {
-            if (partition.LastKnownElr.Length > 0)
-            {
-                record.LastKnownElr = [];
-            }
-
-            return;
+            return [];
         }
 
         bool hasLeader = record.Leader == PartitionRegistration.NoLeaderChange
             ? partition.HasLeader
             : record.Leader != PartitionRegistration.NoLeader;
-        if (hasLeader)
+        IEnumerable<int> members = partition.LastKnownElr.Union(partition.Isr).Union(partition.Elr)
+            .Except(_isr).Except(_elr);
+        IEnumerable<int> known = (hasLeader ? members : LastLeader().Union(members))
+            .Where(replica => replica != Replaced && _replicas.Contains(replica));
+        if (context.Reports.AreSentByAll(_replicas))
         {
-            if (partition.LastKnownElr.Length > 0)
-            {
-                record.LastKnownElr = [];
-            }
+            return [.. known];
         }
-        else if (record.Isr is [])
-        {
-            // If no last leader is known, use the last member of the ISR.
-            int last = partition.HasLeader ? partition.Leader
-                : partition.LastKnownElr is [var known] ? known : partition.Isr[^1];
-            if (partition.LastKnownElr is not [var same] || same != last)
-            {
-                record.LastKnownElr = [last];
-            }
-        }
+
+        return hasLeader ? [] : [.. known.Intersect(LastLeader())];
     }
+
+    private IEnumerable<int> LastLeader() => partition switch
+    {
+        { HasLeader: true } => [partition.Leader],
+        { LastKnownElr: [var last, ..] } => [last],
+        _ => partition.Isr.TakeLast(1),
+    };
 
     private void SetAssignment(PartitionChangeRecord record)
     {

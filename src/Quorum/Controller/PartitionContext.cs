@@ -10,4 +10,10 @@ namespace KRaftSharp.Quorum.Controller;
 /// <param name="DefaultDirectory">Returns the log directory for a new replica on a broker.</param>
 internal sealed record PartitionContext(
     Uuid TopicId, MetadataVersion Version, bool AllowsUnclean, bool HasElr, int MinIsr,
-    Func<int, Uuid> DefaultDirectory);
+    Func<int, Uuid> DefaultDirectory)
+{
+    public required LogReports Reports { get; init; }
+
+    /// <summary>Called with the partition's index when a leader is chosen from reported logs.</summary>
+    public required Action<int, RecoveryCase> Recovered { get; init; }
+}

@@ -49,6 +49,28 @@ internal sealed class PartitionControl(ControllerState state)
         }
     }
 
+    /// <summary>Adds the record that elects a leader for an offline partition, if that is possible now.</summary>
+    public void Recover(TopicImage topic, int id, List<VersionedRecord> records) =>
+        Update(records, state.ContextOf(topic), id, topic.Partitions[id], state.Image.Cluster.IsActive, without: null);
+
+    /// <summary>Adds the record that makes a replica ineligible, because its broker has created it again in
+    /// place of one whose directory is gone.</summary>
+    /// <param name="partition">The partition with the new directory.</param>
+    public void Replace(
+        int brokerId, TopicImage topic, int id, PartitionRegistration partition, List<VersionedRecord> records)
+    {
+        PartitionChangeBuilder builder = new(state.ContextOf(topic), id, partition, state.LeaderRule(partition))
+        {
+            TargetIsr = [.. partition.Isr.Where(member => member != brokerId)],
+            UncleanShutdown = brokerId,
+            Replaced = brokerId,
+        };
+        if (builder.Build() is { } record)
+        {
+            records.Add(record);
+        }
+    }
+
     public bool HasLeaderships(int brokerId) => state.Image.Topics.ById.Values.Any(topic =>
         topic.Partitions.Values.Any(partition => partition.Leader == brokerId));
 
@@ -56,6 +78,7 @@ internal sealed class PartitionControl(ControllerState state)
     public IReadOnlyList<VersionedRecord> ElectUnclean()
     {
         List<VersionedRecord> records = [];
+        state.Reports.RemoveOutdated();
         Update(records, partition => !partition.HasLeader, state.Image.Cluster.IsActive, without: null);
         return records;
     }
@@ -97,11 +120,17 @@ internal sealed class PartitionControl(ControllerState state)
                 request, ErrorCode.InvalidRequest, $"Unknown election type {request.ElectionType}"));
         }
 
-        Election election = request.ElectionType == 0 ? Election.Preferred : Election.Unclean;
+        Election election = request.ElectionType == 0 ? Election.Preferred : Election.Forced;
         bool isForAll = request.TopicPartitions is null;
         IEnumerable<(string Topic, IEnumerable<int> Partitions)> wanted = request.TopicPartitions is { } some
             ? some.Select(topic => (topic.Topic, topic.Partitions.AsEnumerable()))
             : state.Image.Topics.InNameOrder.Select(topic => (topic.Name, topic.Partitions.Keys));
+        if (election == Election.Forced
+            && wanted.Any(one => one.Partitions.Any(partition => AwaitsReports(one.Topic, partition))))
+        {
+            return ControllerDecision.Premature;
+        }
+
         foreach ((string topic, IEnumerable<int> partitions) in wanted)
         {
             ElectLeadersResponse.ReplicaElectionResult result = new() { Topic = topic };
@@ -126,6 +155,11 @@ internal sealed class PartitionControl(ControllerState state)
 
         return new ControllerDecision(records, response, IsAtomic: false);
     }
+
+    private bool AwaitsReports(string topicName, int partitionId) =>
+        state.Image.Topics.TryGet(topicName, out TopicImage? topic)
+        && topic.Partitions.GetValueOrDefault(partitionId) is { HasLeader: false } partition
+        && state.Reports.CaseOf(topic.Id, partitionId, partition, state.LeaderRule(partition)).AwaitsReports;
 
     private ApiError Elect(string topicName, int partitionId, Election election, List<VersionedRecord> records)
     {

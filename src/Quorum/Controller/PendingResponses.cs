@@ -7,6 +7,7 @@ namespace KRaftSharp.Quorum.Controller;
 internal sealed class PendingResponses
 {
     private readonly Queue<Waiting> _waiting = new();
+    private List<Action> _postponed = [];
     private long _lastOffset = -1;
 
     /// <summary>Sends the response once <paramref name="offset"/> is committed. A response without records waits for
@@ -22,6 +23,18 @@ internal sealed class PendingResponses
 
         _lastOffset = Math.Max(_lastOffset, offset ?? _lastOffset);
         _waiting.Enqueue(new Waiting(_lastOffset, request, response, done));
+    }
+
+    /// <summary>Keeps a request that cannot be decided yet until the next <see cref="Resume"/>.</summary>
+    public void Postpone(Action decide) => _postponed.Add(decide);
+
+    public void Resume()
+    {
+        if (_postponed.Count > 0)
+        {
+            (List<Action> due, _postponed) = (_postponed, []);
+            due.ForEach(decide => decide());
+        }
     }
 
     /// <summary>Completes the responses whose records are below <paramref name="endOffset"/>.</summary>
@@ -42,6 +55,8 @@ internal sealed class PendingResponses
         {
             waiting.Done.TrySetResult(ErrorResponses.Create(waiting.Request, error.Code, error.Message));
         }
+
+        Resume();
     }
 
     private sealed record Waiting(

@@ -51,6 +51,8 @@ public sealed class QuorumController : IQuorumListener
         {
             KRaftVersion = () => quorum.KRaftVersion,
             WallClockMs = time.WallClockMs,
+            MonotonicMs = time.MonotonicMs,
+            Recovered = (topic, index, found) => RecoveryLogMessages.Elected(logger, topic, index, found),
         };
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
         _registrations = new RegistrationTracker(_state, _sessions, logger);
@@ -135,6 +137,12 @@ public sealed class QuorumController : IQuorumListener
         // The quorum's published end offset can lag behind this strand's appends.
         long nextOffset = Math.Max(_quorum.LogEndOffset, _state.Image.Provenance.EndOffset);
         ControllerDecision decision = _decisions.Decide(context, request, nextOffset, nowMs);
+        if (ReferenceEquals(decision, ControllerDecision.Premature))
+        {
+            _pending.Postpone(() => Process(context, request, done, isUpgraded));
+            return;
+        }
+
         if (!isUpgraded && decision is { KRaftVersion: { } level } && request is UpdateFeaturesRequest update)
         {
             // Decide again after the upgrade, because the state may have changed.
@@ -159,6 +167,7 @@ public sealed class QuorumController : IQuorumListener
             _pending.Add(offset, request, decision.Response!, done);
         }
 
+        _pending.Resume();
         Arm();
     }
 

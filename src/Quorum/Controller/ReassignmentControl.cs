@@ -166,9 +166,11 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
 
         int[] replicas = [.. partition.Replicas.Except(partition.AddingReplicas)];
         int[] isr = [.. partition.Isr.Except(partition.AddingReplicas)];
-        if (isr.Length == 0 && partition.Isr.Length > 0)
+        bool removesLastHolder = partition.Isr.Length > 0 || (!partition.Elr.Any(replicas.Contains)
+            && partition.Elr.Concat(partition.LastKnownElr).Any(partition.AddingReplicas.Contains));
+        if (isr.Length == 0 && removesLastHolder)
         {
-            // All in-sync replicas are among those that the cancellation removes.
+            // The replicas that are known to have all records are among those that the cancellation removes.
             if (!state.Configs.IsUncleanElectionEnabled(state.Image.Configs, topic.Name))
             {
                 return new(
@@ -177,7 +179,8 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
                     + "leader election.");
             }
 
-            isr = [replicas[0]];
+            // Without an ISR, the replicas report their logs and the best one is elected.
+            isr = state.Reports.AreSentByAll(replicas) || !partition.HasLeader ? [] : [replicas[0]];
         }
 
         record = Builder(topic, id, partition, replicas, isr, [], []).Build();

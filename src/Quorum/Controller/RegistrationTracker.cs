@@ -14,6 +14,7 @@ internal sealed class RegistrationTracker(ControllerState state, BrokerSessions 
             if (result.ErrorCode == ErrorCode.None)
             {
                 sessions.Touch(registration.BrokerId, result.BrokerEpoch, context.ConnectionId, nowMs);
+                state.Reports.Registered(registration.BrokerId);
                 ControllerLogMessages.BrokerRegistered(
                     logger, state.Options.NodeId, registration.BrokerId, result.BrokerEpoch);
             }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Tests.Unit.Protocol;
 
@@ -85,8 +86,8 @@ public sealed class GoldenVectorsMessagesTests
     });
 
     [Fact]
-    public void Vectors_NameEveryMessage() =>
-        Assert.Empty(MessageTypes.Names.Except(Vectors.Value.Keys));
+    public void Vectors_NameEveryMessageOfKafka() => Assert.Equal(
+        [nameof(LogReportsData), nameof(OfflinePartitionsData)], MessageTypes.Names.Except(Vectors.Value.Keys).Order());
 
     private static void Each(string message, Action<JsonElement> check)
     {

@@ -90,6 +90,15 @@ public sealed partial class Partition
 
         wakes.Exit();
         done?.Invoke(CanFlush);
+        MarkIfFlushed();
+    }
+
+    private void MarkIfFlushed()
+    {
+        if (Log.FlushMarker.IsWanted && CanFlush && _state.Isr.Contains(_services.Options.BrokerId))
+        {
+            Log.FlushMarker.SetIfFlushed();
+        }
     }
 
     private void FailAppends(ErrorCode error, WakeList wakes)

@@ -66,6 +66,7 @@ public sealed partial class Partition
         Log.UpdateOptions(options);
         _state.MinIsr = minIsr;
         FlushIfDue();
+        MarkIfFlushed();
         CheckReplicas();
     });
 
@@ -151,6 +152,8 @@ public sealed partial class Partition
             {
                 FollowLeader(assignment);
             }
+
+            MarkIfFlushed();
         }
         catch (StorageException error)
         {

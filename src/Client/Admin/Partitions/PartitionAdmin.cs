@@ -100,6 +100,13 @@ public sealed class PartitionAdmin
                 new Outcome(partition.ErrorCode, partition.ErrorMessage))).ToDictionary();
     }
 
+    /// <summary>Describes the partitions without a leader; null if the active controller cannot.</summary>
+    internal Task<OfflinePartitionsData?> DescribeOfflineAsync(CancellationToken cancellation) =>
+        _calls.AnyAsync<ListPartitionReassignmentsResponse, OfflinePartitionsData?>(
+            OfflinePartitionsQuery.NewRequest(_calls.TimeoutMs),
+            response => Outcome.Of(response.ErrorCode, response.ErrorMessage, OfflinePartitionsQuery.Read(response)),
+            cancellation);
+
     private static AlterPartitionReassignmentsRequest.ReassignablePartition Reassignable(
         int index, IReadOnlyList<int>? replicas) =>
         new() { PartitionIndex = index, Replicas = replicas is null ? null : [.. replicas] };

@@ -85,6 +85,9 @@ internal sealed class ClusterSetup
     /// <summary>Config overrides for all nodes.</summary>
     public IReadOnlyDictionary<string, string> More { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Runs before each start of a node.</summary>
+    public Action<SimProcess>? Prepare { get; init; }
+
     /// <summary>Returns the id of a node's metadata directory.</summary>
     public Uuid DirectoryIdOf(int id) => _directories[id];
 
@@ -95,6 +98,7 @@ internal sealed class ClusterSetup
     {
         IStorage storage = process.Storage;
         int id = process.NodeId;
+        Prepare?.Invoke(process);
         if (storage.DirectoryExists(Directory))
         {
             return;

@@ -93,4 +93,13 @@ internal enum FaultKind
 
     /// <summary>All connections to the target's controller port are reset once.</summary>
     ResetConnections,
+
+    /// <summary>Every machine loses power. They return one by one, and the target last.</summary>
+    Blackout,
+
+    /// <summary>The target stops, often in a blackout, and returns with a new disk for its partitions.</summary>
+    ReplaceDisk,
+
+    /// <summary>The target stops, often in a blackout, and returns without the folder of one partition.</summary>
+    LoseFolder,
 }

@@ -1,0 +1,268 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Tests.Unit.Quorum.Controller;
+
+/// <summary>KIP-966: elections when neither the ISR nor the ELR offers a leader.</summary>
+public sealed class UncleanRecoveryTests
+{
+    private const int NoLeader = PartitionRegistration.NoLeader;
+
+    private readonly ControllerBench _bench = ControllerBench.WithBrokers(0);
+    private readonly Dictionary<int, Uuid> _directories = [];
+    private readonly HashSet<int> _foreign = [];
+    private long _incarnation;
+    private Uuid _topicId;
+
+    private PartitionRegistration Partition => _bench.Image.Topics.Partition("t", 0)!;
+
+    [Fact]
+    public void AllReplicasReport_TheLongestLogIsElected_NotTheLastLeader()
+    {
+        AllFailAndTwoReturn();
+        Report(0, end: 49);
+        Report(1, end: 50);
+        Start(2);
+        Assert.Equal(NoLeader, Partition.Leader);
+
+        Report(2, end: 10);
+
+        Assert.Equal((1, LeaderRecoveryState.Recovering), (Partition.Leader, Partition.LeaderRecoveryState));
+        Assert.Equal([1], Partition.Isr);
+    }
+
+    [Fact]
+    public void OneReplicaIsAbsent_ThePartitionWaitsAndSaysForWhom()
+    {
+        AllFailAndTwoReturn();
+        Report(0, end: 49);
+        Report(1, end: 50);
+        _bench.Time.Advance(LogReports.PatienceMs);
+        Report(1, end: 50);
+
+        OfflinePartitionsData.OfflinePartition offline = Assert.Single(Describe().Partitions);
+        Assert.Equal([2], offline.AwaitedIds);
+        Assert.Equal(1, offline.BestId);
+        Assert.Equal(
+            [
+                "offsets 0 to 48, last epoch 0", "offsets 0 to 49, last epoch 0",
+                "unknown: the node is down or fenced, and was in sync",
+            ],
+            offline.Replicas.Select(replica => replica.Holds));
+        Assert.Equal("It waits for node 2, which can hold acknowledged records that the others lack.", offline.Cause);
+        Assert.Equal(
+            "If node 1 is elected, it continues at offset 50. Records that only node 2 has are lost.",
+            offline.Risk);
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(0, NoLeader)]
+    public void FlushedLog_IsEnoughOnlyIfItWasInSyncToTheEnd(int flushed, int leader)
+    {
+        AllFailAndTwoReturn();
+
+        Report(0, end: 50, isFlushed: flushed == 0);
+        Report(1, end: 50, isFlushed: flushed == 1);
+
+        Assert.Equal(leader, Partition.Leader);
+    }
+
+    [Fact]
+    public void Report_OfAnEarlierLifeOrEpoch_DoesNotCount()
+    {
+        AllFailAndTwoReturn();
+        Report(0, end: 90);
+        Report(1, end: 50);
+        Start(0);
+        Start(2);
+        Report(2, end: 50);
+        Report(0, end: 90, leaderEpoch: Partition.LeaderEpoch - 1);
+        Assert.Equal(NoLeader, Partition.Leader);
+
+        Report(0, end: 20);
+
+        Assert.Equal(1, Partition.Leader);
+    }
+
+    [Fact]
+    public void RequestedElection_WaitsForTheReports_AndTakesTheBestLog()
+    {
+        AllFailAndTwoReturn();
+        ValueTask<IApiMessage> response =
+            _bench.Send(new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null });
+        Report(0, end: 49);
+        Assert.False(response.IsCompleted);
+
+        Report(1, end: 50);
+
+        Assert.True(response.IsCompleted);
+        Assert.Equal(1, Partition.Leader);
+        Assert.Empty(Partition.LastKnownElr);
+    }
+
+    [Fact]
+    public void UncleanElectionsAllowed_AfterAStart_WaitsBrieflyAndTakesTheBestLog()
+    {
+        AllFailAndTwoReturn(("unclean.leader.election.enable", "true"));
+        Report(0, end: 49);
+        Report(1, end: 50);
+        Assert.Equal(NoLeader, Partition.Leader);
+
+        _bench.Time.Advance(LogReports.PatienceMs);
+        Report(0, end: 49);
+
+        Assert.Equal(1, Partition.Leader);
+    }
+
+    [Fact]
+    public void UncleanElectionsAllowed_LeaderDies_ElectsAtTheLastReport()
+    {
+        Create(("unclean.leader.election.enable", "true"), ("min.insync.replicas", "1"));
+        _bench.Time.Advance(LogReports.PatienceMs);
+        _bench.AlterIsr("t", 0, 0);
+        _bench.Heartbeat(0, wantFence: true);
+
+        Report(1, end: 20);
+        Report(2, end: 30);
+
+        Assert.Equal(2, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, NoLeader)]
+    public void MixedCluster_LastLeaderReturns_LeadsUnlessItsDirectoryIsNew(bool hasNewDisk, int leader)
+    {
+        _foreign.Add(2);
+        AllFailAndTwoReturn();
+        Report(0, end: 50);
+        Report(1, end: 50);
+        Assert.Equal([2], Partition.LastKnownElr);
+
+        Start(2, hasNewDisk);
+
+        Assert.Equal(leader, Partition.Leader);
+    }
+
+    [Fact]
+    public void OnlyReplica_ReturnsWithANewDisk_Leads()
+    {
+        Start(0);
+        _topicId = _bench.CreateTopicOn("t", 0).Id;
+
+        Start(0, hasNewDisk: true);
+
+        Assert.Equal(0, Partition.Leader);
+    }
+
+    [Fact]
+    public void EligibleReplica_MadeAnewAfterACleanStop_IsEligibleNoMore()
+    {
+        Create();
+        Enumerable.Range(0, 3).ToList().ForEach(id => _bench.Heartbeat(id, wantFence: true));
+        Assert.Equal([1, 2], Partition.Elr);
+
+        Start(1, hasNewDisk: true, isClean: true);
+
+        Assert.Equal(NoLeader, Partition.Leader);
+        Assert.Equal([2], Partition.Elr);
+    }
+
+    [Fact]
+    public void Cancel_OnlyANewReplicaIsEligible_IsRefused()
+    {
+        Enumerable.Range(0, 3).ToList().ForEach(id => Start(id));
+        _topicId = _bench.CreateTopicOn("t", 0).Id;
+        Assert.Equal(ErrorCode.None, Reassign([1, 2]));
+        _bench.AlterIsr("t", 0, 0, 1);
+        _bench.Heartbeat(0, wantFence: true);
+        _bench.Heartbeat(1, wantFence: true);
+        _bench.Heartbeat(0);
+
+        Assert.Equal(ErrorCode.InvalidReplicaAssignment, Reassign(null));
+    }
+
+    private ErrorCode Reassign(List<int>? replicas) => _bench.Call<AlterPartitionReassignmentsResponse>(
+        new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, Replicas = replicas }] }],
+        }).Responses[0].Partitions[0].ErrorCode;
+
+    private void Create(params (string Name, string Value)[] configs)
+    {
+        Enumerable.Range(0, 3).ToList().ForEach(id => Start(id));
+        CreateTopicsRequest.CreatableTopic topic = new()
+        {
+            Name = "t",
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { PartitionIndex = 0, BrokerIds = [0, 1, 2] }],
+            Configs =
+            [
+                .. configs.Append((Name: "min.insync.replicas", Value: "2")).DistinctBy(config => config.Name).Select(
+                    one => new CreateTopicsRequest.CreatableTopicConfig { Name = one.Name, Value = one.Value }),
+            ],
+        };
+        _topicId = _bench.Call<CreateTopicsResponse>(new CreateTopicsRequest { Topics = [topic] }, 7).Topics[0].TopicId;
+    }
+
+    // Broker 0 leaves a full ISR, broker 1 leaves it when it falls below its minimum, and broker 2 is the last leader.
+    private void AllFailAndTwoReturn(params (string Name, string Value)[] configs)
+    {
+        Create(configs);
+        Start(0);
+        Start(1);
+        _bench.Heartbeat(2, wantFence: true);
+        Assert.Equal(NoLeader, Partition.Leader);
+    }
+
+    private void Start(int id, bool hasNewDisk = false, bool isClean = false)
+    {
+        _bench.Controller.ConnectionClosed(id);
+        BrokerRegistrationRequest request =
+            ControllerBench.Registration(id, ++_incarnation, isClean ? _bench.EpochOf(id) : -1);
+        _directories[id] = hasNewDisk ? new Uuid(id + 1, 888) : request.LogDirs[0];
+        request.LogDirs = [_directories[id]];
+        if (!_foreign.Contains(id))
+        {
+            request.Features.Add(new() { Name = KnownFeatures.LogReports, MaxSupportedVersion = 1 });
+        }
+
+        Assert.Equal(ErrorCode.None, _bench.Call<BrokerRegistrationResponse>(request, 4, id).ErrorCode);
+        _bench.Heartbeat(id);
+        if (hasNewDisk)
+        {
+            AssignReplicasToDirsRequest.TopicData topic = new() { TopicId = _topicId, Partitions = [new()] };
+            _bench.Call<AssignReplicasToDirsResponse>(new AssignReplicasToDirsRequest
+            {
+                BrokerId = id,
+                BrokerEpoch = _bench.EpochOf(id),
+                Directories = [new() { Id = _directories[id], Topics = [topic] }],
+            });
+        }
+    }
+
+    private void Report(int id, long end, bool isFlushed = false, int? leaderEpoch = null)
+    {
+        LogReportsData.Report report = new()
+        {
+            TopicId = _topicId,
+            LeaderEpoch = leaderEpoch ?? Partition.LeaderEpoch,
+            EndOffset = end,
+            IsFlushed = isFlushed,
+            Epochs = [new() { Epoch = 0, StartOffset = 0 }],
+        };
+        _bench.Call<AssignReplicasToDirsResponse>(new AssignReplicasToDirsRequest
+        {
+            BrokerId = id,
+            BrokerEpoch = _bench.EpochOf(id),
+            UnknownTags = TaggedMessages.ToFields(new LogReportsData { Reports = [report] }),
+        });
+    }
+
+    private OfflinePartitionsData Describe() => OfflinePartitionsQuery.Read(
+        _bench.Call<ListPartitionReassignmentsResponse>(OfflinePartitionsQuery.NewRequest(1000)))!;
+}

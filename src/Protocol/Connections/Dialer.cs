@@ -24,7 +24,7 @@ public sealed class Dialer(string host, int port)
     /// own retries become rare, and would notice late that the host is back or has another address.</summary>
     public TimeSpan? RedialInterval { get; init; }
 
-    internal Func<string, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
+    internal Func<string, Task<IPAddress[]>> Resolve { get; init; } = NameLookups.Shared.ResolveAsync;
 
     /// <summary>Connects for an HTTP client: a <see cref="SocketsHttpHandler.ConnectCallback"/>.</summary>
     public static async ValueTask<Stream> DialHttpAsync(

@@ -5,20 +5,25 @@ namespace KRaftSharp.Protocol.Connections;
 /// <summary>Decides which slow or failed setups of connections to one address are logged. Thread-safe.</summary>
 public sealed class SetupReports(TimeProvider time)
 {
-    private const int FailureIntervalMs = 60_000;
+    private const int IntervalMs = 60_000;
 
     private readonly Lock _gate = new();
     private readonly HashSet<SetupStep> _slow = [];
     private readonly Dictionary<(SetupStep Step, bool IsTimeout), long> _failedAtMs = [];
+    private long _lastSlowMs;
 
-    /// <summary>Returns the slowest step of a slow setup, once until a setup is fast again. Otherwise null.</summary>
+    /// <summary>Returns the slowest step of a slow setup, once until setups are fast again. Otherwise null.</summary>
     public SetupStep? TakeSlowStep(SetupProgress setup)
     {
         lock (_gate)
         {
-            return setup.ElapsedMs >= SetupProgress.SlowMs && setup.Slowest is var step && _slow.Add(step)
-                ? step
-                : null;
+            if (setup.ElapsedMs < SetupProgress.SlowMs)
+            {
+                return null;
+            }
+
+            _lastSlowMs = time.MonotonicMs();
+            return setup.Slowest is var step && _slow.Add(step) ? step : null;
         }
     }
 
@@ -26,7 +31,8 @@ public sealed class SetupReports(TimeProvider time)
     {
         lock (_gate)
         {
-            if (setup.ElapsedMs < SetupProgress.SlowMs)
+            // One fast setup says little: it may have joined the end of a slow lookup.
+            if (setup.ElapsedMs < SetupProgress.SlowMs && time.MonotonicMs() - _lastSlowMs >= IntervalMs)
             {
                 _slow.Clear();
             }
@@ -39,7 +45,7 @@ public sealed class SetupReports(TimeProvider time)
         lock (_gate)
         {
             long nowMs = time.MonotonicMs();
-            if (_failedAtMs.TryGetValue((step, isTimeout), out long lastMs) && nowMs - lastMs < FailureIntervalMs)
+            if (_failedAtMs.TryGetValue((step, isTimeout), out long lastMs) && nowMs - lastMs < IntervalMs)
             {
                 return false;
             }

@@ -60,6 +60,23 @@ public sealed class DialerTests : IDisposable
     }
 
     [Fact]
+    public async Task Lookup_IsSlow_IsSharedUntilItEnds()
+    {
+        List<TaskCompletionSource<IPAddress[]>> started = [];
+        NameLookups lookups = new(_ =>
+        {
+            started.Add(new());
+            return started[^1].Task;
+        });
+
+        Task both = Task.WhenAll(lookups.ResolveAsync("kafka"), lookups.ResolveAsync("kafka"));
+        Assert.Single(started).SetResult([Second]);
+        await both;
+
+        Assert.False(lookups.ResolveAsync("kafka").IsCompleted);
+    }
+
+    [Fact]
     public async Task Dial_AfterAFailedHandshake_StartsWithAnotherAddress()
     {
         using TcpListener other = new(Second, Port);

@@ -9,4 +9,4 @@ namespace KRaftSharp.Broker.Apis;
 /// <summary>The parts of a node that the handlers of both roles use.</summary>
 internal sealed record NodeApiServices(
     NodeConfig Config, string ClusterId, Func<MetadataImage> Image, IQuorum Quorum, NodeLoggers Loggers,
-    TimeProvider Time, AccessServices Access);
+    TimeProvider Time, AccessServices Access, HealthSource Health);

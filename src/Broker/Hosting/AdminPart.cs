@@ -1,24 +1,31 @@
+using System.Text.Json;
 using KRaftSharp.Broker.Admin;
+using KRaftSharp.Broker.Admin.Health;
 using KRaftSharp.Broker.Admin.Http;
+using KRaftSharp.Broker.Admin.Json;
+using KRaftSharp.Broker.Admin.Live;
 using KRaftSharp.Broker.Admin.RegistryHttp;
 using KRaftSharp.Broker.Admin.Services;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.SchemaRegistry;
+using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Hosting;
 
-/// <summary>The optional admin endpoint, schema registry and OTLP export of a server.</summary>
+/// <summary>The health report of a server, and its optional admin endpoint, schema registry and OTLP export.
+/// </summary>
 internal sealed class AdminPart(
-    AdminOptions options, KafkaNode node, ITransport transport, ILoggerFactory loggers,
+    AdminOptions options, KafkaNode node, ITransport transport, ITransport toControllers, ILoggerFactory loggers,
     IReadOnlyList<SocketListener> listeners, UserLogins logins) : IAsyncDisposable
 {
+    private readonly PeerWatch _watch = new(node, toControllers, transport, TimeProvider.System);
     private LocalRegistry? _registry;
     private RegistryServer? _registryServer;
-    private AdminServices? _services;
+    private Lazy<AdminServices>? _services;
     private AdminServer? _server;
 
     /// <summary>The bound URLs. Empty if no endpoint is configured.</summary>
@@ -29,23 +36,37 @@ internal sealed class AdminPart(
     {
         ILogger logger = loggers.CreateLogger("kraftsharp.registry");
         _registry = new LocalRegistry(node, transport, TimeProvider.System, logger);
-        StartAdmin(_registry);
+
+        // A node without an endpoint needs the services only when the tool asks for the health.
+        _services = new(() => new AdminServices(
+            node, transport, TimeProvider.System, options, listeners, logins, _watch)
+        {
+            Registry = _registry,
+        });
+        _watch.Start();
+        node.Health.Report = ReportAsync;
+        StartAdmin();
         _registryServer = new(node.Config, new RegistryEndpoint(node, _registry, options, logins, logger), logger);
         _registryServer.Start();
     }
 
-    private void StartAdmin(LocalRegistry registry)
+    private async Task<byte[]?> ReportAsync(HealthQuery query)
+    {
+        // The census of all partitions is too slow for a socket thread.
+        HealthResult? health = query == HealthQuery.Full
+            ? (await Task.Run(() => new Overview(_services!.Value).TakeAsync())).Health
+            : (await _watch.FindOutageAsync())?.Health([], []);
+        return health is null ? null : JsonSerializer.SerializeToUtf8Bytes(health, AdminJson.Default.HealthResult);
+    }
+
+    private void StartAdmin()
     {
         if (options is { Endpoints.Count: 0, OtlpEndpoint: null })
         {
             return;
         }
 
-        _services = new AdminServices(node, transport, TimeProvider.System, options, listeners, logins)
-        {
-            Registry = registry,
-        };
-        _server = new AdminServer(options, _services, loggers);
+        _server = new AdminServer(options, _services!.Value, loggers);
         _server.Start();
         ILogger logger = loggers.CreateLogger("kraftsharp.server");
         foreach (string address in _server.Addresses)
@@ -63,6 +84,7 @@ internal sealed class AdminPart(
 
     public async ValueTask DisposeAsync()
     {
+        _watch.Dispose();
         _registry?.Dispose();
         await (Interlocked.Exchange(ref _registryServer, null)?.DisposeAsync() ?? default);
         if (_server is not null)
@@ -70,6 +92,9 @@ internal sealed class AdminPart(
             await _server.DisposeAsync();
         }
 
-        _services?.Dispose();
+        if (_services is { IsValueCreated: true })
+        {
+            _services.Value.Dispose();
+        }
     }
 }

@@ -83,7 +83,7 @@ public sealed class KafkaServer : IAsyncDisposable
         }
 
         Logins = new UserLogins(Node, Security, time, _logger);
-        _admin = new AdminPart(admin, Node, transport, loggers, _listeners, Logins);
+        _admin = new AdminPart(admin, Node, transport, _monitor, loggers, _listeners, Logins);
 
         ITransport NewTransport(IPeerSecurity? security, SocketWatch? watch) => services.Transport(
             new SocketTransport($"node-{config.NodeId}", time, loggers.CreateLogger("kraftsharp.transport"))

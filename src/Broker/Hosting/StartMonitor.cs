@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Admin.Health;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
@@ -170,15 +171,8 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
         };
     }
 
-    private static string Describe((RpcStatus Status, bool IsForeign) peer) => peer switch
-    {
-        (_, true) => "has another cluster id (INCONSISTENT_CLUSTER_ID)",
-        (RpcStatus.Ok, _) => "responds",
-        (RpcStatus.Refused, _) => "refuses the connection",
-        (RpcStatus.TimedOut, _) => "does not respond",
-        (RpcStatus.UnsupportedVersion, _) => "is not a controller listener",
-        _ => "does not resolve, is unreachable or closes the connection",
-    };
+    private static string Describe((RpcStatus Status, bool IsForeign) peer) =>
+        peer.IsForeign ? "has another cluster id (INCONSISTENT_CLUSTER_ID)" : PeerProbe.Describe(peer.Status);
 
     private sealed class Channel(StartMonitor monitor, IRpcChannel inner) : IRpcChannel
     {

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Handlers;
 using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Quotas;
@@ -95,6 +96,8 @@ public sealed class KafkaNode
     internal Authorizer Authorizer => _core.Authorizer;
 
     internal UserRequests UserRequests { get; }
+
+    internal HealthSource Health => _core.Health;
 
     public IQuorum Quorum => _core.Quorum;
 

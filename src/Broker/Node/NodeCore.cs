@@ -22,12 +22,15 @@ internal sealed record NodeCore(
     /// <summary>The logger for request handling.</summary>
     public ILogger RequestLogger => Environment.Loggers.CreateLogger("kraftsharp.requests");
 
+    public HealthSource Health { get; } = new();
+
     public NodeApiServices NewApiServices() => new(
         Config, ClusterId, () => Loader.Current, Quorum, new NodeLoggers(Environment.LogLevels, Config.NodeId, Logger),
         Environment.Time,
         new AccessServices(
             Authorizer, () => Loader.Current, Config.GetBool("auto.create.topics.enable"),
-            Config.GetBool("delete.topic.enable")));
+            Config.GetBool("delete.topic.enable")),
+        Health);
 
     public ControllerChannel NewControllerChannel(string purpose) => new(
         () => ActiveController, Environment.ControllerTransport, Environment.Time, purpose, Environment.OnFatalError);

@@ -5,14 +5,14 @@ using KRaftSharp.Client.Metadata;
 
 namespace KRaftSharp.Cli.Cluster;
 
-/// <summary><c>cluster</c>: describes brokers and log directories, and unregisters nodes.</summary>
+/// <summary><c>cluster</c>: shows the health, brokers and log directories, and unregisters nodes.</summary>
 internal static class ClusterCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Command cluster = new("cluster", "Inspect brokers and log directories, and unregister nodes")
+        Command cluster = new("cluster", "Inspect health, brokers and log directories, and unregister nodes")
         {
-            Describe(options), LogDirs(options), Unregister(options),
+            HealthCommand.Create(options), Describe(options), LogDirs(options), Unregister(options),
         };
         options.AddTo(cluster);
         return cluster;
@@ -34,16 +34,23 @@ internal static class ClusterCommand
                 PartitionView[] copies = [.. topics.SelectMany(topic => topic.Partitions).Where(
                     partition => partition.Replicas.Contains(broker.Id))];
                 int behind = copies.Count(partition => !partition.Isr.Contains(broker.Id));
-                bool isFenced = cluster.Fenced.Contains(broker.Id);
+                bool isLost = context.Outage.Current?.Unreachable.Contains(broker.Id) == true;
+                string state = isLost ? "unreachable" : "active";
+                state = cluster.Fenced.Contains(broker.Id) ? "fenced" : state;
                 brokers.Add(
                     broker.Id, broker.Address.ToString(), broker.Rack,
-                    Cell.Of(isFenced ? "fenced" : "active", isFenced ? "fenced" : "active").As(
-                        isFenced ? Tone.Bad : Tone.Good),
+                    Cell.Of(state, state).As(state == "active" ? Tone.Good : Tone.Bad),
                     led[broker.Id].Count(), copies.Length,
                     ((Cell)behind).As(behind > 0 ? Tone.Warning : Tone.Plain));
             }
 
-            context.Screen.Show(new Page("cluster", cluster.ClusterId)
+            Page page = new("cluster", cluster.ClusterId);
+            if (context.Outage.Current is { } outage)
+            {
+                page.Fact("last known at", Cell.Time(outage.MetadataTimeMs ?? -1));
+            }
+
+            context.Screen.Show(page
                 .Fact("brokers", cluster.Brokers.Count)
                 .Fact("topics", topics.Count)
                 .Fact("partitions", topics.Sum(topic => topic.Partitions.Count))

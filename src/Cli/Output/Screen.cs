@@ -91,6 +91,9 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         }
     }
 
+    /// <summary>Prints a document of the admin endpoint, with its own names.</summary>
+    public void Show(JsonElement document) => WriteJson(document.WriteTo);
+
     public void Show(ChangeReport changes)
     {
         if (IsJson)

@@ -75,6 +75,11 @@ internal sealed class ClusterOptions
             .Where(port => port <= ushort.MaxValue).Select(port => $"127.0.0.1:{port}"));
     }
 
+    /// <summary>Returns how many of the first addresses surely belong to one cluster. The last default address is a
+    /// single server, which can run beside the nodes of <c>scripts/cluster.sh</c>.</summary>
+    public static int ServersOfOneCluster(string servers) =>
+        servers.Split(',').Length - (servers == DefaultServers(_ => null) ? 1 : 0);
+
     public OutputFormat FormatOf(ParseResult arguments) => arguments.GetValue(_format);
 
     public bool HasTimeout(ParseResult arguments) => arguments.GetResult(_timeout) is { Implicit: false };

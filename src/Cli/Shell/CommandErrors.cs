@@ -25,13 +25,20 @@ internal static class CommandErrors
     /// <summary>Prints an error, as a one-line object if the output format is JSON.</summary>
     public static void PrintError(ToolContext context, string message, ErrorCode error, string? hint)
     {
+        string? cause = context.Outage.Explain();
+        hint = context.Outage.HintFor(error) ?? hint;
         if (context.Screen.IsJson)
         {
-            context.Configuration.Error.WriteLine(ToJson(message, error, hint));
+            context.Configuration.Error.WriteLine(ToJson(cause is null ? message : $"{message}. {cause}", error, hint));
             return;
         }
 
         context.Warn(error == ErrorCode.None ? message : $"{message} ({ErrorCodes.KafkaName(error)})");
+        if (cause is not null)
+        {
+            context.Configuration.Error.WriteLine($"  cause: {cause}");
+        }
+
         if (hint is not null)
         {
             context.Configuration.Error.WriteLine($"  hint: {hint}");
@@ -45,7 +52,8 @@ internal static class CommandErrors
     {
         try
         {
-            return Math.Max(await action(context, cancellation), context.ExitCode);
+            int code = Math.Max(await action(context, cancellation), context.ExitCode);
+            return Math.Max(code, context.Outage.Finish(context));
         }
         catch (OutputClosedException)
         {
@@ -53,11 +61,13 @@ internal static class CommandErrors
         }
         catch (ToolException error)
         {
+            await context.Outage.LookAsync(context, error.Error);
             PrintError(context, error.Message, error.Error, error.Hint);
             return Failed;
         }
         catch (KafkaException error)
         {
+            await context.Outage.LookAsync(context, error.Code);
             PrintError(context, error.Message, error.Code, Hints.For(error, context.Servers));
             return Failed;
         }

@@ -17,7 +17,8 @@ internal static class Hints
     {
         ErrorCode.NetworkException or ErrorCode.RequestTimedOut =>
             $"is a broker running at {servers}? start one with 'scripts/cluster.sh up' or 'kraftsharp server', or name "
-            + "another with -b HOST:PORT; --timeout-ms waits longer, also for a broker that is starting",
+            + "another with -b HOST:PORT; --timeout-ms waits longer, also for a broker that is starting. A broker "
+            + "that waits for the quorum serves no clients: ask it with 'kraftsharp cluster health --admin URL'",
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId =>
             "'kraftsharp topics list' shows the existing topics",
         ErrorCode.TopicAlreadyExists => "change it with 'kraftsharp topics alter', or skip it with --if-not-exists",

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli;
@@ -30,6 +31,9 @@ internal sealed class ToolContext
     /// <summary>The exit code of a command that continued after an error.</summary>
     public int ExitCode { get; set; }
 
+    /// <summary>The outage that the command's admin clients have found.</summary>
+    public OutageNotice Outage { get; } = new();
+
     /// <summary>The bootstrap servers in use.</summary>
     public string Servers => _properties?["bootstrap.servers"] ?? "";
 
@@ -49,7 +53,16 @@ internal sealed class ToolContext
     public ClientConfig Config(bool warns = true) => new(
         Arguments, new(_properties ??= _options.ReadProperties(Arguments)), warns ? Warn : static _ => { });
 
-    public KafkaAdmin Admin(bool warns = true) => KafkaAdmin.Create(Config(warns).Build(AdminOptions.FromProperties));
+    /// <param name="warns">False for a helper of a command that prints records and not the cluster's state.</param>
+    public KafkaAdmin Admin(bool warns = true)
+    {
+        AdminOptions options = Config(warns).Build(AdminOptions.FromProperties);
+        Outage.FailsCommand |= warns;
+        return KafkaAdmin.Create(options with
+        {
+            Outages = new OutageOptions(Outage.Observe, ClusterOptions.ServersOfOneCluster(Servers)),
+        });
+    }
 
     /// <summary>Returns the successful results. The others are reported and make the command end with 1.</summary>
     /// <param name="kind">The word for a key, such as <c>partition</c>.</param>

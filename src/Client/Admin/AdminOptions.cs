@@ -1,3 +1,4 @@
+using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -11,6 +12,9 @@ public sealed record AdminOptions : ClientOptions
 
     /// <summary>True when the bootstrap addresses are those of controllers (KIP-919).</summary>
     internal bool UsesControllers { get; init; }
+
+    /// <summary>Set by the tool, whose user wants the cause of an outage at once and not a long wait.</summary>
+    internal OutageOptions? Outages { get; init; }
 
     /// <summary>Creates options from Kafka's admin client properties, like
     /// <c>ProducerOptions.FromProperties</c>.</summary>

@@ -7,8 +7,8 @@ namespace KRaftSharp.Client.Admin;
 /// <summary>The admin client. Each property groups the operations on one subject. Thread-safe.</summary>
 /// <remarks>
 /// Retriable errors are retried for <c>default.api.timeout.ms</c> (default: 60 s). The call then fails with the last
-/// error. A call with several items returns an <see cref="Outcome"/> for each and throws only on cancellation. A call
-/// with one item throws <see cref="KafkaException"/>.
+/// error, also if a broker has not responded yet. A call with several items returns an <see cref="Outcome"/> for each
+/// and throws only on cancellation. A call with one item throws <see cref="KafkaException"/>.
 /// </remarks>
 public sealed class KafkaAdmin : IAsyncDisposable
 {
@@ -17,7 +17,9 @@ public sealed class KafkaAdmin : IAsyncDisposable
     private KafkaAdmin(ClientOptions options, ClientRuntime runtime)
     {
         _cluster = new ClusterClient(options, runtime);
-        AdminCalls calls = new(_cluster, _cluster.Options is AdminOptions { UsesControllers: true });
+        AdminCalls calls = new(
+            _cluster, options is AdminOptions { UsesControllers: true },
+            options is AdminOptions { Outages: { } outages } ? new OutageCheck(_cluster, outages) : null);
         Topics = new TopicAdmin(calls);
         Configs = new ConfigAdmin(calls);
         Partitions = new PartitionAdmin(calls);

@@ -16,6 +16,12 @@ internal sealed class BootstrapState(TimeSpan timeout, bool waitsIfRefused)
 
     public void Complete() => _isComplete = true;
 
+    /// <summary>Returns one result that names every broker of a failed round, not only the last one.</summary>
+    public static BrokerResponse Combine(List<BrokerResponse> results) => results.Count == 1
+        ? results[0]
+        : BrokerResponse.Failed(
+            results[^1].Status, "no broker responds: " + string.Join("; ", results.Select(result => result.Reason)));
+
     /// <summary>Records a round in which every bootstrap server failed; returns one result for all of them.</summary>
     public BrokerResponse Fail(List<BrokerResponse> results, long nowMs)
     {

@@ -62,6 +62,9 @@ internal sealed class ClusterClient : IAsyncDisposable
     /// <summary>True when metadata requests may create topics (<c>allow.auto.create.topics</c>).</summary>
     public bool AllowAutoTopicCreation { get; init; }
 
+    /// <summary>The first choice for requests to any broker, while the metadata may list dead ones.</summary>
+    public BrokerAddress? Favourite { get; set; }
+
     /// <summary>Returns the channel to a broker; null if the broker is unknown.</summary>
     public IBrokerChannel? ChannelTo(int nodeId) =>
         View.Brokers.TryGetValue(nodeId, out BrokerNode? node) ? ChannelTo(node.Address) : null;
@@ -207,7 +210,7 @@ internal sealed class ClusterClient : IAsyncDisposable
         IApiMessage request, VersionRange versions, TimeSpan timeout, BrokerAddress? preferred = null)
     {
         List<BrokerResponse> failures = [];
-        foreach (BrokerAddress address in Candidates(preferred))
+        foreach (BrokerAddress address in Candidates(preferred ?? Favourite))
         {
             BrokerResponse response = await ChannelTo(address).SendAsync(request, versions, timeout);
             if (response.Status == ResponseStatus.Ok)
@@ -225,7 +228,7 @@ internal sealed class ClusterClient : IAsyncDisposable
             failures.Add(response);
         }
 
-        return Bootstrap.IsComplete ? failures[^1] : Bootstrap.Fail(failures, _runtime.NowMs);
+        return Bootstrap.IsComplete ? BootstrapState.Combine(failures) : Bootstrap.Fail(failures, _runtime.NowMs);
     }
 
     /// <summary>Waits for the retry backoff after the given attempt.</summary>

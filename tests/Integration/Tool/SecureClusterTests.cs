@@ -125,6 +125,22 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         Assert.Equal("value", Assert.Single(await cluster.ReadAllAsync("kept", new() { Sasl = user })).Value);
     }
 
+    [Fact]
+    public async Task Health_SecureClusterLosesItsMajority_NeedsDescribeButAnyUserLearnsTheCause()
+    {
+        await using KafkaTestCluster cluster =
+            await KafkaTestCluster.StartAsync(new TestClusterOptions { Nodes = 3, Secure = true });
+        SaslOptions user = await cluster.Security.CreateUserAsync("app");
+        await Wait.UntilAsync(async () => (await RunAsync(cluster, "cluster health")).Code == 0);
+        Assert.Contains("CLUSTER_AUTHORIZATION_FAILED", (await RunAsync(cluster, "cluster health", user)).Error);
+
+        await cluster.Nodes[0].KillAsync();
+        await cluster.Nodes[1].KillAsync();
+
+        await Wait.UntilAsync(async () => (await RunAsync(cluster, "cluster health")).Output.Contains("No majority"));
+        Assert.Contains("node 3 reaches 1 of 3 voters", (await RunAsync(cluster, "topics list", user)).Error);
+    }
+
     private async Task<ToolRun> SucceedAsync(string line, SaslOptions? user = null)
     {
         ToolRun run = await RunAsync(node.Cluster, line, user);

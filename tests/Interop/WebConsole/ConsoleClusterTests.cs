@@ -162,6 +162,47 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
     }
 
     [ChromiumFact]
+    public async Task Pages_MajorityIsLost_NameTheNodesAndShowNoOldFigureAsCurrent()
+    {
+        await using ConsolePage page = await console.OpenAsync("cluster");
+        await page.ShowsAsync("is the active controller", ".summary");
+        await cluster.KillAsync(2);
+        await cluster.KillAsync(3);
+        try
+        {
+            await page.ShowsAsync("No majority: node 1 reaches 1 of 3 voters. Start node 2 or 3", ".summary");
+            await page.ShowsAsync("Node 3 refuses the connection, unreachable since", ".summary");
+            await page.ShowsAsync("Brokers online1 of 3Partitions onlineUnknown", ".summary");
+            await page.ShowsAsync("Unreachable", ".brokers [data-key='3']");
+            await page.AuditAsync("no majority");
+            await page.GoAsync("topics");
+            await page.ShowsAsync("may be outdated", "#outage");
+            await page.AuditAsync("no majority topics");
+        }
+        finally
+        {
+            await cluster.StartAsync(2);
+            await cluster.StartAsync(3);
+        }
+
+        await page.GoAsync("cluster");
+        await page.ShowsAsync("All partitions are available and in sync", ".summary");
+        await page.Expect("#outage").ToBeEmptyAsync();
+    }
+
+    [ChromiumFact]
+    public async Task Pages_StreamFallsSilent_SayThatTheirFiguresAreOld()
+    {
+        await using ConsolePage page = await console.OpenAsync("cluster");
+
+        // The request is never answered, as by a frozen node.
+        await page.Page.RouteAsync("**/v1/events", _ => { });
+        await page.Page.ReloadAsync();
+
+        await page.ShowsAsync("Node 1 does not respond", "#outage");
+    }
+
+    [ChromiumFact]
     public async Task Security_UserAndAclFromThePages_LimitTheNextLogin()
     {
         string host = $"127.0.0.1:{cluster.SparePort}";

@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Admin.Json;
-using KRaftSharp.Broker.Node;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -11,15 +10,9 @@ internal static class ClusterHealth
     private const int MaxExamples = 10;
 
     /// <summary>Lists the unhealthy partitions and brokers, most severe first.</summary>
-    public static IReadOnlyList<HealthReason> Reasons(KafkaNode node, PartitionCensus census)
+    public static IReadOnlyList<HealthReason> Reasons(MetadataImage image, PartitionCensus census)
     {
-        MetadataImage image = node.Image;
         List<HealthReason> reasons = [];
-        if (node.Quorum.Leader.LeaderId is null)
-        {
-            reasons.Add(new HealthReason(HealthStatus.Red, "no-controller", "The quorum has no leader", []));
-        }
-
         Add(reasons, HealthStatus.Red, "leaderless", census.Offline, "partition has", "partitions have", "no leader");
         Add(reasons, HealthStatus.Red, "under-min-isr", census.UnderMinIsr, "partition has", "partitions have",
             "fewer in-sync replicas than min.insync.replicas");

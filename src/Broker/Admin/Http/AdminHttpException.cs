@@ -13,6 +13,16 @@ internal sealed class AdminHttpException(int status, int code, string message) :
     /// <summary>The Kafka error behind the status, if there is one.</summary>
     public ErrorCode Error { get; private init; }
 
+    /// <summary>True if this node need not retry, because only an operator can remove the cause.</summary>
+    public bool IsLasting { get; private init; }
+
+    /// <summary>Creates the exception for a request that fails because there is no active controller.</summary>
+    public static AdminHttpException Outage(string message)
+    {
+        (int status, int code) = KafkaErrorMap.StatusOf(ErrorCode.NotController);
+        return new AdminHttpException(status, code, message) { Error = ErrorCode.NotController, IsLasting = true };
+    }
+
     public static AdminHttpException BadRequest(string message) => new(400, 40002, message);
 
     public static AdminHttpException NotFound(string message) => new(404, 404, message);

@@ -4,11 +4,12 @@ namespace KRaftSharp.Broker.Admin.Json;
 
 /// <param name="MetadataOffset">The offset up to which the responding node has applied the metadata log.</param>
 /// <param name="Quorum">Null if no leader is reachable.</param>
+/// <param name="Partitions">The last known counts if the health has an outage.</param>
 internal sealed record OverviewData(
     string ClusterId, int Node, long TimeMs, long MetadataOffset, int? Controller, int Epoch, QuorumData? Quorum,
     IReadOnlyList<BrokerState> Brokers, CensusData Partitions, HealthResult Health, IReadOnlyList<NodeSample> Nodes);
 
-/// <param name="State">alive, stopping or fenced.</param>
+/// <param name="State">alive, stopping, unreachable or fenced.</param>
 internal sealed record BrokerState(
     int Id, string? Rack, string? Host, int? Port, string State, long Epoch, int Leads, int Keeps, string? Admin);
 

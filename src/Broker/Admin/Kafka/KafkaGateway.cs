@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Broker.Admin.Health;
 using KRaftSharp.Broker.Admin.Http;
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Protocol;
@@ -14,14 +15,16 @@ namespace KRaftSharp.Broker.Admin.Kafka;
 /// <param name="interBrokerListener">The listener for connections between brokers.</param>
 internal sealed class KafkaGateway(
     ITransport transport, TimeProvider time, Func<MetadataImage> image, int nodeId, string interBrokerListener,
-    UserRequests users) : IDisposable
+    UserRequests users, PeerWatch watch) : IDisposable
 {
     public static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ElectionWait = TimeSpan.FromMilliseconds(700);
 
-    private readonly ConcurrentDictionary<PeerEndpoint, IRpcChannel> _channels = new();
+    // Responses come in order, so requests that wait for a controller have their own connections.
+    private readonly ConcurrentDictionary<(PeerEndpoint Target, bool IsForwarded), IRpcChannel> _channels = new();
 
     /// <summary>This node's metadata image.</summary>
     public MetadataImage Image => image();
@@ -57,7 +60,13 @@ internal sealed class KafkaGateway(
             throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, $"Broker {broker} is not available");
         }
 
-        IRpcChannel channel = _channels.GetOrAdd(endpoint, target => transport.Open(target, "admin-http"));
+        if (await watch.FindLossOfAsync(broker) is { } outage)
+        {
+            throw AdminHttpException.Outage($"Broker {broker} is needed for this request. {outage.Message}");
+        }
+
+        IRpcChannel channel = _channels.GetOrAdd(
+            (endpoint, IsForwarded(request)), key => transport.Open(key.Target, "admin-http"));
         using RpcResult response = await SendAsync(channel, request, Math.Min(request.HighestVersion, maxVersion));
         return response.Status switch
         {
@@ -101,8 +110,33 @@ internal sealed class KafkaGateway(
         RetryAsync(() => send(LeaderOf(topic, partition)), mayRetry ?? (() => true));
 
     /// <summary>Sends a request to any broker, which forwards it to the controller if needed.</summary>
-    public Task<TResult> CallAnyAsync<TResponse, TResult>(IApiMessage request, Func<TResponse, TResult> read)
-        where TResponse : class, IApiMessage => CallAsync(AnyBroker, request, read);
+    /// <exception cref="AdminHttpException">The request needs a controller, and the majority is lost.</exception>
+    public async Task<TResult> CallAnyAsync<TResponse, TResult>(IApiMessage request, Func<TResponse, TResult> read)
+        where TResponse : class, IApiMessage
+    {
+        if (IsForwarded(request) && (await watch.FindOutageAsync())?.Outage is { IsMajorityLost: true } outage)
+        {
+            throw AdminHttpException.Outage(outage.Message);
+        }
+
+        return await CallAsync(AnyBroker, request, read);
+    }
+
+    /// <summary>Waits briefly for the end of an election.</summary>
+    /// <exception cref="AdminHttpException">There is no active controller.</exception>
+    public async Task RequireControllerAsync()
+    {
+        long start = time.GetTimestamp();
+        while ((await watch.FindOutageAsync())?.Outage is { } outage)
+        {
+            if (outage.IsMajorityLost || time.GetElapsedTime(start) > ElectionWait)
+            {
+                throw AdminHttpException.Outage(outage.Message);
+            }
+
+            await Task.Delay(RetryBackoff, time);
+        }
+    }
 
     /// <exception cref="AdminHttpException">The partition does not exist or has no leader.</exception>
     public int LeaderOf(string topic, int partition)
@@ -138,6 +172,8 @@ internal sealed class KafkaGateway(
         }
     }
 
+    private static bool IsForwarded(IApiMessage request) => ApiTable.Get(request.Key)!.IsForwardable;
+
     private Task<RpcResult> SendAsync(IRpcChannel channel, IApiMessage request, short version)
     {
         if (AdminCaller.CurrentUser is { } user)
@@ -161,7 +197,7 @@ internal sealed class KafkaGateway(
                 return await send();
             }
             catch (AdminHttpException error) when ((error.Status == 503 || error.Error == ErrorCode.UnknownTopicId)
-                && time.GetElapsedTime(start) < RetryTimeout && shouldRetry())
+                && !error.IsLasting && time.GetElapsedTime(start) < RetryTimeout && shouldRetry())
             {
                 await Task.Delay(RetryBackoff, time);
             }

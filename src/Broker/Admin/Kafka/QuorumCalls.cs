@@ -20,8 +20,10 @@ internal static class QuorumCalls
         }
     }
 
-    public static Task<QuorumData> DescribeAsync(KafkaGateway kafka)
+    /// <exception cref="AdminHttpException">There is no active controller. The message has the cause.</exception>
+    public static async Task<QuorumData> DescribeAsync(KafkaGateway kafka)
     {
+        await kafka.RequireControllerAsync();
         DescribeQuorumRequest request = new()
         {
             Topics =
@@ -33,7 +35,7 @@ internal static class QuorumCalls
                 },
             ],
         };
-        return kafka.CallAnyAsync(request, (DescribeQuorumResponse response) =>
+        return await kafka.CallAnyAsync(request, (DescribeQuorumResponse response) =>
         {
             AdminHttpException.ThrowIf(response.ErrorCode, response.ErrorMessage);
             DescribeQuorumResponse.PartitionData state = response.Topics[0].Partitions[0];

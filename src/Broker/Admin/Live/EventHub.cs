@@ -68,13 +68,7 @@ internal sealed class EventHub : IAsyncDisposable
     }
 
     /// <summary>Collects the current cluster overview.</summary>
-    public async Task<OverviewData> TakeAsync()
-    {
-        using IDisposable scope = AdminCaller.AsNode();
-        IReadOnlyList<NodeSample> samples = await _services.Peers.CollectAsync(
-            "/v1/node", _services.Sample, AdminJson.Default.NodeSample);
-        return await _overview.TakeAsync([.. samples.OrderBy(sample => sample.Node)]);
-    }
+    public Task<OverviewData> TakeAsync() => _overview.TakeAsync();
 
     public async ValueTask DisposeAsync()
     {

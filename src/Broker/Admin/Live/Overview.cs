@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Admin.Health;
+using KRaftSharp.Broker.Admin.Http;
 using KRaftSharp.Broker.Admin.Json;
 using KRaftSharp.Broker.Admin.Kafka;
 using KRaftSharp.Broker.Admin.Services;
@@ -6,39 +7,75 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Admin.Live;
 
-/// <summary>Builds the cluster overview that the console refreshes once a second.</summary>
+/// <summary>Builds the overview and the health of the cluster, for the routes, the console and the tool. Takes less
+/// than two seconds, whichever nodes are lost.</summary>
 internal sealed class Overview(AdminServices services)
 {
-    public async Task<OverviewData> TakeAsync(IReadOnlyList<NodeSample> samples)
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMilliseconds(1700);
+    private static readonly TimeSpan OutageLimit = TimeSpan.FromMilliseconds(500);
+
+    public async Task<OverviewData> TakeAsync()
     {
-        MetadataImage image = services.Image;
-        PartitionCensus census = PartitionCensus.Of(image, services.Effective);
-        QuorumData? quorum = await QuorumCalls.TryDescribeAsync(services.Kafka);
-        Dictionary<int, (int Leads, int Keeps)> loads = Loads(image);
-        List<BrokerState> brokers = [];
-        foreach (BrokerRegistration broker in image.Cluster.Brokers.Values)
+        using IDisposable scope = AdminCaller.AsNode();
+        using CancellationTokenSource limit = new(TimeLimit, services.Time);
+        Reachability reach = await services.Watch.LookAsync();
+        bool isCurrent = reach.Outage is null;
+        if (!isCurrent)
         {
-            (int leads, int keeps) = loads.GetValueOrDefault(broker.Id);
-            ListenerEndpoint? endpoint = broker.Listeners.GetValueOrDefault(services.InterBrokerListener);
-            brokers.Add(new BrokerState(
-                broker.Id, broker.Rack, endpoint?.Host, endpoint?.Port,
-                broker.IsFenced ? "fenced" : broker.InControlledShutdown ? "stopping" : "alive", broker.Epoch, leads,
-                keeps, broker.IsFenced ? null : await services.Peers.AddressOfAsync(broker.Id)));
+            limit.CancelAfter(OutageLimit);
         }
 
+        MetadataImage image = services.Image;
+        PartitionCensus census = PartitionCensus.Of(image, services.Effective);
+        Task<QuorumData?> describing = isCurrent
+            ? WithinAsync(QuorumCalls.TryDescribeAsync(services.Kafka), limit.Token)
+            : Task.FromResult<QuorumData?>(null);
+        Task<BrokerState[]> brokers = BrokersAsync(image, reach, limit.Token);
+        IReadOnlyList<NodeSample> samples = await services.Peers.CollectAsync(
+            "/v1/node", services.Sample, AdminJson.Default.NodeSample, reach.IsUnreachable, limit.Token);
+        samples = [.. samples.OrderBy(sample => sample.Node)];
+        QuorumData? quorum = await describing;
         return new OverviewData(
             services.ClusterId, services.Node.Config.NodeId, services.Time.GetUtcNow().ToUnixTimeMilliseconds(),
-            image.Provenance.EndOffset, services.Node.Quorum.Leader.LeaderId, services.Node.Quorum.Leader.Epoch, quorum,
-            brokers,
+            image.Provenance.EndOffset, isCurrent ? reach.Leader : null, services.Node.Quorum.Leader.Epoch, quorum,
+            await brokers,
             new CensusData(
                 census.Topics, census.Partitions, census.Offline.Count, census.UnderReplicated.Count,
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
-            HealthResult.Of(
-            [
-                .. ClusterHealth.Reasons(services.Node, census),
-                .. ResourceHealth.Reasons(samples, quorum),
-            ]),
+            reach.Health(ClusterHealth.Reasons(image, census), ResourceHealth.Reasons(samples, quorum)),
             samples);
+    }
+
+    /// <summary>Returns the result of a call, or null if the time limit ends first.</summary>
+    private static async Task<T?> WithinAsync<T>(Task<T?> call, CancellationToken limit)
+        where T : class
+    {
+        await ((Task)call).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return call.IsCompleted ? await call : null;
+    }
+
+    private static string StateOf(BrokerRegistration broker, Reachability reach) => broker switch
+    {
+        { IsFenced: true } => "fenced",
+        _ when reach.IsUnreachable(broker.Id) => "unreachable",
+        { InControlledShutdown: true } => "stopping",
+        _ => "alive",
+    };
+
+    private Task<BrokerState[]> BrokersAsync(MetadataImage image, Reachability reach, CancellationToken limit)
+    {
+        Dictionary<int, (int Leads, int Keeps)> loads = Loads(image);
+        return Task.WhenAll(image.Cluster.Brokers.Values.Select(async broker =>
+        {
+            (int leads, int keeps) = loads.GetValueOrDefault(broker.Id);
+            ListenerEndpoint? endpoint = broker.Listeners.GetValueOrDefault(services.InterBrokerListener);
+            string? admin = broker.IsFenced || reach.IsUnreachable(broker.Id)
+                ? null
+                : await WithinAsync(services.Peers.AddressOfAsync(broker.Id), limit);
+            return new BrokerState(
+                broker.Id, broker.Rack, endpoint?.Host, endpoint?.Port, StateOf(broker, reach), broker.Epoch, leads,
+                keeps, admin);
+        }));
     }
 
     private static Dictionary<int, (int Leads, int Keeps)> Loads(MetadataImage image)

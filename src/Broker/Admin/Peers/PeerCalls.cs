@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using KRaftSharp.Broker.Admin.Health;
 using KRaftSharp.Broker.Admin.Http;
 using KRaftSharp.Broker.Admin.Json;
 using KRaftSharp.Broker.Admin.Kafka;
@@ -12,8 +13,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Admin.Peers;
 
 /// <summary>Calls the admin endpoints of other nodes, so that any node can show their local state.</summary>
-internal sealed class PeerCalls(KafkaNode node, ConfigCalls brokerConfigs, TimeProvider time, PeerClient client)
-    : IDisposable
+internal sealed class PeerCalls(
+    KafkaNode node, ConfigCalls brokerConfigs, TimeProvider time, PeerClient client, PeerWatch watch) : IDisposable
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(800);
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
@@ -24,13 +25,17 @@ internal sealed class PeerCalls(KafkaNode node, ConfigCalls brokerConfigs, TimeP
 
     /// <summary>Collects a value from every broker, this node first. Omits brokers that time out.</summary>
     /// <param name="path">The path to request from the other nodes.</param>
-    public async Task<IReadOnlyList<T>> CollectAsync<T>(string path, Func<T> own, JsonTypeInfo<T> type)
+    /// <param name="skips">True for a broker that is not worth asking.</param>
+    public async Task<IReadOnlyList<T>> CollectAsync<T>(
+        string path, Func<T> own, JsonTypeInfo<T> type, Func<int, bool>? skips = null,
+        CancellationToken cancellation = default)
         where T : class
     {
         // A broker fenced by an operator still responds, but its address must already be cached.
         IEnumerable<Task<T?>> pending = node.Image.Cluster.Brokers.Values
             .Where(broker => broker.Id != Self && (!broker.IsFenced || IsKnown(broker.Id)))
-            .Select(broker => TryGetAsync(broker.Id, path, type));
+            .Where(broker => skips?.Invoke(broker.Id) != true)
+            .Select(broker => TryGetAsync(broker.Id, path, type, cancellation: cancellation));
         List<T?> others = [.. await Task.WhenAll(pending)];
         return [own(), .. others.OfType<T>()];
     }
@@ -42,7 +47,8 @@ internal sealed class PeerCalls(KafkaNode node, ConfigCalls brokerConfigs, TimeP
     {
         try
         {
-            if (await AddressOfAsync(broker).WaitAsync(cancellation) is not { } address)
+            if (await watch.FindLossOfAsync(broker).WaitAsync(cancellation) is not null
+                || await AddressOfAsync(broker).WaitAsync(cancellation) is not { } address)
             {
                 return null;
             }

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Admin.Health;
 using KRaftSharp.Broker.Admin.Http;
 using KRaftSharp.Broker.Admin.Json;
 using KRaftSharp.Broker.Admin.Kafka;
@@ -23,22 +24,24 @@ internal sealed class AdminServices : IDisposable
     /// <param name="listeners">The node's Kafka listeners, used to list connections.</param>
     public AdminServices(
         KafkaNode node, ITransport transport, TimeProvider time, AdminOptions options,
-        IReadOnlyList<SocketListener> listeners, UserLogins logins)
+        IReadOnlyList<SocketListener> listeners, UserLogins logins, PeerWatch watch)
     {
+        Watch = watch;
         Logins = logins;
         Guard = new AdminGuard(options, logins, node.Authorizer, time);
         Listeners = listeners;
         Node = node;
         Time = time;
         Kafka = new KafkaGateway(
-            transport, time, () => node.Image, node.Config.NodeId, node.Config.InterBrokerListener, node.UserRequests);
+            transport, time, () => node.Image, node.Config.NodeId, node.Config.InterBrokerListener, node.UserRequests,
+            watch);
         Effective = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId);
         Configs = new ConfigCalls(Kafka);
         Topics = new TopicCalls(Kafka);
         Offsets = new OffsetCalls(Kafka, time);
         Groups = new GroupCalls(Kafka);
         Records = new RecordCalls(Kafka, time);
-        Peers = new PeerCalls(node, Configs, time, new PeerClient(options, logins.Security, Guard.Signatures));
+        Peers = new PeerCalls(node, Configs, time, new PeerClient(options, logins.Security, Guard.Signatures), watch);
         Acls = new AclCalls(Kafka);
         Shares = new ShareOffsetCalls(Kafka);
         Lags = new LagCalls(Groups, Offsets, Shares);
@@ -76,6 +79,8 @@ internal sealed class AdminServices : IDisposable
     public MetadataTail Tail { get; } = new();
 
     public PeerCalls Peers { get; }
+
+    public PeerWatch Watch { get; }
 
     public AclCalls Acls { get; }
 

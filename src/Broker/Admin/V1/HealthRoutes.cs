@@ -72,14 +72,20 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
     private async ValueTask<AdminResponse> SafeAsync(AdminCall call)
     {
         int id = call.RouteInt("broker_id");
+        if ((await services.Watch.FindOutageAsync())?.Outage is { } outage)
+        {
+            // Nothing would move the node's partitions, and the metadata cannot tell what else would fail.
+            return AdminResponse.Ok(
+                HealthResult.Of([new HealthReason(HealthStatus.Red, "quorum", outage.Message, [])]),
+                AdminJson.Default.HealthResult);
+        }
+
         IReadOnlyList<HealthReason> quorum = [];
         if (services.Node.Quorum.Voters.Contains(id))
         {
             quorum = ClusterHealth.CheckVoterRestart(
-                services.Node.Quorum.Leader.LeaderId is null
-                    ? null
-                    : await QuorumCalls.TryDescribeAsync(services.Kafka),
-                services.Image.Cluster, id, services.Node.Config.GetInt("controller.quorum.fetch.timeout.ms"));
+                await QuorumCalls.TryDescribeAsync(services.Kafka), services.Image.Cluster, id,
+                services.Node.Config.GetInt("controller.quorum.fetch.timeout.ms"));
         }
         else if (services.Image.Cluster.Broker(id) is null)
         {

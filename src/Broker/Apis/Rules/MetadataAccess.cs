@@ -89,10 +89,22 @@ internal static class MetadataAccess
     }
 
     public static ValueTask<IApiMessage?> DescribeCluster(RequestAccess access) =>
-        access.Context.Connection.Kind == ListenerKind.Controller && access.Cluster(AclOperation.Alter) is { } denial
+        DenyDescribeCluster(access) is { } denial
             ? access.Reject(denial)
             : access.PassAsync((DescribeClusterResponse response) =>
                 response.ClusterAuthorizedOperations = RestrictCluster(access, response.ClusterAuthorizedOperations));
+
+    private static Denial? DenyDescribeCluster(RequestAccess access)
+    {
+        if (access.Context.Connection.Kind == ListenerKind.Controller)
+        {
+            return access.Cluster(AclOperation.Alter);
+        }
+
+        bool asksForHealth =
+            HealthTag.QueryOf(((DescribeClusterRequest)access.Request).UnknownTags) == HealthQuery.Full;
+        return asksForHealth ? access.Cluster(AclOperation.Describe) : null;
+    }
 
     private static Denial? Create(RequestAccess access, string topic) =>
         access.Topics.TryGet(topic, out _) ? null : access.CreateTopic(topic);

@@ -6,7 +6,8 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Client.Admin.Calls;
 
 /// <summary>Routes and sends admin requests, and retries retriable errors until the deadline.</summary>
-internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
+/// <param name="outages">Null unless calls are to fail at once when the quorum has lost its majority.</param>
+internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, OutageCheck? outages = null)
 {
     private const int MaxServerTimeoutMs = 30_000;
 
@@ -14,7 +15,12 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
     /// have the change yet.</summary>
     private const int StayMs = 2000;
 
+    /// <summary>The time that an attempt gets beyond the deadline, so that a broker can report its own timeout.
+    /// </summary>
+    private const int GraceMs = 500;
+
     private volatile LastChange? _lastChange;
+    private volatile bool _hasTimedOut;
 
     public ClusterClient Cluster => cluster;
 
@@ -65,13 +71,17 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
         where TResponse : class, IApiMessage
     {
         long startMs = cluster.Runtime.NowMs;
-        long deadlineMs = startMs + (long)cluster.Options.ApiTimeout.TotalMilliseconds;
+
+        // A command of the tool makes several calls, but waits for its timeout only once.
+        long deadlineMs = startMs
+            + (_hasTimedOut && outages is not null ? 0 : (long)cluster.Options.ApiTimeout.TotalMilliseconds);
         Dictionary<TKey, Outcome<TValue>> results = [];
         List<TKey> open = [.. keys.Distinct()];
         for (int attempt = 1; open.Count > 0; attempt++)
         {
             cancellation.ThrowIfCancellationRequested();
-            foreach ((TKey key, Outcome<TValue> result) in await RoundAsync(call, open).WaitAsync(cancellation))
+            foreach ((TKey key, Outcome<TValue> result) in
+                await RoundAsync(call, open, deadlineMs).WaitAsync(cancellation))
             {
                 results[key] = result;
             }
@@ -80,9 +90,15 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
             open.ForEach(call.Route.Invalidate);
             TimeSpan pause = cluster.Rng.Backoff(
                 cluster.Options.RetryBackoff, cluster.Options.RetryBackoffMax, attempt);
-            if (open.Count == 0 || cluster.Runtime.NowMs + pause.TotalMilliseconds > deadlineMs
+            if (open.Count == 0 || outages?.Current is { IsMajorityLost: true }
                 || cluster.Bootstrap.ErrorSince(startMs) is not null)
             {
+                break;
+            }
+
+            if (cluster.Runtime.NowMs + pause.TotalMilliseconds > deadlineMs)
+            {
+                _hasTimedOut = true;
                 break;
             }
 
@@ -104,16 +120,14 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
 
     /// <summary>Makes one attempt and returns a result for each item.</summary>
     private async Task<List<(TKey Key, Outcome<TValue> Outcome)>> RoundAsync<TKey, TValue, TResponse>(
-        ItemCall<TKey, TValue, TResponse> call, List<TKey> keys)
+        ItemCall<TKey, TValue, TResponse> call, List<TKey> keys, long deadlineMs)
         where TKey : notnull
         where TResponse : class, IApiMessage
     {
         RouteMap<TKey> map;
         try
         {
-            map = await (UsesControllers
-                ? ControllerLookup.FindAsync(cluster, call.Route, keys)
-                : call.Route.FindAsync(keys));
+            map = await WithinAsync(FindAsync(call.Route, keys), deadlineMs, null);
         }
         catch (KafkaException error)
         {
@@ -123,12 +137,57 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
         List<(TKey Key, Outcome<TValue> Outcome)> results =
             [.. map.Unroutable.Select(lost => (lost.Key, Outcome.Failed<TValue>(lost.Error, lost.Message)))];
         foreach (List<(TKey, Outcome<TValue>)> responses in await Task.WhenAll(
-            map.Destinations.Select(place => RequestAsync(call, place.Address, place.Keys))))
+            map.Destinations.Select(place => TryRequestAsync(call, place.Address, place.Keys, deadlineMs))))
         {
             results.AddRange(responses);
         }
 
         return results;
+    }
+
+    private async Task<RouteMap<TKey>> FindAsync<TKey>(IRoute<TKey> route, List<TKey> keys)
+    {
+        await (outages?.RefreshAsync() ?? Task.CompletedTask);
+        return await (UsesControllers ? ControllerLookup.FindAsync(cluster, route, keys) : route.FindAsync(keys));
+    }
+
+    /// <param name="address">The broker that the step waits for, or null if it can be any.</param>
+    /// <exception cref="KafkaException">The deadline has passed.</exception>
+    private async Task<T> WithinAsync<T>(Task<T> step, long deadlineMs, BrokerAddress? address)
+    {
+        try
+        {
+            long waitMs = Math.Clamp(deadlineMs - cluster.Runtime.NowMs, 0, int.MaxValue) + GraceMs;
+            return await step.WaitAsync(TimeSpan.FromMilliseconds(waitMs), cluster.Runtime.Time);
+        }
+        catch (TimeoutException)
+        {
+            IEnumerable<string> silent = address is { } known
+                ? [$"{known}"]
+                : cluster.BusyChannels().Select(channel => $"{channel.Address}").Distinct();
+            throw new KafkaException(
+                ErrorCode.RequestTimedOut,
+                $"{string.Join(" and ", silent.DefaultIfEmpty("the cluster"))} did not respond in time");
+        }
+    }
+
+    private async Task<List<(TKey Key, Outcome<TValue> Outcome)>> TryRequestAsync<TKey, TValue, TResponse>(
+        ItemCall<TKey, TValue, TResponse> call, BrokerAddress? address, List<TKey> keys, long deadlineMs)
+        where TKey : notnull
+        where TResponse : class, IApiMessage
+    {
+        // A broker that a node without a majority cannot reach is probably dead, but nothing fences it.
+        bool isLost = outages?.Current is { IsMajorityLost: true } outage && address is { } known
+            && outage.LostBrokers.Contains(known);
+        try
+        {
+            return await WithinAsync(
+                RequestAsync(call, address, keys), isLost ? cluster.Runtime.NowMs : deadlineMs, address);
+        }
+        catch (KafkaException error)
+        {
+            return [.. ItemCall<TKey, TValue, TResponse>.All(keys, error.Code, error.Message)];
+        }
     }
 
     private async Task<List<(TKey Key, Outcome<TValue> Outcome)>> RequestAsync<TKey, TValue, TResponse>(
@@ -137,6 +196,14 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers)
         where TResponse : class, IApiMessage
     {
         IApiMessage request = call.BuildRequest(keys);
+        if (address is null && outages?.Current is { IsMajorityLost: true }
+            && ApiTable.Get(request.Key)!.IsForwardable)
+        {
+            // The broker would keep the request, and might apply it after its sender has given up.
+            return [.. ItemCall<TKey, TValue, TResponse>.All(
+                keys, ErrorCode.NotController, "the request needs the active controller and was not sent")];
+        }
+
         using BrokerResponse response = address is { } known
             ? await cluster.ChannelTo(known).SendAsync(request, call.Versions, cluster.Options.RequestTimeout)
             : await cluster.SendToAnyAsync(request, call.Versions, cluster.Options.RequestTimeout, PreferredBroker());

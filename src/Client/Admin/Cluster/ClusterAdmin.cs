@@ -102,6 +102,31 @@ public sealed class ClusterAdmin
             new UnregisterControllerRequest { ControllerId = id },
             response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation);
 
+    /// <summary>Returns the JSON of the route <c>/v1/health</c>, or null if no broker reports it.</summary>
+    internal async Task<byte[]?> DescribeHealthAsync(CancellationToken cancellation)
+    {
+        DescribeClusterRequest request = new() { UnknownTags = HealthTag.Ask(HealthQuery.Full) };
+        if (await _calls.AnyAsync<DescribeClusterResponse, byte[]?>(request, Read, cancellation) is { } json)
+        {
+            return json;
+        }
+
+        // In a mixed cluster, another broker may know the field.
+        foreach (int id in await _calls.BrokerIdsAsync(cancellation))
+        {
+            byte[]? other = await _calls.BrokerAsync<DescribeClusterResponse, byte[]?>(id, request, Read, cancellation);
+            if (other is not null)
+            {
+                return other;
+            }
+        }
+
+        return null;
+
+        static Outcome<byte[]?> Read(DescribeClusterResponse response) =>
+            Outcome.Of(response.ErrorCode, response.ErrorMessage, HealthTag.JsonOf(response.UnknownTags));
+    }
+
     internal Task<FeatureDescription> DescribeNodeFeaturesAsync(int nodeId, CancellationToken cancellation = default) =>
         _calls.BrokerAsync<ApiVersionsResponse, FeatureDescription>(nodeId, ApiVersions(), Features, cancellation);
 

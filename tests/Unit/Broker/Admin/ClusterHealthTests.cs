@@ -111,7 +111,7 @@ public sealed class ClusterHealthTests
     }
 
     private IReadOnlyList<HealthReason> Reasons() =>
-        ClusterHealth.Reasons(_cluster.Nodes[1], PartitionCensus.Of(Image, Configs));
+        ClusterHealth.Reasons(Image, PartitionCensus.Of(Image, Configs));
 
     private string[] Metrics()
     {

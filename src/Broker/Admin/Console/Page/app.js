@@ -1,7 +1,8 @@
 // The entry point: login, navigation and the sidebar. Each folder uses only those before it: lib, ui, actions, pages.
 import { $, fill, h } from './lib/dom.js';
 import { allows, call, emit, get, on, session, url, withQuery } from './lib/api.js';
-import { connect, disconnect, loadBrokers } from './lib/live.js';
+import { dateTime } from './lib/format.js';
+import { connect, disconnect, live, loadBrokers } from './lib/live.js';
 import { View } from './ui/view.js';
 import { button, empty, heading, note, pill } from './ui/widgets.js';
 import { brokerPage } from './pages/broker.js';
@@ -78,11 +79,23 @@ async function start() {
   }
   const logOut = () => call('DELETE', '/v1/session').finally(() => location.reload());
   fill($('health'));
+  showOutage();
+  root.classList.remove('disconnected');
   fill($('identity'), h('span', { title: session.cluster_id }, `Node ${session.node}`),
     isLoggedIn() && session.login_required && h('span', session.principal ?? session.role),
     ['password', 'token'].includes(session.method) && button('Log out', logOut, 'plain'));
   updateStream();
   show();
+}
+
+const outageText = ({ is_majority_lost: isLost, metadata_time_ms: ms }) =>
+  `${isLost ? 'The quorum has no majority' : 'The quorum has no leader'}. ${ms === null
+    ? 'This node has no metadata, so all lists are empty.'
+    : `Leaders, replicas and counts are from ${dateTime(ms)} and may be outdated.`}`;
+
+/** Warns on every page that its figures are not current. An unchanged text is not announced again. */
+function showOutage(text) {
+  if ($('outage').textContent !== (text ?? '')) fill($('outage'), text && note('bad', text));
 }
 
 function setPreference(name, value) {
@@ -100,8 +113,17 @@ $('skip').onclick = event => {
   event.preventDefault();
   $('main').focus();
 };
-on('sample', ({ health }) => fill($('health'), pill(...HEALTH[health.status])));
-on('disconnected', () => fill($('health'), pill('Disconnected', 'bad')));
+on('sample', ({ health }) => {
+  fill($('health'), pill(...HEALTH[health.status]));
+  root.classList.remove('disconnected');
+  showOutage(health.outage && outageText(health.outage));
+});
+on('disconnected', () => {
+  fill($('health'), pill('Disconnected', 'bad'));
+  root.classList.add('disconnected');
+  const age = live.overview ? ` The figures are from ${dateTime(live.overview.time_ms)}.` : '';
+  showOutage(`Node ${session.node} does not respond.${age} Open the console of another broker.`);
+});
 on('unauthorized', () => {
   if (isLoggedIn()) start();
   session.role = 'none';

@@ -1,4 +1,5 @@
 // Actions on partitions, brokers and the quorum.
+import { h } from '../lib/dom.js';
 import { url } from '../lib/api.js';
 import { firstOf, partitionName, plural } from '../lib/format.js';
 import { field, integer, list } from '../ui/forms.js';
@@ -19,9 +20,9 @@ function partitionsDone(rows) {
   return `Changed ${plural(rows.length, 'partition')}.`;
 }
 
-export const healthReasons = health => health.reasons.map(({ status, message, examples }) =>
-  note(status === 'Red' ? 'bad' : 'warn', message,
-    soft(examples.length > 0 && ': ', examples.slice(0, 3).join(', '), examples.length > 3 && ', …')));
+export const healthReasons = health => health.reasons.map(({ status, message, examples, details }) =>
+  note(status === 'Red' ? 'bad' : 'warn', message, details ? details.map(line => h('div', soft(line)))
+    : soft(examples.length > 0 && ': ', examples.slice(0, 3).join(', '), examples.length > 3 && ', …')));
 
 export const restartSafety = health => health.status === 'Green'
   ? note('good', 'Safe to stop: all partitions and the quorum stay available without this node.')

@@ -4,9 +4,17 @@ import { parse } from './json.js';
 
 /** `events` are changes that no metadata record describes. `bootstrap` is a broker's address. */
 export const live = { overview: null, events: [], bootstrap: null, brokerCount: 1 };
-let source = null, retry = null, pending = null;
+// A sample can take two seconds. A frozen node keeps the stream open, so only its silence shows.
+const SILENCE_MS = 3000;
+let source = null, retry = null, pending = null, silence = null;
+
+function expectSample() {
+  clearTimeout(silence);
+  silence = setTimeout(() => emit('disconnected'), SILENCE_MS);
+}
 
 function accept(now) {
+  expectSample();
   const before = live.overview ?? now;
   const note = (tone, text) => {
     live.events = [...live.events.slice(-99), { tone, text, ms: now.time_ms }];
@@ -44,11 +52,13 @@ export const overview = () => live.overview ?? get('/v1/overview');
 
 export function disconnect() {
   clearTimeout(retry);
+  clearTimeout(silence);
   source?.close();
 }
 
 export function connect() {
   disconnect();
+  expectSample();
   source = new EventSource('/v1/events');
   source.addEventListener('sample', event => accept(parse(event.data)));
   source.addEventListener('metadata', event => announce(parse(event.data)));

@@ -17,6 +17,7 @@ export const HEALTH = {
   Yellow: ['Degraded', 'warn', 'All partitions are available, but the cluster needs attention.'],
   Red: ['Unhealthy', 'bad', 'Some reads or writes fail.'],
 };
+const ABSENT = { fenced: 'Fenced', stopping: 'Stopping', unreachable: 'Unreachable' };
 const DAY = 864e5;
 const CHARTS = [
   ['Records in', rate, 'records_in'], ['Bytes in', byteRate, 'bytes_in'], ['Bytes out', byteRate, 'bytes_out'],
@@ -51,12 +52,16 @@ function summary({ partitions, brokers, nodes, health, controller }) {
   const [, tone, sentence] = HEALTH[health.status], all = partitions.partitions;
   const share = (name, missing, total) =>
     [name, h(missing ? 'span.bad' : 'span', exact(total - missing)), `of ${exact(total)}`];
+  const counted = (name, missing) => health.outage ? [name, soft('Unknown')] : share(name, missing, all);
   return [
-    h('p.lead', dot(tone), h('b', sentence), ` ${plural(partitions.topics, 'topic')}, ${plural(all, 'partition')}. `,
-      controller === null ? 'The quorum is electing a controller.' : `Node ${controller} is the active controller.`),
+    h('p.lead', dot(tone), health.outage
+      ? [h('b', 'There is no active controller.'),
+        ' Partitions cannot get new leaders, and changes are rejected.']
+      : [h('b', sentence), ` ${plural(partitions.topics, 'topic')}, ${plural(all, 'partition')}. `,
+        `Node ${controller} is the active controller.`]),
     h('div', healthReasons(health)),
     figures(share('Brokers online', brokers.filter(broker => broker.state !== 'alive').length, brokers.length),
-      share('Partitions online', partitions.offline, all), share('Fully in sync', partitions.under_replicated, all),
+      counted('Partitions online', partitions.offline), counted('Fully in sync', partitions.under_replicated),
       ['Records in', rate(sum(nodes, node => node.messages_in))],
       ['Bytes in', byteRate(sum(nodes, node => node.bytes_in))],
       ['Bytes out', byteRate(sum(nodes, node => node.bytes_out))]),
@@ -66,14 +71,15 @@ function summary({ partitions, brokers, nodes, health, controller }) {
 export function brokerTable(now, brokers) {
   const rows = brokers.map(broker => ({ ...now.nodes.find(sample => sample.node === broker.id), ...broker }));
   const state = row => row.is_held ? pill('Fenced by request', 'warn')
-    : row.state !== 'alive' ? pill(row.state === 'fenced' ? 'Fenced' : 'Stopping', 'bad')
+    : row.state !== 'alive' ? pill(ABSENT[row.state], 'bad')
       : row.disks ? pill('Online', 'good') : pill('No figures', 'warn');
   return table('Brokers', [
     ['Broker', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Broker ${row.id}`)],
     ['State', row => [state(row), ' ', row.id === now.controller && pill('Controller')]],
     ['Address', row => row.host && `${row.host}:${row.port}`, 'wrap.wide'],
     rows.some(row => row.rack) && ['Rack', row => row.rack, 'extra'],
-    ['Leaders', row => [exact(row.leads), meter(row.leads / now.partitions.partitions, colour(row.id))], 'num'],
+    [now.health.outage ? 'Last known leaders' : 'Leaders',
+      row => [exact(row.leads), meter(row.leads / now.partitions.partitions, colour(row.id))], 'num'],
     ['Replicas', row => exact(row.keeps), 'num.extra'],
     ['In', row => byteRate(row.bytes_in), 'num.wide'], ['Out', row => byteRate(row.bytes_out), 'num.wide'],
     ['Connections', row => exact(row.connections), 'num.extra'],
@@ -83,8 +89,8 @@ export function brokerTable(now, brokers) {
   ], rows, { key: row => row.id });
 }
 
-function quorum({ quorum, time_ms, nodes }) {
-  if (!quorum) return note('bad', 'The quorum has no leader. The voters are electing one.');
+function quorum({ quorum, time_ms, nodes, health }) {
+  if (!quorum) return note('bad', health.outage?.message ?? 'The leader has not described the quorum in time.');
   const isVoter = row => quorum.voters.includes(row);
   const latency = nodes.find(row => row.node === quorum.leader)?.commit_ms;
   return [table('Quorum', [

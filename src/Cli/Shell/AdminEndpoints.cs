@@ -8,7 +8,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Quorum.Configs;
 
-namespace KRaftSharp.Cli.Search;
+namespace KRaftSharp.Cli;
 
 /// <summary>Finds the admin endpoints of a cluster, and logs in to them with the tool's client config.</summary>
 internal sealed class AdminEndpoints

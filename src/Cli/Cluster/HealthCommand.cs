@@ -1,0 +1,133 @@
+using System.CommandLine;
+using System.Text.Json;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Client.Admin;
+
+namespace KRaftSharp.Cli.Cluster;
+
+/// <summary><c>cluster health</c>: prints the health that a node reports, as its route <c>/v1/health</c> does.
+/// </summary>
+internal static class HealthCommand
+{
+    private const int Yellow = 3;
+    private const int Red = 4;
+
+    public static Command Create(ClusterOptions options)
+    {
+        AdminEndpoints endpoints = new();
+        endpoints.Urls.Description = "Ask these admin endpoints in turn, for a node that serves no clients yet";
+        Command health = new(
+            "health", $"Show what is wrong. Exits with 0 (Green), {Yellow} (Yellow), {Red} (Red) or 1 (no report)")
+        {
+            endpoints.Urls,
+        };
+        health.Run(options, async (context, cancellation) =>
+        {
+            byte[] json = context.IsGiven(endpoints.Urls)
+                ? await AskEndpointsAsync(context, endpoints.Given(context), cancellation)
+                : await AskBrokerAsync(context, cancellation);
+            try
+            {
+                using JsonDocument document = JsonDocument.Parse(json);
+                return Print(context.Screen, document.RootElement);
+            }
+            catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException)
+            {
+                throw new ToolException($"the response is no health report: {error.Message}", "check the address");
+            }
+        });
+        return health;
+    }
+
+    private static async Task<byte[]> AskBrokerAsync(ToolContext context, CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.Admin();
+        byte[] json = await admin.Cluster.DescribeHealthAsync(cancellation) ?? throw new ToolException(
+            "no broker reports the health of the cluster",
+            "this needs a current KRaftSharp broker; 'kraftsharp topics list --unavailable' works with any");
+        context.Outage.Observe(null); // the report is newer, and names an outage itself
+        return json;
+    }
+
+    private static async Task<byte[]> AskEndpointsAsync(ToolContext context, Uri[] urls, CancellationToken cancellation)
+    {
+        List<string> failures = [];
+        foreach (Uri url in urls)
+        {
+            try
+            {
+                using HttpClient http = AdminEndpoints.Connect(context, url);
+                http.Timeout /= urls.Length;
+                return await http.GetByteArrayAsync(new Uri("/v1/health", UriKind.Relative), cancellation);
+            }
+            catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                string cause = error is HttpRequestException ? error.GetBaseException().Message : "no response in time";
+                failures.Add($"{url.Authority}: {cause}");
+            }
+        }
+
+        throw new ToolException(
+            $"no admin endpoint reports the health: {string.Join("; ", failures)}",
+            "--admin takes the address of the console; an endpoint with tokens needs KRAFTSHARP_ADMIN_TOKEN");
+    }
+
+    private static int Print(Screen screen, JsonElement health)
+    {
+        string? status = health.GetProperty("status").GetString();
+        JsonElement[] reasons = [.. health.GetProperty("reasons").EnumerateArray()];
+        if (screen.IsJson)
+        {
+            screen.Show(health);
+        }
+        else if (screen.IsTsv)
+        {
+            screen.Show(new Report("status", "code", "message", "examples", "details").AddRange(reasons.Select(
+                Cell[] (reason) =>
+                [
+                    Text(reason, "status"), Text(reason, "code"), Text(reason, "message"), List(reason, "examples"),
+                    string.Join("; ", List(reason, "details")),
+                ])));
+        }
+        else
+        {
+            screen.PrintNote(Headline(status, health));
+            Array.ForEach(reasons, reason => PrintReason(screen, reason));
+        }
+
+        return status switch
+        {
+            "Green" => 0,
+            "Yellow" => Yellow,
+            _ => Red,
+        };
+    }
+
+    private static string Headline(string? status, JsonElement health)
+    {
+        if (!health.TryGetProperty("outage", out JsonElement outage))
+        {
+            return $"health: {status}";
+        }
+
+        return outage.GetProperty("metadata_time_ms") is { ValueKind: JsonValueKind.Number } time
+            ? $"health: {status}; the metadata is from {Cell.Time(time.GetInt64()).Text} and may be outdated"
+            : $"health: {status}; the node has read no metadata since its start";
+    }
+
+    private static void PrintReason(Screen screen, JsonElement reason)
+    {
+        string[] details = List(reason, "details");
+        string[] examples = details.Length > 0 ? [] : List(reason, "examples");
+        screen.PrintNote($"{Text(reason, "status"),-7}{Text(reason, "code")}: {Text(reason, "message")}"
+            + (examples.Length > 0 ? $": {string.Join(", ", examples)}" : ""));
+        Array.ForEach(details, detail => screen.PrintNote($"         {detail}"));
+    }
+
+    private static string? Text(JsonElement reason, string name) => reason.GetProperty(name).GetString();
+
+    private static string[] List(JsonElement reason, string name) => reason.TryGetProperty(name, out JsonElement list)
+        ? [.. list.EnumerateArray().Select(item => item.GetString() ?? "")]
+        : [];
+}

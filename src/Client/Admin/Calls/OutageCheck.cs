@@ -1,0 +1,96 @@
+using KRaftSharp.Client.Metadata;
+using KRaftSharp.Client.Network;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Client.Admin.Calls;
+
+/// <summary>Asks before the calls of a client whether the cluster has an active controller, and picks a broker that
+/// responds. Thread-safe.</summary>
+internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
+{
+    private const int ValidMs = 2000;
+
+    /// <summary>The wait for one broker before the other bootstrap servers are asked too.</summary>
+    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
+
+    private readonly Lock _lock = new();
+    private Task? _last;
+    private long _endedMs;
+    private volatile Outage? _current;
+
+    /// <summary>The result of the last check.</summary>
+    public Outage? Current => _current;
+
+    /// <summary>Checks again, unless the last result is recent.</summary>
+    /// <exception cref="KafkaException">No broker responds.</exception>
+    public Task RefreshAsync()
+    {
+        lock (_lock)
+        {
+            bool isUsable = _last is { IsCompleted: false } || (_last is { IsCompletedSuccessfully: true }
+                && cluster.Runtime.NowMs - Volatile.Read(ref _endedMs) < ValidMs);
+            return isUsable ? _last! : _last = CheckAsync();
+        }
+    }
+
+    private async Task CheckAsync()
+    {
+        Task<Finding> first = AskAsync(null);
+        await Task.WhenAny(first, Task.Delay(HeadStart, cluster.Runtime.Time));
+        Finding finding = first.IsCompleted && await first is { Outage: null } quick ? quick : await AskAllAsync(first);
+        finding.Failure?.ThrowIfFailed();
+        _current = finding.Outage;
+        Volatile.Write(ref _endedMs, cluster.Runtime.NowMs);
+        options.Observe(finding.Outage);
+    }
+
+    /// <summary>Returns the first finding without an outage, since a broker may only be cut off from the others. An
+    /// outage counts if no such finding follows soon.</summary>
+    private async Task<Finding> AskAllAsync(Task<Finding> first)
+    {
+        IReadOnlyList<BrokerAddress> servers = cluster.Options.ParseBootstrap();
+        List<Task<Finding>> open =
+            [first, .. servers.Take(servers.Count > 1 ? options.ParallelServers : 0).Select(one => AskAsync(one))];
+        Task limit = Task.Delay(HeadStart, cluster.Runtime.Time);
+        Finding? best = null;
+        while (open.Count > 0 && (best is null || (best.Outage is not null && !limit.IsCompleted)))
+        {
+            Task any = Task.WhenAny(open);
+            await Task.WhenAny(any, best is null ? any : limit);
+            foreach (Task<Finding> ended in open.FindAll(one => one.IsCompleted))
+            {
+                open.Remove(ended);
+                if (await ended is { Failure: null } finding && (best is null || finding.Outage is null))
+                {
+                    best = finding;
+                }
+            }
+        }
+
+        if (best?.From is { } broker)
+        {
+            cluster.Bootstrap.Complete();
+            cluster.Favourite = broker;
+        }
+
+        return best ?? await first;
+    }
+
+    /// <param name="address">Null to try all brokers in turn.</param>
+    private async Task<Finding> AskAsync(BrokerAddress? address)
+    {
+        DescribeClusterRequest request = new() { UnknownTags = HealthTag.Ask(HealthQuery.Outage) };
+        TimeSpan timeout = cluster.Options.RequestTimeout;
+        using BrokerResponse response = address is { } known
+            ? await cluster.ChannelTo(known).SendAsync(request, VersionRange.All, timeout)
+            : await cluster.SendToAnyAsync(request, VersionRange.All, timeout);
+        return new Finding(
+            address ?? response.From, response.Message is DescribeClusterResponse result ? Outage.Of(result) : null,
+            response.Status is ResponseStatus.Ok or ResponseStatus.UnsupportedVersion
+                ? null
+                : new Outcome(response.TransportError, response.Reason));
+    }
+
+    private sealed record Finding(BrokerAddress? From, Outage? Outage, Outcome? Failure);
+}

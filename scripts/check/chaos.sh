@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Injects faults into a three-node cluster under client load: scripts/check.sh chaos --minutes N [--seed S]
 #   --rate N        records per second for each of the three producers (default: 300)
+#   --faults LIST   inject only these, such as DiskStall,Isolation (default: all; the summary lists them)
 #   --rolling       only restart the nodes in turn; any client error is then a violation
 #   --plant-loss    truncate one partition on every node to test the checker; the run must fail
 #   --loopback      run without network namespaces

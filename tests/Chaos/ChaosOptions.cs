@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Chaos.Faults;
 
 namespace KRaftSharp.Chaos;
 
@@ -16,6 +17,9 @@ internal sealed record ChaosOptions
 
     /// <summary>True for rolling restarts only, without other faults.</summary>
     public bool IsRolling { get; private init; }
+
+    /// <summary>The faults to inject; null for all.</summary>
+    public IReadOnlyList<FaultKind>? Faults { get; private init; }
 
     public bool IsLoopback { get; private init; }
 
@@ -60,6 +64,14 @@ internal sealed record ChaosOptions
         return options;
     }
 
+    private static FaultKind[]? ParseFaults(string list)
+    {
+        string[] names = list.Split(',');
+        return names.All(name => Enum.GetNames<FaultKind>().Contains(name, StringComparer.OrdinalIgnoreCase))
+            ? Array.ConvertAll(names, name => Enum.Parse<FaultKind>(name, ignoreCase: true))
+            : null;
+    }
+
     private ChaosOptions? With(string name, string value) => name switch
     {
         "--minutes" when double.TryParse(value, CultureInfo.InvariantCulture, out double minutes) && minutes > 0 =>
@@ -69,6 +81,7 @@ internal sealed record ChaosOptions
             this with { Rate = rate },
         "--port-base" when int.TryParse(value, CultureInfo.InvariantCulture, out int port)
             && port is > 0 and < 65_000 => this with { PortBase = port },
+        "--faults" when ParseFaults(value) is { } faults => this with { Faults = faults },
         "--data" when value.Length > 0 => this with { Data = Path.GetFullPath(value) },
         "--report" when value.Length > 0 => this with { Report = Path.GetFullPath(value) },
         "--tool" when value.Length > 0 => this with { Tool = value.Split(' ') },

@@ -23,6 +23,7 @@ internal sealed class ChaosRun(ChaosOptions options)
     private readonly OperationHistory _history = new();
     private readonly LoadStats _stats = new();
     private readonly List<string> _story = [];
+    private int _lostCount;
 
     /// <returns>0 on success, 1 when a guarantee was violated.</returns>
     public async Task<int> RunAsync(CancellationToken cancellation)
@@ -39,7 +40,9 @@ internal sealed class ChaosRun(ChaosOptions options)
         }
 
         ChaosInjector disturber = new(cluster, options, what => Say($"{cluster.NowMs / 1000.0,7:F1} s  {what}"));
-        Sampler sampler = new(cluster, Topic, _stats);
+        Disruptions disruptions = new(() => cluster.NowMs);
+        _stats.Written = disruptions.OnAcknowledged;
+        Sampler sampler = new(cluster, Topic, _stats, disruptions);
         using CancellationTokenSource noMoreSends = new();
         using CancellationTokenSource noMoreReads = new();
         Task sampling = sampler.RunAsync(noMoreReads.Token);
@@ -63,7 +66,7 @@ internal sealed class ChaosRun(ChaosOptions options)
         long records = await FinalReader.ReadAsync(cluster.Bootstrap, Topic, Partitions, _history);
         await FinalReader.TakeCommittedAsync(cluster.Bootstrap, OwnGroup, Topic, Partitions, _history);
         List<string> broken = await JudgeAsync(cluster, cancellation);
-        string summary = Summary(cluster, disturber, records, broken);
+        string summary = Summary(cluster, disturber, disruptions, records, broken);
         File.WriteAllText(Path.Combine(options.Report, "summary.txt"), summary);
         File.WriteAllLines(Path.Combine(options.Report, "violations.txt"), broken);
         File.WriteAllText(
@@ -109,7 +112,9 @@ internal sealed class ChaosRun(ChaosOptions options)
 
     private async Task<List<string>> JudgeAsync(ChaosCluster cluster, CancellationToken cancellation)
     {
-        List<string> broken = [.. HistoryChecker.Check(_history).Select(anomaly => anomaly.ToString()!)];
+        Anomaly[] anomalies = [.. HistoryChecker.Check(_history)];
+        _lostCount = anomalies.Count(anomaly => anomaly.Kind == AnomalyKind.LostWrite);
+        List<string> broken = [.. anomalies.Select(anomaly => anomaly.ToString()!)];
         broken.AddRange(cluster.Errors);
         if (_stats.Read < 2 * _stats.Acknowledged)
         {
@@ -132,7 +137,8 @@ internal sealed class ChaosRun(ChaosOptions options)
         return broken;
     }
 
-    private string Summary(ChaosCluster cluster, ChaosInjector disturber, long records, List<string> broken)
+    private string Summary(
+        ChaosCluster cluster, ChaosInjector disturber, Disruptions disruptions, long records, List<string> broken)
     {
         StringBuilder text = new();
         text.AppendLine(CultureInfo.InvariantCulture, $"seed {options.Seed}, {cluster.NowMs / 1000.0:F0} s");
@@ -149,6 +155,8 @@ internal sealed class ChaosRun(ChaosOptions options)
         text.AppendLine(CultureInfo.InvariantCulture,
             $"sent {_history.Sent.Count}, acknowledged {_stats.Acknowledged}, without an answer {unknown}; "
             + $"{records} records are there, {_stats.Read} were given to two groups");
+        text.AppendLine(CultureInfo.InvariantCulture, $"acknowledged records that are lost: {_lostCount}");
+        disruptions.Describe(text, disturber.Struck);
         text.AppendLine(CultureInfo.InvariantCulture, $"errors that clients saw: {_stats.Errors.Count}");
         foreach (string error in _stats.Errors.Take(MaxShown))
         {

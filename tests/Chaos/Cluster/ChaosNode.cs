@@ -5,10 +5,8 @@ namespace KRaftSharp.Chaos.Cluster;
 /// <summary>One node of the cluster: a process with a disk of its own.</summary>
 internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options)
 {
-    private const string DiskSize = "size=768m";
     private Process? _process;
     private int _starts;
-    private bool _isMounted;
 
     public int Id => id;
 
@@ -18,8 +16,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
 
     public string AdminUrl => $"http://{place.AddressOf(id)}:{place.AdminPortOf(id)}";
 
-    /// <summary>False if no small file system could be mounted. The disk cannot be filled then.</summary>
-    public bool HasOwnDisk => _isMounted;
+    public NodeDisk Disk => field ??= new NodeDisk(Directory);
 
     public string LogFile => Path.Combine(options.Report, $"node-{id}.log");
 
@@ -29,14 +26,11 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
 
     private string ConfigFile => Path.Combine(options.Data, $"{id}.properties");
 
-    private string Ballast => Path.Combine(Directory, "ballast");
-
     /// <summary>Writes its files and formats its disk.</summary>
     /// <param name="token">The token of the admin endpoint.</param>
     public void Prepare(int count, string clusterId, string token)
     {
-        System.IO.Directory.CreateDirectory(Directory);
-        _isMounted = Shell.Try("mount", "-t", "tmpfs", "-o", DiskSize, "none", Directory);
+        Disk.Mount();
         string voters = string.Join(',', Enumerable.Range(1, count).Select(
             voter => $"{voter}@{place.AddressOf(voter)}:{place.ControllerPortOf(voter)}"));
         string host = place.AddressOf(id);
@@ -86,11 +80,6 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
         return _process is null || _process.WaitForExit(limit);
     }
 
-    public void FillDisk() =>
-        Shell.Try("sh", "-c", $"dd if=/dev/zero of='{Ballast}' bs=1M >/dev/null 2>&1; test -s '{Ballast}'");
-
-    public void FreeDisk() => File.Delete(Ballast);
-
     /// <summary>Cuts the newest non-empty segment in half. The node must be stopped.</summary>
     public long CutLog(string partition)
     {
@@ -110,6 +99,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
 
     public void Remove(bool keepsData)
     {
+        Disk.Thaw(); // a process that waits for a frozen disk cannot be killed
         if (IsRunning)
         {
             Continue();
@@ -117,9 +107,9 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
             _process!.WaitForExit();
         }
 
-        if (_isMounted && !keepsData)
+        if (!keepsData)
         {
-            Shell.Try("umount", Directory);
+            Disk.Unmount();
         }
     }
 

@@ -15,8 +15,11 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
     /// <summary>Returns the reason why a fault is unsupported, or null if it is supported.</summary>
     public string? UnsupportedReason(FaultKind kind) => kind switch
     {
-        FaultKind.DiskFull when cluster.Nodes.Any(node => !node.HasOwnDisk) =>
+        _ when options.Faults is { } chosen && !chosen.Contains(kind) => "not in --faults",
+        FaultKind.DiskFull when cluster.Nodes.Any(node => !node.Disk.IsMounted) =>
             "no small file system can be mounted here",
+        FaultKind.DiskStall or FaultKind.DiskStallAll when cluster.Nodes.Any(node => !node.Disk.CanFreeze) =>
+            "needs mkfs.ext4, fsfreeze and a loop device",
         FaultKind.ClockJump when !cluster.HasTimeNamespaces => "time namespaces are not permitted here",
         _ => Network(kind) is { } fault ? cluster.Place.UnsupportedReason(fault) : null,
     };
@@ -24,6 +27,11 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
     public async Task RunAsync(TimeSpan time, CancellationToken cancellation)
     {
         FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(kind => UnsupportedReason(kind) is null)];
+        if (kinds.Length == 0)
+        {
+            throw new InvalidOperationException("none of the faults can be injected here; most need root");
+        }
+
         // First each kind once in seeded order, then at random.
         Queue<FaultKind> next = new(kinds.OrderBy(_ => _random.Next()));
         long endMs = cluster.NowMs + (long)time.TotalMilliseconds;
@@ -32,7 +40,7 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
             FaultKind kind = next.TryDequeue(out FaultKind first) ? first : kinds[_random.Next(kinds.Length)];
             int node = 1 + _random.Next(cluster.Nodes.Count);
             Task struck = StrikeAsync(kind, node, cancellation);
-            if (kind != FaultKind.KillAll && _random.Next(4) == 0)
+            if (!IsOfAllNodes(kind) && kinds.Contains(FaultKind.Kill) && _random.Next(4) == 0)
             {
                 await Task.Delay(_random.Next(200, 1500), cancellation);
                 await Task.WhenAll(struck, StrikeAsync(FaultKind.Kill, 1 + (node % cluster.Nodes.Count), cancellation));
@@ -67,7 +75,8 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
             ? 1 + (id % cluster.Nodes.Count)
             : 0;
         long fromMs = cluster.NowMs;
-        say($"{kind} of node {id}{(peer == 0 ? "" : $" and node {peer}")}");
+        FaultRecord record = new(kind, IsOfAllNodes(kind) ? 0 : id, peer, fromMs, fromMs);
+        say(record.What);
         switch (kind)
         {
             case FaultKind.Kill:
@@ -94,6 +103,9 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
             case FaultKind.DiskFull:
                 await FillAsync(node, cancellation);
                 break;
+            case FaultKind.DiskStall or FaultKind.DiskStallAll:
+                await StallAsync(kind == FaultKind.DiskStall ? [node] : [.. cluster.Nodes], cancellation);
+                break;
             default:
                 NetworkFault fault = Network(kind)!.Value;
                 cluster.Place.Disturb(fault, id, peer);
@@ -102,7 +114,7 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
                 break;
         }
 
-        _struck.Add(new FaultRecord(kind, kind == FaultKind.KillAll ? 0 : id, peer, fromMs, cluster.NowMs));
+        _struck.Add(record with { ToMs = cluster.NowMs });
     }
 
     private async Task RestartAsync(ChaosNode node, long clockAheadSeconds)
@@ -118,13 +130,28 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
 
     private async Task FillAsync(ChaosNode node, CancellationToken cancellation)
     {
-        await Task.Run(node.FillDisk, cancellation);
+        await Task.Run(node.Disk.Fill, cancellation);
         await PauseAsync(3000, 8000, cancellation);
-        node.FreeDisk();
+        node.Disk.Free();
         // As in Kafka, a node stops when its only disk fails. Restart it as a supervisor would.
         node.Kill();
         node.Start();
     }
+
+    private async Task StallAsync(List<ChaosNode> nodes, CancellationToken cancellation)
+    {
+        try
+        {
+            nodes.ForEach(node => node.Disk.Freeze());
+            await PauseAsync(8000, 20_000, cancellation);
+        }
+        finally
+        {
+            nodes.ForEach(node => node.Disk.Thaw());
+        }
+    }
+
+    private static bool IsOfAllNodes(FaultKind kind) => kind is FaultKind.KillAll or FaultKind.DiskStallAll;
 
     private Task PauseAsync(int minMs, int maxMs, CancellationToken cancellation) =>
         Task.Delay(_random.Next(minMs, maxMs), cancellation);

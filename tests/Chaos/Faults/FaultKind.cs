@@ -30,6 +30,12 @@ internal enum FaultKind
     /// <summary>A node's disk is filled to the last byte, and freed later.</summary>
     DiskFull,
 
+    /// <summary>All writes of a node hang, because its file system is frozen.</summary>
+    DiskStall,
+
+    /// <summary>The writes of all nodes hang at once.</summary>
+    DiskStallAll,
+
     /// <summary>A node is restarted with a monotonic clock that is days ahead (a time namespace).</summary>
     ClockJump,
 }

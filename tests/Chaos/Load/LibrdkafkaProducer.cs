@@ -62,7 +62,7 @@ internal sealed class LibrdkafkaProducer(
                 }
 
                 sent.Acknowledge(report.Offset.Value);
-                stats.OnAcknowledged(Stopwatch.GetElapsedTime(from).TotalMilliseconds);
+                stats.OnAcknowledged(report.Partition.Value, Stopwatch.GetElapsedTime(from).TotalMilliseconds);
             });
         }
         catch (KafkaException error)

@@ -17,8 +17,12 @@ internal sealed class LoadStats
     /// <summary>The send, poll and commit errors that reached the application.</summary>
     public IReadOnlyCollection<string> Errors => _errors;
 
-    public void OnAcknowledged(double latencyMs)
+    /// <summary>Called with the partition of each acknowledged record.</summary>
+    public Action<int>? Written { get; set; }
+
+    public void OnAcknowledged(int partition, double latencyMs)
     {
+        Written?.Invoke(partition);
         Interlocked.Increment(ref _acknowledged);
         _latencies.Enqueue(latencyMs);
     }

@@ -60,7 +60,7 @@ internal sealed class OwnProducer(
                 Value = Encoding.UTF8.GetBytes(value),
             });
             sent.Acknowledge(written.Offset);
-            stats.OnAcknowledged(Stopwatch.GetElapsedTime(from).TotalMilliseconds);
+            stats.OnAcknowledged(partition, Stopwatch.GetElapsedTime(from).TotalMilliseconds);
         }
         catch (KafkaException error)
         {

@@ -7,7 +7,7 @@ using KRaftSharp.Client.Metadata;
 namespace KRaftSharp.Chaos.Report;
 
 /// <summary>Samples the cluster twice a second, through the admin endpoint and a Metadata request.</summary>
-internal sealed class Sampler(ChaosCluster cluster, string topic, LoadStats stats)
+internal sealed class Sampler(ChaosCluster cluster, string topic, LoadStats stats, Disruptions disruptions)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(1500);
@@ -68,6 +68,10 @@ internal sealed class Sampler(ChaosCluster cluster, string topic, LoadStats stat
                 {
                     TopicView view = await admin.Topics.DescribeAsync(topic, stop);
                     Volatile.Write(ref _isr, view.Partitions.Sum(partition => partition.Isr.Count));
+                    foreach (var partition in view.Partitions)
+                    {
+                        disruptions.OnLeaderEpoch(partition.Index, partition.LeaderEpoch);
+                    }
                 }
                 catch (KafkaException)
                 {

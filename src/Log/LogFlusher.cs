@@ -80,17 +80,10 @@ internal sealed class LogFlusher(LogState log)
 
             long start = log.OpenOptions.Time.GetTimestamp();
             await FlushFilesAsync(work.Segments);
-            work.Aborted?.ForEach(index => log.Segments.WriteAborted(index.Segment, index.Bytes));
-
-            if (work.Epochs is { } epochs && !log.IsClosed)
+            if (work.Aborted is not null || work.Epochs is not null || work.IsDirectoryDirty)
             {
-                log.OpenOptions.Storage.WriteAtomically(
-                    SegmentFiles.Path(log.Directory, SegmentFiles.LeaderEpochCheckpoint), epochs);
-            }
-
-            if (work.IsDirectoryDirty && !log.IsClosed)
-            {
-                SyncNames(log.Directory, work.IsIdentityDirty);
+                // Without a dirty segment, this is still the thread of the append.
+                await FlushSmallFilesAsync(work);
             }
 
             log.Recovery.Advance(work.EndOffset, work.Truncations);
@@ -106,6 +99,21 @@ internal sealed class LogFlusher(LogState log)
             work.Segments?.ForEach(static segment => segment.Dispose());
         }
     }
+
+    private Task FlushSmallFilesAsync(FlushWork work) => log.OpenOptions.Storage.RunFlushesAsync(() =>
+    {
+        work.Aborted?.ForEach(index => log.Segments.WriteAborted(index.Segment, index.Bytes));
+        if (work.Epochs is { } epochs && !log.IsClosed)
+        {
+            log.OpenOptions.Storage.WriteAtomically(
+                SegmentFiles.Path(log.Directory, SegmentFiles.LeaderEpochCheckpoint), epochs);
+        }
+
+        if (work.IsDirectoryDirty && !log.IsClosed)
+        {
+            SyncNames(log.Directory, work.IsIdentityDirty);
+        }
+    });
 
     private void RecordFlush(long start)
     {

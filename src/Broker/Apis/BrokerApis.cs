@@ -6,6 +6,7 @@ using KRaftSharp.Broker.Handlers;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions;
 using KRaftSharp.Broker.Telemetry;
@@ -116,14 +117,14 @@ internal sealed class BrokerApis(NodeApiServices node, ReplicaManager replicas, 
 
     public void AddTransactions(
         TransactionCoordinator coordinator, ProducerIdSource ids, PartitionVerifier verifier, MarkerWriter writer,
-        GroupCoordinator groups) => Table
+        GroupCoordinator groups, DiskMonitor stalls) => Table
         .Add(ApiKey.InitProducerId, new InitProducerIdHandler(ids, coordinator))
         .Add(ApiKey.AddPartitionsToTxn, new AddPartitionsToTxnHandler(coordinator, node.Image))
         .Add(ApiKey.AddOffsetsToTxn, new AddOffsetsToTxnHandler(
             coordinator, node.Image, node.Config.GetInt("offsets.topic.num.partitions")))
         .Add(ApiKey.TxnOffsetCommit, new TxnOffsetCommitHandler(groups, verifier, node.Image))
         .Add(ApiKey.EndTxn, new EndTxnHandler(coordinator))
-        .Add(ApiKey.WriteTxnMarkers, new WriteTxnMarkersHandler(writer))
+        .Add(ApiKey.WriteTxnMarkers, new WriteCheckHandler(stalls, new WriteTxnMarkersHandler(writer)))
         .Add(ApiKey.DescribeProducers, new DescribeProducersHandler(replicas))
         .Add(ApiKey.DescribeTransactions, new DescribeTransactionsHandler(coordinator))
         .Add(ApiKey.ListTransactions, new ListTransactionsHandler(coordinator, node.Time));

@@ -50,7 +50,7 @@ internal sealed class DescribeProducersHandler(ReplicaManager replicas) : IReque
         }
 
         TaskCompletionSource<IReadOnlyList<ProducerView>> read = new();
-        partition.Post(() => read.SetResult(partition.Log.Producers.Active));
+        partition.Inspect(() => read.SetResult(partition.Log.Producers.Active));
         foreach (ProducerView producer in await read.Task)
         {
             response.ActiveProducers.Add(new DescribeProducersResponse.ProducerState

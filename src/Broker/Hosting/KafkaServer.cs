@@ -22,7 +22,6 @@ public sealed class KafkaServer : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly AdminPart _admin;
     private readonly ServerServices _services;
-    private readonly SocketWatch _watch;
 
     /// <param name="onFatalError">Called at most once, with a fatal error.</param>
     /// <param name="levels">The run-time levels of <paramref name="loggers"/>, if they can be changed.</param>
@@ -40,7 +39,6 @@ public sealed class KafkaServer : IAsyncDisposable
     {
         _services = services;
         TimeProvider time = services.Time;
-        _watch = new SocketWatch(time);
         _logger = loggers.CreateLogger("kraftsharp.server");
         Security = new NodeSecurity(
             config, () => Node!.Authorizer.LoginImage, Environment.GetEnvironmentVariable("KAFKA_OPTS"), time, _logger);
@@ -50,8 +48,8 @@ public sealed class KafkaServer : IAsyncDisposable
         }
 
         AdminOptions admin = AdminOptions.From(config);
-        ITransport transport = NewTransport(Security.ToBrokers, watch: null);
-        _monitor = new StartMonitor(config, NewTransport(Security.ToControllers, _watch), _logger)
+        ITransport transport = NewTransport(Security.ToBrokers);
+        _monitor = new StartMonitor(config, NewTransport(Security.ToControllers), _logger)
         {
             Image = () => Node!.Image,
         };
@@ -85,11 +83,10 @@ public sealed class KafkaServer : IAsyncDisposable
         Logins = new UserLogins(Node, Security, time, _logger);
         _admin = new AdminPart(admin, Node, transport, _monitor, loggers, _listeners, Logins);
 
-        ITransport NewTransport(IPeerSecurity? security, SocketWatch? watch) => services.Transport(
+        ITransport NewTransport(IPeerSecurity? security) => services.Transport(
             new SocketTransport($"node-{config.NodeId}", time, loggers.CreateLogger("kraftsharp.transport"))
             {
                 Security = security,
-                Watch = watch,
                 SetupTimeouts = new(
                     config.GetLong("socket.connection.setup.timeout.ms"),
                     config.GetLong("socket.connection.setup.timeout.max.ms")),
@@ -186,7 +183,6 @@ public sealed class KafkaServer : IAsyncDisposable
             _services.Time, _logger)
         {
             WrapStream = _services.Connection,
-            Watch = kind == ListenerKind.Controller ? _watch : null,
             Scheduler = NodeScheduler.Create(
                 _services.Time, () => Node.Image.Topics.ById.Values.Sum(static topic => 1 + topic.Partitions.Count)),
         };

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Network;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
 using Microsoft.Extensions.Logging;
@@ -13,7 +14,6 @@ public static class ServerRun
     private const int Failed = 1;
     private const int Faulted = 70;
     private const int MinThreads = 16;
-    private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 
     // The default encoding of a StreamWriter throws on a lone surrogate.
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
@@ -21,16 +21,14 @@ public static class ServerRun
     /// <summary>Returns the process's exit code.</summary>
     public static async Task<int> RunAsync(NodeConfig config, LogLevel level, bool usesBothLoopbacks = false)
     {
-        // Handle small requests on the socket thread, to save a thread wake-up. NodeScheduler moves longer work away.
-        // An epoll loop of our own, with one thread and fetches at the end of its turns, saved no CPU time.
-        Environment.SetEnvironmentVariable(
-            InlineCompletions, Environment.GetEnvironmentVariable(InlineCompletions) ?? "1");
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
         RaiseMinThreads(MinThreads);
+        using ThreadWatch threads = new();
         TextWriter output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Utf8));
         LogLevels levels = new(level);
         using LineLoggerFactory loggers = new(output, levels, TimeProvider.System);
         ILogger logger = loggers.CreateLogger("kraftsharp.server");
+        HostingLogMessages.SocketThreads(logger, threads.IsInline);
         ServiceNotifier service = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
         TaskCompletionSource<string> stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);

@@ -18,4 +18,7 @@ internal sealed record LivenessServices(
     /// <summary>Receives the last time at which enough voters had responded to keep this node from being replaced,
     /// or null if they cannot replace it early; and the silence timeout. Must not block.</summary>
     public required Action<long?, int> OnContact { get; init; }
+
+    /// <summary>Receives the sender of each pulse that leads the quorum. Must not block.</summary>
+    public Action<LeaderAndEpoch>? OnLeader { get; init; }
 }

@@ -164,6 +164,11 @@ internal sealed class SilenceDetector : IDisposable
             return;
         }
 
+        if (pulse.LeaderEpoch >= 0)
+        {
+            _services.OnLeader?.Invoke(new LeaderAndEpoch(pulse.NodeId, pulse.LeaderEpoch));
+        }
+
         _links.GetValueOrDefault(pulse.NodeId)?.Resume();
         long silenceMs = _table.Add(pulse, _services.Time.MonotonicMs(), connectionId);
         if (silenceMs > Math.Max(pulse.TimeoutMs, _timeout.CurrentMs) / 2)

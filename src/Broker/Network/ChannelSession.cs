@@ -93,7 +93,7 @@ internal sealed class ChannelSession(
             using Socket socket = _socket = await dialer.DialAsync(setup, _closing.Token);
             using CancellationTokenRegistration abort = _closing.Token.Register(socket.Dispose);
             socket.Blocking = false;
-            _plain = new SocketStream(socket, channel.Watch);
+            _plain = new SocketStream(socket);
             _versions = channel.Security is { } security ? await LogInAsync(security) : await NegotiateAsync();
             channel.OnWritable(this, isNew: true);
             while (true)

@@ -15,6 +15,6 @@ public interface IResponseSink
     /// <see cref="RequestPipeline.Resume"/> when that ends.</summary>
     bool IsCongested => false;
 
-    /// <summary>Closes the connection, for example after a malformed or unsupported request.</summary>
+    /// <summary>Closes the connection, for example after a malformed or unsupported request. Any thread.</summary>
     void CloseConnection();
 }

@@ -11,9 +11,6 @@ internal sealed record ListenerServices(
     /// <summary>Wraps the stream of every connection.</summary>
     public Func<IConnectionStream, IConnectionStream> WrapStream { get; init; } = static stream => stream;
 
-    /// <summary>Null for the listeners of a broker.</summary>
-    public SocketWatch? Watch { get; init; }
-
     public NodeScheduler Scheduler { get; init; } = NodeScheduler.Create(Time, static () => 0);
 
     public long NextConnectionId() => Interlocked.Increment(ref _lastConnectionId);

@@ -43,8 +43,6 @@ internal sealed class PeerSocketChannel : IRpcChannel
 
     public IPeerSecurity? Security { get; init; }
 
-    public SocketWatch? Watch { get; init; }
-
     public required ChannelSetup Setup { private get; init; }
 
     public required Func<PeerSocketChannel, SetupProgress, IChannelSession> NewSession { private get; init; }

@@ -22,6 +22,7 @@ public sealed class RequestPipeline
     private readonly PipelineThrottle _throttle;
     private FairQueue.Member? _member;
     private ReceivedFrame? _next;
+    private volatile PendingRequest? _oldest;
     private Lane? _scheduledLane;
     private long _turnCost;
     private bool _lastResponseWasLarge;
@@ -41,6 +42,7 @@ public sealed class RequestPipeline
         Connection = connection;
         _strand = new Strand { OnFatalError = processor.OnFatalError };
         _throttle = new PipelineThrottle(processor.Clock, () => _strand.Post(OnThrottleDue));
+        processor.Pipelines.Add(this);
     }
 
     public ConnectionContext Connection { get; }
@@ -60,6 +62,12 @@ public sealed class RequestPipeline
 
     /// <summary>True while the client is throttled: no request starts and reads must pause. Thread-safe.</summary>
     public bool IsThrottled => _throttle.IsThrottled;
+
+    /// <summary>The first request that has started and is not answered. Thread-safe.</summary>
+    internal PendingRequest? Oldest => _oldest;
+
+    /// <inheritdoc cref="Strand.RunningCallback"/>
+    internal int? RunningCallback => _strand.RunningCallback;
 
     /// <summary>Queues one frame, given without its length prefix.</summary>
     /// <param name="frame">Valid until <paramref name="owner"/> is disposed.</param>
@@ -90,6 +98,9 @@ public sealed class RequestPipeline
         _hasInputEnded = true;
         Pump();
     });
+
+    /// <summary>Closes the connection without its strand, which may be blocked. Any thread.</summary>
+    internal void Abort() => _sink.CloseConnection();
 
     internal void Post(Action callback) => _strand.Post(callback);
 
@@ -235,6 +246,7 @@ public sealed class RequestPipeline
             ReceivedAt = frame.ReceivedAt,
         };
         _inFlight.Enqueue(request);
+        _oldest ??= request;
         context.Hold(frame.Owner);
         _next = null;
         _turnCost += cost.Bytes;
@@ -327,6 +339,7 @@ public sealed class RequestPipeline
         while (!_isClosed && _inFlight.TryPeek(out PendingRequest? first) && first.IsDone)
         {
             _inFlight.Dequeue();
+            _oldest = _inFlight.TryPeek(out PendingRequest? second) ? second : null;
             Interlocked.Add(ref _backlogBytes, -first.FrameBytes);
             first.Context.ReleaseCharge();
             _needsFlush = true; // also without a response: the sink may be waiting for the backlog to shrink
@@ -352,6 +365,7 @@ public sealed class RequestPipeline
     private void OnClosed()
     {
         _isClosed = true;
+        _processor.Pipelines.Remove(this);
         _throttle.Dispose();
         while (_inFlight.TryDequeue(out PendingRequest? request))
         {

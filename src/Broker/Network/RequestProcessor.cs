@@ -19,6 +19,8 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
 
     internal TimeProvider Clock => time;
 
+    internal OpenPipelines Pipelines { get; } = new();
+
     /// <summary>Calls the handlers. Must be set before the first request.</summary>
     internal RequestInterceptor Intercept { get; set; } =
         static (context, request, handler) => handler.HandleAsync(context, request);

@@ -172,7 +172,7 @@ internal sealed class SocketListener : IAsyncDisposable
             ClientPort = port,
             Protocol = _logins?.Security.Protocol ?? ListenerProtocol.Plaintext,
         };
-        IConnectionStream stream = _services.WrapStream(new SocketStream(socket, _services.Watch));
+        IConnectionStream stream = _services.WrapStream(new SocketStream(socket));
         SocketConnection connection = new(stream, _listener.Processor, context, _services, _logins);
         _connections[context.Id] = (connection, Task.CompletedTask);
         Task run = RunAsync(connection, address);

@@ -6,14 +6,12 @@ namespace KRaftSharp.Broker.Network;
 
 /// <summary>A plain TCP stream. Copies small segments into one send, gathers large ones, and uses sendfile for
 /// files.</summary>
-internal sealed class SocketStream(Socket socket, SocketWatch? watch = null) : IConnectionStream
+internal sealed class SocketStream(Socket socket) : IConnectionStream
 {
     private const int CopiedBytes = 32 * 1024;
 
-    private readonly WatchedSocket? _watched = watch?.Add(socket);
-
     public ValueTask<int> ReceiveAsync(Memory<byte> buffer) =>
-        _watched?.ReceiveAsync(buffer) ?? socket.ReceiveAsync(buffer, SocketFlags.None, CancellationToken.None);
+        socket.ReceiveAsync(buffer, SocketFlags.None, CancellationToken.None);
 
     public ValueTask SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> segments)
     {

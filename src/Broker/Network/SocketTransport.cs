@@ -15,9 +15,6 @@ public sealed class SocketTransport(string clientId, TimeProvider time, ILogger 
     /// <summary>Null for plaintext.</summary>
     internal IPeerSecurity? Security { get; init; }
 
-    /// <summary>Null for connections to brokers.</summary>
-    internal SocketWatch? Watch { get; init; }
-
     internal SetupTimeouts SetupTimeouts { get; init; } = SetupTimeouts.Default;
 
     /// <summary>Replaces the sockets, in the simulator.</summary>
@@ -39,7 +36,6 @@ public sealed class SocketTransport(string clientId, TimeProvider time, ILogger 
         return new PeerSocketChannel(target, purpose, clientId, time, logger)
         {
             Security = Security,
-            Watch = Watch,
             Setup = new ChannelSetup(target, SetupTimeouts, reports, time, logger),
             NewSession = NewSession ?? ((channel, setup) => new ChannelSession(channel, dialer, setup, clientId, time)),
             Defer = Defer,

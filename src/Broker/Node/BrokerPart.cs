@@ -32,6 +32,7 @@ internal sealed class BrokerPart
     private readonly SharePart _shares;
     private readonly TelemetryPart _telemetry;
     private readonly ClientQuotas _quotas;
+    private readonly StallPart _stalls;
 
     public BrokerPart(NodeCore core, NodeStorage storage)
     {
@@ -71,6 +72,7 @@ internal sealed class BrokerPart
         _shares = new SharePart(core, _replicas, _groups.Coordinator, _internalTopics, _forwarding);
         _telemetry = new TelemetryPart(core);
         _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
+        _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
         Processor = new RequestProcessor(NewTable(), environment.Time, core.RequestLogger)
         {
             OnFatalError = environment.OnFatalError,
@@ -138,6 +140,7 @@ internal sealed class BrokerPart
 
         long epoch = _lifecycle.Epoch;
         _lifecycle.Dispose();
+        _stalls.Dispose();
         _shares.Dispose();
         _directories.Dispose();
         _groups.Shutdown();
@@ -161,7 +164,7 @@ internal sealed class BrokerPart
         apis.AddTelemetry(_telemetry.Telemetry);
         _groups.AddTo(apis, _shares.ClearGroupAsync);
         _shares.AddTo(apis);
-        _transactions.AddTo(apis);
+        _transactions.AddTo(apis, _stalls.Monitor);
         return apis.Table;
     }
 

@@ -47,7 +47,7 @@ public sealed class KafkaNode
         RaftDriver quorum = new(
             NodeOptionsFactory.Raft(config, properties), environment.Storage,
             _storage.MetadataDirectory, RaftTraffic, environment.Time, environment.Random.Fork(),
-            environment.Loggers.CreateLogger("kraftsharp.raft"))
+            environment.Loggers.CreateLogger("kraftsharp.raft"), environment.Offload)
         {
             Faulted = environment.OnFatalError,
         };
@@ -158,9 +158,7 @@ public sealed class KafkaNode
         _core.Quorum.Register(_core.Loader);
         _core.Quorum.Register(new LeaderWatcher(leader =>
         {
-            _userChannel.ControllerChanged();
-            _controller?.ControllerChanged();
-            _broker?.ControllerChanged();
+            ControllerChanged();
             if (leader.LeaderId is not null)
             {
                 hasLeader.TrySetResult();
@@ -202,6 +200,13 @@ public sealed class KafkaNode
         _broker?.IsRegisteredIn(image) == true || _controller?.IsRegisteredIn(image) == true
         || (_controller?.Controller.IsActive == true && image.Provenance.Epoch == Quorum.Leader.Epoch);
 
+    private void ControllerChanged()
+    {
+        _userChannel.ControllerChanged();
+        _controller?.ControllerChanged();
+        _broker?.ControllerChanged();
+    }
+
     private SilenceDetector NewSilenceDetector(int timeoutMs, RaftDriver quorum)
     {
         NodeEnvironment environment = _connections.Track(_core.Environment);
@@ -220,6 +225,13 @@ public sealed class KafkaNode
                 quorum.OnRunning(nodes);
             },
             OnContact = (contactMs, silenceMs) => Replicas?.RenewLease(contactMs, silenceMs),
+            OnLeader = leader =>
+            {
+                if (quorum.IsBusy && _core.Controllers.Report(leader))
+                {
+                    (environment.Offload ?? (work => work()))(ControllerChanged);
+                }
+            },
         };
         return new SilenceDetector(timeoutMs, ClusterId, services, environment.OnFatalError);
     }

@@ -16,8 +16,10 @@ internal sealed record NodeCore(
     NodeEnvironment Environment, NodeConfig Config, string ClusterId, IQuorum Quorum, MetadataLoader Loader,
     ILogger Logger, Authorizer Authorizer)
 {
+    public ControllerLocator Controllers { get; } = new(Quorum);
+
     /// <summary>The endpoint of the active controller, or null if it is unknown.</summary>
-    public PeerEndpoint? ActiveController => Quorum.LeaderEndpoint;
+    public PeerEndpoint? ActiveController => Controllers.Endpoint;
 
     /// <summary>The logger for request handling.</summary>
     public ILogger RequestLogger => Environment.Loggers.CreateLogger("kraftsharp.requests");

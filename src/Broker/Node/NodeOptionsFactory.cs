@@ -19,6 +19,7 @@ internal static class NodeOptionsFactory
         Voters = VoterSet.FromEndpoints(config.Voters),
         BootstrapServers = config.BootstrapServers,
         OwnListeners = config.IsController ? ControllerListeners(config) : [],
+        IsBrokerOnly = !config.IsController,
         AutoJoin = config.GetBool("controller.quorum.auto.join.enable"),
         ControllerListenerName = config.ControllerListenerNames[0],
         ElectionTimeoutMs = config.GetInt("controller.quorum.election.timeout.ms"),

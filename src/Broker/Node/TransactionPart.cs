@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Topics;
+using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -79,7 +80,8 @@ internal sealed class TransactionPart : IDisposable
 
     public PartitionVerifier Verifier { get; }
 
-    public void AddTo(BrokerApis apis) => apis.AddTransactions(Coordinator, _ids, Verifier, _writer, _groups);
+    public void AddTo(BrokerApis apis, DiskMonitor stalls) =>
+        apis.AddTransactions(Coordinator, _ids, Verifier, _writer, _groups, stalls);
 
     public void Dispose()
     {

@@ -57,7 +57,7 @@ internal sealed class PartitionVerifier(
         Partition partition, long producerId, short epoch, int firstSequence, bool adds)
     {
         TaskCompletionSource<long?> started = new();
-        partition.Post(() => started.SetResult(
+        partition.Inspect(() => started.SetResult(
             partition.Log.StartVerification(producerId, epoch, firstSequence, adds)));
         return started.Task;
     }

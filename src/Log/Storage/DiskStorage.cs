@@ -159,6 +159,8 @@ public sealed class DiskStorage : IStorage
         }
     }
 
+    public Task RunFlushesAsync(Action flushes) => Task.Run(flushes);
+
     public IDisposable LockDirectory(string directory) =>
         Guard(directory, () => new DirectoryLock($"{directory}/{LockFile}"));
 

@@ -47,6 +47,13 @@ public interface IStorage
     /// survives a process crash but not a power loss.</param>
     void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true);
 
+    /// <summary>Runs calls that flush, apart from the calling thread where they could block it.</summary>
+    Task RunFlushesAsync(Action flushes)
+    {
+        flushes();
+        return Task.CompletedTask;
+    }
+
     /// <summary>Locks a directory through its <c>.lock</c> file until the result is disposed.</summary>
     IDisposable LockDirectory(string directory);
 }

@@ -18,6 +18,8 @@ public sealed class Strand
     // Created on first contention: a node has several strands per partition, and most are never contended.
     private ConcurrentQueue<WorkItem>? _queue;
     private int _pending;
+    private int _pendingFlushes;
+    private int _started;
 
     /// <summary>Receives unhandled exceptions of callbacks. The strand then continues with the next callback.</summary>
     public Action<Exception>? OnFatalError { get; init; }
@@ -28,6 +30,10 @@ public sealed class Strand
 
     /// <summary>True while some thread runs this strand's callbacks.</summary>
     public bool IsBusy => Volatile.Read(ref _pending) != 0;
+
+    /// <summary>The number of the callback that is running, or null. It stays the same while a callback is blocked.
+    /// </summary>
+    public int? RunningCallback => IsBusy ? Volatile.Read(ref _started) : null;
 
     /// <summary>Makes the current thread pass every strand that stays busy to <paramref name="handOver"/>, which
     /// continues it on another thread. Other threads run a strand until it is idle.</summary>
@@ -42,25 +48,25 @@ public sealed class Strand
     /// <summary>As <see cref="Post(Action)"/>, without a closure.</summary>
     public void Post(Action<object?, object?> callback, object? first, object? second)
     {
-        if (Dispatcher is null && TryRun(callback, first, second))
+        if (Dispatcher is not null || !TryRun(callback, first, second))
         {
-            return;
+            Enqueue(new WorkItem(callback, first, second));
         }
+    }
 
-        Queue().Enqueue(new WorkItem(callback, first, second));
-        if (Interlocked.Increment(ref _pending) != 1)
-        {
-            return;
-        }
-
-        if (Dispatcher is { } dispatcher)
-        {
-            dispatcher(Drain);
-        }
-        else
-        {
-            Drain();
-        }
+    /// <summary>Posts a callback that may wait for a flush. A thread whose turns are limited never runs it, but passes
+    /// the strand on.</summary>
+    public void PostFlushing(Action callback)
+    {
+        Interlocked.Increment(ref _pendingFlushes);
+        Enqueue(new WorkItem(
+            static (strand, callback) =>
+            {
+                Interlocked.Decrement(ref ((Strand)strand!)._pendingFlushes);
+                ((Action)callback!)();
+            },
+            this,
+            callback));
     }
 
     /// <summary>Runs <paramref name="callback"/> on the current thread if the strand is idle.</summary>
@@ -94,6 +100,24 @@ public sealed class Strand
         return item;
     }
 
+    private void Enqueue(in WorkItem item)
+    {
+        Queue().Enqueue(item);
+        if (Interlocked.Increment(ref _pending) != 1)
+        {
+            return;
+        }
+
+        if (Dispatcher is { } dispatcher)
+        {
+            dispatcher(Drain);
+        }
+        else
+        {
+            Drain();
+        }
+    }
+
     private ConcurrentQueue<WorkItem> Queue() => Volatile.Read(ref _queue)
         ?? Interlocked.CompareExchange(ref _queue, new ConcurrentQueue<WorkItem>(), null) ?? _queue;
 
@@ -106,19 +130,17 @@ public sealed class Strand
         while (pending != 0)
         {
             // Run only counted items. The poster of an uncounted one may still find the strand idle and run it.
-            for (int done = 1; done <= pending; done++)
+            for (int done = 0; done < pending; done++)
             {
-                Run(Take(queue));
-                if (++all % TurnLength == 0 && HandOver.Value is { } handOver)
+                // The other duties of this thread must wait neither for a flush nor for others that keep posting.
+                if ((all++ == TurnLength || Volatile.Read(ref _pendingFlushes) > 0) && HandOver.Value is { } handOver)
                 {
-                    // Others keep this strand busy; the other duties of this thread must not wait for them.
-                    if (Interlocked.Add(ref _pending, -done) != 0)
-                    {
-                        handOver(Drain);
-                    }
-
+                    Interlocked.Add(ref _pending, -done);
+                    handOver(Drain);
                     return;
                 }
+
+                Run(Take(queue));
             }
 
             pending = Interlocked.Add(ref _pending, -pending);
@@ -127,6 +149,7 @@ public sealed class Strand
 
     private void Run(in WorkItem item)
     {
+        _started++;
         try
         {
             item.Callback(item.First, item.Second);

@@ -37,6 +37,10 @@ internal static class OwnConfigTable
             ConfigImportance.Medium,
             "The time after which a node that a majority of the controllers no longer hears is replaced. Disabled by "
             + "0, and by setting broker.session.timeout.ms or controller.quorum.fetch.timeout.ms."),
+        new(OwnConfigs.DiskStallTimeout, ConfigType.Int, "5000", new ConfigValidator.Range(0, null),
+            ConfigImportance.Medium,
+            "The time after which a replica whose write hangs leaves its partition to replicas that can write. "
+            + "Disabled by 0."),
         new(OwnConfigs.RegistryListeners, ConfigType.List, "", null, ConfigImportance.Medium,
             "Addresses of the schema registry, as comma-separated http://host:port or https://host:port."),
         new(OwnConfigs.RegistryOptionalListeners, ConfigType.List, "", null, ConfigImportance.Low,

@@ -18,6 +18,7 @@ public static class OwnConfigs
     public const string AuthenticationTimeout = "kraftsharp.authentication.timeout.ms";
     public const string AuthenticationMaxPending = "kraftsharp.authentication.max.pending";
     public const string SilenceTimeout = "kraftsharp.silence.timeout.ms";
+    public const string DiskStallTimeout = "kraftsharp.disk.stall.timeout.ms";
     public const string MetricsAliases = "kraftsharp.metrics.aliases";
     public const string TelemetryReceivers = "kraftsharp.client.telemetry.receivers";
     public const string OtlpEndpoint = "kraftsharp.otlp.endpoint";

@@ -9,6 +9,8 @@ namespace KRaftSharp.Quorum.Controller;
 /// <remarks>Version 2 sends broker ids only. Version 3 adds their broker epochs (KIP-903).</remarks>
 internal sealed class IsrControl(ControllerState state, ClusterControl cluster)
 {
+    private readonly HandoverControl _handovers = new(state);
+
     public ControllerDecision AlterPartition(AlterPartitionRequest request, short version)
     {
         AlterPartitionResponse response = new();
@@ -52,6 +54,18 @@ internal sealed class IsrControl(ControllerState state, ClusterControl cluster)
             return Failure(data, ErrorCode.UnknownTopicOrPartition);
         }
 
+        if (HandoverTag.Read(data.UnknownTags) is { } handover)
+        {
+            (ErrorCode refusal, VersionedRecord? decided) = _handovers.Decide(brokerId, topic, data, handover);
+            if (decided is { } handedOver)
+            {
+                records.Add(handedOver);
+                partition = partition.Merge((PartitionChangeRecord)handedOver.Record);
+            }
+
+            return refusal == ErrorCode.None ? Success(data, partition) : Failure(data, refusal);
+        }
+
         List<(int Id, long Epoch)> isr = version >= 3
             ? [.. data.NewIsrWithEpochs.Select(member => (member.BrokerId, member.BrokerEpoch))]
             : [.. data.NewIsr.Select(member => (member, -1L))];
@@ -78,7 +92,11 @@ internal sealed class IsrControl(ControllerState state, ClusterControl cluster)
             }
         }
 
-        return new AlterPartitionResponse.PartitionData
+        return Success(data, partition);
+    }
+
+    private static AlterPartitionResponse.PartitionData Success(
+        AlterPartitionRequest.PartitionData data, PartitionRegistration partition) => new()
         {
             PartitionIndex = data.PartitionIndex,
             LeaderId = partition.Leader,
@@ -87,7 +105,6 @@ internal sealed class IsrControl(ControllerState state, ClusterControl cluster)
             LeaderRecoveryState = (sbyte)partition.LeaderRecoveryState,
             PartitionEpoch = partition.PartitionEpoch,
         };
-    }
 
     private ErrorCode Check(
         int brokerId,

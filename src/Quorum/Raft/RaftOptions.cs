@@ -26,6 +26,10 @@ public sealed record RaftOptions
     /// <summary>controller.quorum.auto.join.enable: an observing controller adds itself as a voter (KIP-853).</summary>
     public bool AutoJoin { get; init; }
 
+    /// <summary>True on a node without the controller role. Its fetches never count, so they wait for no flush.
+    /// </summary>
+    public bool IsBrokerOnly { get; init; }
+
     /// <summary>The listener name that selects the endpoint in KIP-853 requests.</summary>
     public string ControllerListenerName { get; init; } = "CONTROLLER";
 

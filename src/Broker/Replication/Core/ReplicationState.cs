@@ -75,6 +75,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
         bool wasLeader = Role == PartitionRole.Leader;
         bool isNewEpoch = !wasLeader || assignment.LeaderEpoch > LeaderEpoch;
+        ForgetWithdrawn(assignment, nowMs);
         Adopt(assignment, PartitionRole.Leader);
         if (isNewEpoch)
         {
@@ -265,6 +266,21 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
             candidate <= LogEndOffset, "a high watermark is at most the log's end", candidate, LogEndOffset);
         HighWatermark = candidate;
         return true;
+    }
+
+    /// <summary>Forgets the progress of followers that the controller has taken out of the ISR although their broker
+    /// is active. Their disk hangs, and they would hold back the high watermark as replicas that are about to join.
+    /// </summary>
+    private void ForgetWithdrawn(PartitionAssignment assignment, long nowMs)
+    {
+        foreach (ReplicaProgress replica in _others)
+        {
+            if (assignment.PartitionEpoch > PartitionEpoch && _maximalIsr.Contains(replica.Id)
+                && !assignment.Isr.Contains(replica.Id) && eligibility.MayJoinIsr(replica.Id, replica.BrokerEpoch))
+            {
+                replica.Reset(nowMs, LogEndOffset, isNewLeader: true, isInSync: false);
+            }
+        }
     }
 
     private bool LacksCommitted(ReplicaProgress replica) =>

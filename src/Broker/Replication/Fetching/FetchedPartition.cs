@@ -12,6 +12,11 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
 
     public (Uuid TopicId, int Index) Key => (partition.TopicId, partition.TopicPartition.Partition);
 
+    public ReplicaFetcher? Fetcher { private get; init; }
+
+    /// <summary>True if another fetcher may have changed the log since a response arrived. Any thread.</summary>
+    public bool IsAbandoned => Fetcher?.IsDisposed == true;
+
     /// <summary>True when the leader's session has this partition with the last sent values.</summary>
     public bool IsInSession { get; set; }
 

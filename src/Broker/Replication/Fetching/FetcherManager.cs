@@ -48,6 +48,19 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
         }
     });
 
+    /// <summary>Replaces the fetcher of a leader, because it waits for a replica whose disk hangs.</summary>
+    /// <remarks>Each partition joins the new fetcher from its own strand, so those that hang stay out.</remarks>
+    public void Replace(int leaderId) => _strand.Post(() =>
+    {
+        if (_fetchers.Remove(leaderId, out ReplicaFetcher? held))
+        {
+            held.Dispose();
+            List<Partition> followed = [.. _leaders.Keys.Where(partition => _leaders[partition] == leaderId)];
+            followed.ForEach(partition => _leaders.Remove(partition));
+            followed.ForEach(static partition => partition.RefreshFetching());
+        }
+    });
+
     /// <summary>Retries unreachable leaders after a change of the broker metadata.</summary>
     public void BrokersChanged() => _strand.Post(() =>
     {

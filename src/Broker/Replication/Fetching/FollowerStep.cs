@@ -35,7 +35,7 @@ internal sealed class FollowerStep(
         {
             // The log end or the epoch may have changed while the request was in flight.
             if (state.Role == PartitionRole.Follower && state.LeaderEpoch == fetched.LeaderEpoch
-                && log.LogEndOffset == fetched.SentOffset)
+                && log.LogEndOffset == fetched.SentOffset && !fetched.IsAbandoned)
             {
                 if (HasDiverged)
                 {

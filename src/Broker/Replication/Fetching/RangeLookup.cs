@@ -89,7 +89,7 @@ internal sealed class RangeLookup(
         ReplicaView view = fetched.Partition.View;
         try
         {
-            if (!view.IsLeader && view.LeaderEpoch == fetched.LeaderEpoch)
+            if (!view.IsLeader && view.LeaderEpoch == fetched.LeaderEpoch && !fetched.IsAbandoned)
             {
                 ReplicationLogMessages.ResetToLeaderRange(
                     services.Logger, log.TopicPartition, offset, log.LogEndOffset);

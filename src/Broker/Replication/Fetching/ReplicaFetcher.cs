@@ -30,6 +30,7 @@ internal sealed class ReplicaFetcher : IDisposable
     private bool _lastRequestFailed;
     private bool _isAbandoned;
     private bool _isClosed;
+    private volatile bool _isDisposed;
 
     public ReplicaFetcher(int leaderId, FetcherServices services)
     {
@@ -47,9 +48,12 @@ internal sealed class ReplicaFetcher : IDisposable
             Timeout.InfiniteTimeSpan);
     }
 
+    /// <summary>True from the call of <see cref="Dispose"/> on, even while the strand is blocked. Any thread.</summary>
+    public bool IsDisposed => _isDisposed;
+
     public void Add(Partition partition, int leaderEpoch) => _strand.Post(() =>
     {
-        var fetched = new FetchedPartition(partition, leaderEpoch);
+        var fetched = new FetchedPartition(partition, leaderEpoch) { Fetcher = this };
         Drop(fetched.Key);
         _partitions.Add(fetched.Key, fetched);
         List(fetched);
@@ -76,13 +80,17 @@ internal sealed class ReplicaFetcher : IDisposable
         }
     });
 
-    public void Dispose() => _strand.Post(() =>
+    public void Dispose()
     {
-        _isClosed = true;
-        _partitions.Clear();
-        _retry.Dispose();
-        _channel?.Dispose();
-    });
+        _isDisposed = true;
+        _strand.Post(() =>
+        {
+            _isClosed = true;
+            _partitions.Clear();
+            _retry.Dispose();
+            _channel?.Dispose();
+        });
+    }
 
     private void Drop((Uuid, int) key)
     {

@@ -2,42 +2,54 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>Limits the concurrent flushes for flush.messages on a node. Thread-safe.</summary>
+/// <summary>Limits the concurrent flushes for flush.messages in each log directory. Thread-safe.</summary>
 /// <remarks>Concurrent flushes share the file system's journal commit, but each blocks a pool thread. The other threads
-/// stay free for requests, timers and the metadata log.</remarks>
+/// stay free for requests, timers and the metadata log. A disk that hangs takes no slot of another.</remarks>
 internal sealed class FlushSlots
 {
     public const int Count = 8;
 
     private readonly Strand _strand = new();
-    private readonly Queue<Action> _waiting = new();
-    private int _used;
+    private readonly Dictionary<string, Slots> _directories = new(StringComparer.Ordinal);
     private volatile bool _isClosed;
 
     /// <summary>True at a shutdown, when the partitions no longer own their logs.</summary>
     public bool IsClosed => _isClosed;
 
     /// <summary>Calls back when a slot is free, in order. The caller must then call <see cref="Release"/>.</summary>
-    public void Acquire(Action granted) => _strand.Post(() =>
+    public void Acquire(string directory, Action granted) => _strand.Post(() =>
     {
-        _waiting.Enqueue(granted);
-        Grant();
+        if (!_directories.TryGetValue(directory, out Slots? slots))
+        {
+            _directories.Add(directory, slots = new Slots());
+        }
+
+        slots.Waiting.Enqueue(granted);
+        slots.Grant();
     });
 
-    public void Release() => _strand.Post(() =>
+    public void Release(string directory) => _strand.Post(() =>
     {
-        _used--;
-        Grant();
+        Slots slots = _directories[directory];
+        slots.Used--;
+        slots.Grant();
     });
 
     public void Close() => _isClosed = true;
 
-    private void Grant()
+    private sealed class Slots
     {
-        if (_used < Count && _waiting.TryDequeue(out Action? granted))
+        public Queue<Action> Waiting { get; } = new();
+
+        public int Used { get; set; }
+
+        public void Grant()
         {
-            _used++;
-            granted();
+            if (Used < Count && Waiting.TryDequeue(out Action? granted))
+            {
+                Used++;
+                granted();
+            }
         }
     }
 }

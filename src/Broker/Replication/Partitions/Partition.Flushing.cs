@@ -38,12 +38,13 @@ public sealed partial class Partition
         if (isDue && !_isFlushing)
         {
             _isFlushing = true;
-            _services.Flushes.Acquire(() => _strand.Post(() => _ = FlushAsync()));
+            _services.Flushes.Acquire(LogDirectory, () => _strand.Post(() => _ = FlushAsync()));
         }
     }
 
     private async Task FlushAsync()
     {
+        _flushSteps++;
         try
         {
             if (CanFlush)
@@ -62,7 +63,8 @@ public sealed partial class Partition
         }
         finally
         {
-            _services.Flushes.Release();
+            _flushSteps++;
+            _services.Flushes.Release(LogDirectory);
         }
 
         _strand.Post(OnFlushed);

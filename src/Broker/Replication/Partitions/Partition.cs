@@ -43,7 +43,7 @@ public sealed partial class Partition
     public TopicTraffic Traffic { get; }
 
     /// <summary>The current role, epochs and ISR. Thread-safe.</summary>
-    public ReplicaView View => _view;
+    public ReplicaView View => Newest(_view);
 
     /// <summary>The high watermark; on a follower, the last one received from the leader. Thread-safe.</summary>
     public long HighWatermark => Log.HighWatermark;
@@ -71,7 +71,7 @@ public sealed partial class Partition
     });
 
     /// <summary>Stops serving the replica and fails its parked requests.</summary>
-    internal void Leave(Action afterwards) => _strand.Post(() =>
+    internal void Leave(Action afterwards) => Post(() =>
     {
         _state.Leave();
         _services.Fetchers.Unfollow(this);
@@ -103,16 +103,6 @@ public sealed partial class Partition
     /// <summary>Times out an append, which may be queued, written or already complete.</summary>
     internal void Expire(PartitionAppend append) => _strand.Post(
         static (partition, append) => ((Partition)partition!).OnExpired((PartitionAppend)append!), this, append);
-
-    /// <summary>Records the progress of a validated follower fetch.</summary>
-    internal void Fetched(FollowerUpdate update) => _strand.Post(
-        static (partition, update) => ((Partition)partition!).OnFetched((FollowerUpdate)update!), this, update);
-
-    /// <summary>Applies this partition's part of a fetch response.</summary>
-    internal void Follow(IFollowerStep step) => _strand.Post(
-        static (partition, step) => ((IFollowerStep)step!).Run(((Partition)partition!)._state), this, step);
-
-    internal void Post(Action action) => _strand.Post(action);
 
     /// <summary>Moves the log start; see <see cref="RecordDeletion"/>.</summary>
     internal void Delete(RecordDeletion deletion) => _strand.Post(() =>
@@ -208,7 +198,7 @@ public sealed partial class Partition
             ReplicationLogMessages.BecameFollower(
                 _services.Logger, TopicPartition, assignment.LeaderId, assignment.LeaderEpoch, Log.LogEndOffset);
             RecordEvent("follows");
-            _services.Fetchers.Follow(this, assignment.LeaderId, assignment.LeaderEpoch);
+            FetchUnlessStalled();
         }
     }
 

@@ -45,6 +45,13 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
         _pendingCount = _appends.Count + 1;
         foreach (PartitionAppend append in _appends)
         {
+            if (append.Partition is { IsStalled: true, View.IsLeader: false })
+            {
+                // The strand would reject it too, but only when the disk is back.
+                CompleteAppend(append, ErrorCode.NotLeaderOrFollower, Wakes);
+                continue;
+            }
+
             Wakes.Enter();
             append.Partition.Enqueue(append);
         }
@@ -68,6 +75,11 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
     /// <summary>Completes one append. After the last one, adds this operation to <paramref name="wakes"/>.</summary>
     public void CompleteAppend(PartitionAppend append, ErrorCode error, WakeList wakes)
     {
+        if (error == ErrorCode.None && requiredAcks != -1 && append.Partition.HasResigned)
+        {
+            error = ErrorCode.NotLeaderOrFollower;
+        }
+
         if (append.TryComplete(error) && Interlocked.Decrement(ref _pendingCount) == 0)
         {
             wakes.Add(this);

@@ -77,6 +77,20 @@ internal static partial class ReplicationLogMessages
     [LoggerMessage(4319, LogLevel.Information, "{Partition}: moving the replica to log directory {Directory}")]
     public static partial void MoveStarted(ILogger logger, TopicPartition partition, string directory);
 
+    [LoggerMessage(4380, LogLevel.Warning,
+        "writes to {Count} replicas hang, among them {Partition} in {Directory}; check that disk")]
+    public static partial void DiskHangs(ILogger logger, int count, TopicPartition partition, string directory);
+
+    [LoggerMessage(4381, LogLevel.Information, "no write hangs any longer, after about {Seconds} s")]
+    public static partial void DiskIsBack(ILogger logger, long seconds);
+
+    [LoggerMessage(4382, LogLevel.Warning,
+        "{Partition}: left the ISR because its writes hang; broker {Leader} leads in epoch {Epoch}")]
+    public static partial void Withdrew(ILogger logger, TopicPartition partition, int leader, int epoch);
+
+    [LoggerMessage(4383, LogLevel.Information, "{Partition}: took back the leadership, because the disk works again")]
+    public static partial void Reclaimed(ILogger logger, TopicPartition partition);
+
     [LoggerMessage(4315, LogLevel.Warning, "cannot allocate producer ids from the controller: {Error}")]
     public static partial void NoProducerIds(ILogger logger, string error);
 }

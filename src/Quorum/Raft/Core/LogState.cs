@@ -21,7 +21,10 @@ internal sealed class LogState(ReplicaKey self, IRaftLogView view, long highWate
 
     public long EndOffset => View.EndOffset;
 
-    public long DurableEnd => Math.Min(_flushedEnd, EndOffset);
+    /// <summary>True if nothing ever depends on this log surviving a power loss.</summary>
+    public bool IsOnlyACopy { get; init; }
+
+    public long DurableEnd => IsOnlyACopy && !IsVoter ? EndOffset : Math.Min(_flushedEnd, EndOffset);
 
     public bool IsVoter => Voters.IsVoter(self);
 

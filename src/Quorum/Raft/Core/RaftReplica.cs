@@ -40,7 +40,7 @@ internal sealed class RaftReplica
         RaftTiming timing = new(options, prng);
         _self = options.OwnKey;
         _outbox = new RaftOutbox(durable);
-        _log = new LogState(_self, log, highWatermark, _outbox);
+        _log = new LogState(_self, log, highWatermark, _outbox) { IsOnlyACopy = options.IsBrokerOnly };
         _peers = new PeerTable(options, _log, _outbox);
         _state = new RoleState(options, _log, _outbox, _peers, timing, election);
         _elections = new Elections(options, _log, _outbox, _peers, timing, _state);

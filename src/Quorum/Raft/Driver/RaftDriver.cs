@@ -27,6 +27,8 @@ public sealed class RaftDriver : IQuorum
     /// <param name="time">Timers and both clocks.</param>
     /// <param name="prng">A random generator that no other component uses.</param>
     /// <param name="logger">The logger for quorum events.</param>
+    /// <param name="dispatcher">Runs the driver on another thread, so that no caller waits for its writes and
+    /// flushes. Null in a single-threaded environment.</param>
     public RaftDriver(
         RaftOptions options,
         IStorage storage,
@@ -34,9 +36,10 @@ public sealed class RaftDriver : IQuorum
         ITransport transport,
         TimeProvider time,
         Prng prng,
-        ILogger logger)
+        ILogger logger,
+        Action<Action>? dispatcher = null)
     {
-        Strand strand = new() { OnFatalError = OnFailure };
+        Strand strand = new() { OnFatalError = OnFailure, Dispatcher = dispatcher };
         _context = new DriverContext(options, storage, directory, transport, time, prng, logger, strand);
         _notStarted = new QuorumView(
             new LeaderAndEpoch(null, 0), RaftRole.Unattached, 0, 0, 0, null, new VoterHistory(options.Voters), null);
@@ -69,6 +72,9 @@ public sealed class RaftDriver : IQuorum
 
     /// <summary>The display name of the current role.</summary>
     public string Role => View.Role.ToString();
+
+    /// <summary>True while the driver works or waits for its disk, and so takes no news.</summary>
+    public bool IsBusy => _context.Strand.IsBusy;
 
     private QuorumView View => _loop?.View ?? _notStarted;
 

@@ -53,6 +53,33 @@ public sealed class StrandTests
         Assert.Equal(Enumerable.Range(0, 200), order);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void PostFlushing_OnALimitedThread_LeavesItWithAllThatFollows(bool isStrandBusy)
+    {
+        Strand strand = new();
+        List<int> order = [];
+        Action? rest = null;
+        Thread thread = new(() =>
+        {
+            Strand.LimitTurnsOnCurrentThread(drain => rest = drain);
+            Action posts = () =>
+            {
+                strand.PostFlushing(() => order.Add(1));
+                strand.Post(() => order.Add(2));
+            };
+            (isStrandBusy ? () => strand.Post(posts) : posts)();
+        });
+        thread.Start();
+        thread.Join();
+        Assert.Empty(order);
+
+        rest!();
+        Assert.Equal([1, 2], order);
+        Assert.False(strand.IsBusy);
+    }
+
     [Fact]
     public void Post_StrandThatRunsElsewhere_NeverRunsOnThePoster()
     {

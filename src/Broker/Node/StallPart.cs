@@ -1,0 +1,87 @@
+using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Stalls;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
+
+namespace KRaftSharp.Broker.Node;
+
+/// <summary>Connects a broker's <see cref="DiskMonitor"/> to its replicas, its clients and the other nodes.</summary>
+internal sealed class StallPart : IDisposable
+{
+    private const short CheckVersion = 1;
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly NodeCore _core;
+    private readonly BrokerRequests _brokers;
+    private readonly ControllerChannel _controller;
+
+    /// <param name="clients">Returns the connections of the broker's listeners.</param>
+    public StallPart(NodeCore core, ReplicaManager replicas, Func<OpenPipelines> clients)
+    {
+        _core = core;
+        NodeEnvironment environment = core.Environment;
+        _brokers = new BrokerRequests(
+            environment.Transport, () => replicas.Image, core.Config.InterBrokerListener, "write-check");
+        _controller = core.NewControllerChannel("handover");
+        Monitor = new DiskMonitor(new StallServices
+        {
+            BrokerId = core.Config.NodeId,
+            TimeoutMs = core.Config.GetInt(OwnConfigs.DiskStallTimeout),
+            Storage = environment.Storage,
+            Time = environment.Time,
+            Logger = replicas.Logger,
+            BrokerEpoch = () => replicas.BrokerEpoch,
+            Partitions = () => replicas.Partitions,
+            Find = replicas.Get,
+            LeaderOf = partition => replicas.Image.Topics.TryGet(partition.TopicId, out var topic)
+                && topic.Partitions.TryGetValue(partition.TopicPartition.Partition, out var now)
+                ? (now.Leader, now.LeaderEpoch)
+                : null,
+            QuorumLeader = () => core.Quorum.Leader,
+            OnPeerQuorumLeader = leader => core.Controllers.Report(leader),
+            Ask = Ask,
+            Controller = _controller.Send,
+            ReplaceFetcher = replicas.ReplaceFetcher,
+            FreeConnections = hasMoved => clients().FindStuck(hasMoved).ForEach(pipeline => Spawn(pipeline.Abort)),
+            Spawn = Spawn,
+            OnFatalError = environment.OnFatalError,
+        });
+    }
+
+    public DiskMonitor Monitor { get; }
+
+    public void Dispose()
+    {
+        Monitor.Dispose();
+        _brokers.Dispose();
+        _controller.Dispose();
+    }
+
+    private void Ask(int broker, WriteCheck question, Action<WriteCheck?> answered) =>
+        _brokers.Send<WriteTxnMarkersResponse>(
+            broker, new WriteTxnMarkersRequest { UnknownTags = question.ToFields() }, CheckVersion, CheckTimeout,
+            response => answered(WriteCheck.Read(response?.UnknownTags)));
+
+    private void Spawn(Action work)
+    {
+        if (_core.Environment.Offload is { } offload)
+        {
+            offload(work);
+            return;
+        }
+
+        // With one thread, the work becomes an event of its own.
+        ITimer? timer = null;
+        timer = _core.Environment.Time.CreateTimer(
+            _ =>
+            {
+                timer?.Dispose();
+                work();
+            },
+            null,
+            TimeSpan.Zero,
+            Timeout.InfiniteTimeSpan);
+    }
+}

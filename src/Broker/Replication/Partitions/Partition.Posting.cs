@@ -1,0 +1,43 @@
+using KRaftSharp.Broker.Replication.Waiting;
+
+namespace KRaftSharp.Broker.Replication.Partitions;
+
+// The ways in which other components run their work on the strand.
+public sealed partial class Partition
+{
+    /// <summary>Runs an action that may flush, and so never on a socket thread.</summary>
+    internal void Post(Action action) => _strand.PostFlushing(action);
+
+    /// <summary>Runs an action that does not use the disk.</summary>
+    internal void Inspect(Action action) => _strand.Post(action);
+
+    /// <summary>Records the progress of a validated follower fetch.</summary>
+    internal void Fetched(FollowerUpdate update)
+    {
+        Action<object?, object?> run = static (partition, update) =>
+            ((Partition)partition!).OnFetched((FollowerUpdate)update!);
+        if (!_strand.TryRun(run, this, update))
+        {
+            // The strand may be in a write that hangs. The other partitions of the fetch must not wait for it.
+            _strand.Post(run, this, update with { Wakes = new WakeList() });
+            update.Wakes.Exit();
+        }
+    }
+
+    /// <summary>Applies this partition's part of a fetch response.</summary>
+    internal void Follow(IFollowerStep step)
+    {
+        if (step.Truncates)
+        {
+            PostTruncation(step);
+        }
+        else
+        {
+            _strand.Post(
+                static (partition, step) => ((IFollowerStep)step!).Run(((Partition)partition!)._state), this, step);
+        }
+    }
+
+    // A method of its own, so that appends do not allocate its closure.
+    private void PostTruncation(IFollowerStep step) => Post(() => step.Run(_state));
+}

@@ -1,0 +1,67 @@
+using KRaftSharp.Broker.Replication.Core;
+
+namespace KRaftSharp.Broker.Replication.Partitions;
+
+// What other threads can learn and do while the strand waits for a disk that hangs.
+public sealed partial class Partition
+{
+    private volatile int _flushSteps; // odd while a flush is at the disk
+    private volatile bool _isStalled;
+    private volatile int _resignedEpoch = -1;
+    private volatile ReplicaView? _replacedView;
+
+    /// <summary>The log directory that holds the folder of this replica.</summary>
+    internal string LogDirectory => field ??= Log.Directory[..Math.Max(0, Log.Directory.LastIndexOf('/'))];
+
+    /// <inheritdoc cref="Protocol.Scheduling.Strand.RunningCallback"/>
+    internal int? RunningCallback => _strand.RunningCallback;
+
+    /// <summary>The number of the flush that acknowledgements wait for, or null.</summary>
+    internal int? RunningFlush => _flushSteps is var steps && (steps & 1) == 1 ? steps : null;
+
+    /// <summary>True while the disk hangs. The replica then does not fetch; see <see cref="RefreshFetching"/>.
+    /// </summary>
+    internal bool IsStalled { get => _isStalled; set => _isStalled = value; }
+
+    /// <summary>The leader epoch that this replica is giving up or has given up, or -1.</summary>
+    internal int ResignedEpoch { get => _resignedEpoch; set => _resignedEpoch = value; }
+
+    /// <summary>True if a successor may lack the records that are written now. On the strand.</summary>
+    internal bool HasResigned => _state.LeaderEpoch <= _resignedEpoch;
+
+    /// <summary>Shows a newer leader to requests, although the strand cannot apply the metadata yet.</summary>
+    internal void ShowLeader(int leaderId, int leaderEpoch) => _replacedView = _view with
+    {
+        Role = PartitionRole.Follower,
+        LeaderId = leaderId,
+        LeaderEpoch = leaderEpoch,
+        EpochStartOffset = 0,
+        Followers = [],
+    };
+
+    /// <summary>Starts or stops fetching as <see cref="IsStalled"/> demands, once the strand is free.</summary>
+    internal void RefreshFetching() => _strand.Post(() =>
+    {
+        if (_state is { Role: PartitionRole.Follower, LeaderId: >= 0 })
+        {
+            FetchUnlessStalled();
+        }
+    });
+
+    private ReplicaView Newest(ReplicaView view) =>
+        _replacedView is { } replaced && replaced.LeaderEpoch > view.LeaderEpoch && view.Role != PartitionRole.None
+            ? replaced
+            : view;
+
+    private void FetchUnlessStalled()
+    {
+        if (_isStalled)
+        {
+            _services.Fetchers.Unfollow(this);
+        }
+        else
+        {
+            _services.Fetchers.Follow(this, _state.LeaderId, _state.LeaderEpoch);
+        }
+    }
+}

@@ -1,0 +1,186 @@
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Replication.Stalls;
+
+/// <summary>Finds the replicas whose disk hangs, and keeps them from stopping others; see docs/internals/threads.md.
+/// </summary>
+/// <remarks>Its strand must never block. A post to a partition or a fetcher may end up running its write, so all
+/// such calls are spawned.</remarks>
+internal sealed class DiskMonitor : IDisposable
+{
+    public const int TickMs = 500;
+
+    private const int MaxTestedFolders = 16;
+
+    // A request that began just before the leader moved counts as stuck two ticks later.
+    private const int ClosingTicks = 3;
+
+    private readonly StallServices _services;
+    private readonly Strand _strand;
+    private readonly DiskProbes _probes;
+    private readonly StallTable _table;
+    private readonly Withdrawals _withdrawals;
+    private readonly Reclaims _reclaims;
+    private readonly ITimer _timer;
+    private List<Partition> _stalled = [];
+    private Action? _answers;
+    private long _stalledSince;
+    private long _closesUntil;
+    private bool _isDisposed;
+
+    public DiskMonitor(StallServices services)
+    {
+        _services = services;
+        _strand = new Strand { OnFatalError = services.OnFatalError };
+        _probes = new DiskProbes(services.Storage, _strand, services.Spawn);
+        _table = new StallTable(_probes);
+        HandoverSender sender = new(services, _strand);
+        _reclaims = new Reclaims(services, sender);
+        _withdrawals = new Withdrawals(services, _strand, _table, sender, OnWithdrawn);
+        _timer = services.Time.CreateTimer(
+            _ => _strand.Post(OnTick), null, TimeSpan.FromMilliseconds(TickMs), Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Tests the replicas that another broker asks about, and answers at the next tick. Any thread.</summary>
+    public Task<WriteCheck> RespondAsync(WriteCheck question)
+    {
+        TaskCompletionSource<WriteCheck> answer = new();
+        _strand.Post(() =>
+        {
+            List<Partition> asked =
+                [.. question.Replicas.Select(one => _services.Find(one.TopicId, one.Index)).OfType<Partition>()];
+            asked.RemoveAll(partition => _isDisposed || !_table.IsTrusted(partition));
+            asked.ForEach(partition => _probes.StartInDirectory(partition, _table.Tick));
+            asked.Take(MaxTestedFolders).ToList().ForEach(partition => _probes.StartInFolder(partition, _table.Tick));
+            _answers += () =>
+            {
+                WriteCheck writable = new(
+                    _services.QuorumLeader(),
+                    [.. asked.Where(_table.IsTrusted).Select(one => (one.TopicId, one.TopicPartition.Partition))]);
+                _services.Spawn(() => answer.SetResult(writable));
+            };
+            if (_isDisposed)
+            {
+                Respond();
+            }
+        });
+        return answer.Task;
+    }
+
+    public void Dispose() => _strand.Post(() =>
+    {
+        _isDisposed = true;
+        _timer.Dispose();
+        Respond();
+    });
+
+    private void OnTick()
+    {
+        if (_isDisposed)
+        {
+            return;
+        }
+
+        _table.Scan(_services.Partitions());
+        Respond();
+        if (_table.Stalls.Count > 0 || _stalled.Count > 0)
+        {
+            Report();
+            MarkStalled();
+            Isolate();
+        }
+
+        _withdrawals.OnTick();
+        _reclaims.OnTick(isStalled: _stalled.Count > 0);
+        if (_stalled.Count > 0 || _table.Tick < _closesUntil)
+        {
+            _services.FreeConnections(_table.Tick < _closesUntil);
+        }
+
+        // Not periodic: ticks that were held up must not follow each other at once.
+        _timer.Change(TimeSpan.FromMilliseconds(TickMs), Timeout.InfiniteTimeSpan);
+    }
+
+    private void Respond()
+    {
+        (Action? answers, _answers) = (_answers, null);
+        answers?.Invoke();
+    }
+
+    private void Report()
+    {
+        if (_table.Stalls is not [{ Partition: var first }, ..])
+        {
+            long seconds = (_table.Tick - _stalledSince) * TickMs / 1000;
+            _services.Spawn(() => ReplicationLogMessages.DiskIsBack(_services.Logger, seconds));
+        }
+        else if (_stalled.Count == 0)
+        {
+            int count = _table.Stalls.Count;
+            _stalledSince = _table.Tick - StallTable.StalledTicks;
+            _services.Spawn(() =>
+                ReplicationLogMessages.DiskHangs(_services.Logger, count, first.TopicPartition, first.LogDirectory));
+        }
+    }
+
+    private void MarkStalled()
+    {
+        List<Partition> now = _table.Stalls.ConvertAll(static stall => stall.Partition);
+        List<Partition> changed = [.. now.Except(_stalled), .. _stalled.Except(now)];
+        _stalled = now;
+        changed.ForEach(static partition => partition.IsStalled = !partition.IsStalled);
+        if (changed.Count > 0)
+        {
+            _services.Spawn(() => changed.ForEach(static partition => partition.RefreshFetching()));
+        }
+    }
+
+    private void Isolate()
+    {
+        SortedSet<int> heldFetchers = [];
+        foreach ((Partition partition, _, int ownTicks) in _table.Stalls)
+        {
+            if (ownTicks >= StallTable.StalledTicks)
+            {
+                _probes.StartInDirectory(partition, _table.Tick);
+            }
+
+            ReplicaView view = partition.View;
+            if (ownTicks == StallTable.StalledTicks && view is { IsLeader: false, LeaderId: >= 0 })
+            {
+                heldFetchers.Add(view.LeaderId);
+            }
+
+            if (view.IsLeader && _services.LeaderOf(partition) is var (leaderId, leaderEpoch))
+            {
+                ShowLeader(partition, leaderId, leaderEpoch);
+            }
+        }
+
+        foreach (int leaderId in heldFetchers)
+        {
+            _services.Spawn(() => _services.ReplaceFetcher(leaderId));
+        }
+    }
+
+    private void OnWithdrawn(Partition partition, bool wasLeader, int leaderId, int leaderEpoch)
+    {
+        if (wasLeader)
+        {
+            ShowLeader(partition, leaderId, leaderEpoch);
+            _closesUntil = _table.Tick + ClosingTicks;
+            _reclaims.Add(partition, leaderEpoch);
+        }
+    }
+
+    private void ShowLeader(Partition partition, int leaderId, int leaderEpoch)
+    {
+        if (leaderId != _services.BrokerId && leaderEpoch > partition.View.LeaderEpoch)
+        {
+            partition.ResignedEpoch = leaderEpoch - 1;
+            partition.ShowLeader(leaderId, leaderEpoch);
+            _closesUntil = _table.Tick + ClosingTicks;
+        }
+    }
+}

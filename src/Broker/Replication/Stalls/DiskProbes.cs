@@ -1,0 +1,80 @@
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Replication.Stalls;
+
+/// <summary>Test writes, which show whether a folder hangs although no record is written to it. Belongs to the
+/// monitor's strand.</summary>
+internal sealed class DiskProbes(IStorage storage, Strand strand, Action<Action> spawn)
+{
+    private readonly Dictionary<(string Folder, bool Flushes), long> _startTicks = [];
+
+    public bool IsIdle => _startTicks.Count == 0;
+
+    /// <summary>Tests the log directory of a replica, with a flush if its records need one.</summary>
+    public void StartInDirectory(Partition partition, long tick)
+    {
+        Start(partition.LogDirectory, flushes: false, tick);
+        if (NeedsFlushes(partition))
+        {
+            Start(partition.LogDirectory, flushes: true, tick);
+        }
+    }
+
+    /// <summary>Tests the replica's own folder.</summary>
+    public void StartInFolder(Partition partition, long tick) =>
+        Start(partition.Log.Directory, NeedsFlushes(partition), tick);
+
+    /// <summary>Returns the tick at which the oldest running test began that concerns a replica, or null.</summary>
+    public long? RunningSince(Partition partition)
+    {
+        if (IsIdle)
+        {
+            return null;
+        }
+
+        bool flushes = NeedsFlushes(partition);
+        long oldest = Math.Min(
+            _startTicks.GetValueOrDefault((partition.Log.Directory, flushes), long.MaxValue),
+            Math.Min(
+                _startTicks.GetValueOrDefault((partition.LogDirectory, false), long.MaxValue),
+                _startTicks.GetValueOrDefault((partition.LogDirectory, flushes), long.MaxValue)));
+        return oldest == long.MaxValue ? null : oldest;
+    }
+
+    private static bool NeedsFlushes(Partition partition) => partition.Log.Options.FlushMessages != long.MaxValue;
+
+    private void Start(string folder, bool flushes, long tick)
+    {
+        if (_startTicks.TryAdd((folder, flushes), tick))
+        {
+            spawn(() =>
+            {
+                Write($"{folder}/{(flushes ? ".flush-test" : ".write-test")}", flushes);
+                strand.Post(() => _startTicks.Remove((folder, flushes)));
+            });
+        }
+    }
+
+    private void Write(string path, bool flushes)
+    {
+        try
+        {
+            using (IStorageFile file = storage.Open(path, StorageOpenMode.OpenOrCreate))
+            {
+                file.Write([0], 0);
+                if (flushes)
+                {
+                    file.Flush();
+                }
+            }
+
+            storage.Delete(path);
+        }
+        catch (StorageException)
+        {
+            // A disk that fails does not hang. The next write of a log takes it offline.
+        }
+    }
+}

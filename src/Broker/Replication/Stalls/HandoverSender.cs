@@ -1,0 +1,76 @@
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Transport;
+
+namespace KRaftSharp.Broker.Replication.Stalls;
+
+/// <summary>Sends handovers to the controller, one request at a time. Belongs to the monitor's strand.</summary>
+internal sealed class HandoverSender(StallServices services, Strand strand)
+{
+    /// <summary>The controller writes the changes of a request as one batch, whose size is limited.</summary>
+    public const int MaxPartitions = 5000;
+
+    private const short MaxVersion = 3;
+    private const int UnsupportedPauseMs = 30_000;
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
+
+    private bool _isPending;
+    private long _pausedUntilMs = long.MinValue;
+
+    public bool IsReady => !_isPending && services.Time.MonotonicMs() >= _pausedUntilMs;
+
+    /// <param name="decided">Called on the strand for each handover, with null if its result is unknown.</param>
+    public void Send(List<Handover> handovers, Action<Handover, AlterPartitionResponse.PartitionData?> decided)
+    {
+        AlterPartitionRequest request = new() { BrokerId = services.BrokerId, BrokerEpoch = services.BrokerEpoch() };
+        foreach (IGrouping<Uuid, Handover> topic in handovers.GroupBy(static one => one.Partition.TopicId))
+        {
+            request.Topics.Add(new() { TopicId = topic.Key, Partitions = [.. topic.Select(DataOf)] });
+        }
+
+        _isPending = true;
+        services.Controller(
+            request, MaxVersion, RequestTimeout, result => strand.Post(() => OnResult(handovers, result, decided)));
+    }
+
+    private static AlterPartitionRequest.PartitionData DataOf(Handover handover) => new()
+    {
+        PartitionIndex = handover.Partition.TopicPartition.Partition,
+        LeaderEpoch = handover.View.LeaderEpoch,
+        PartitionEpoch = handover.View.PartitionEpoch,
+        UnknownTags = handover.Tag.ToFields(),
+    };
+
+    private void OnResult(
+        List<Handover> handovers, RpcResult result, Action<Handover, AlterPartitionResponse.PartitionData?> decided)
+    {
+        using (result)
+        {
+            _isPending = false;
+            Dictionary<(Uuid, int), AlterPartitionResponse.PartitionData> results = [];
+            foreach (var topic in (result.Response as AlterPartitionResponse)?.Topics ?? [])
+            {
+                topic.Partitions.ForEach(data => results[(topic.TopicId, data.PartitionIndex)] = data);
+            }
+
+            // Only a controller without handovers says this, and it logs an error each time.
+            if (results.Values.Any(static data => data.ErrorCode == ErrorCode.InvalidRequest))
+            {
+                _pausedUntilMs = services.Time.MonotonicMs() + UnsupportedPauseMs;
+            }
+
+            foreach (Handover handover in handovers)
+            {
+                Partition partition = handover.Partition;
+                decided(handover, results.GetValueOrDefault((partition.TopicId, partition.TopicPartition.Partition)));
+            }
+        }
+    }
+
+    /// <summary>The request for one replica.</summary>
+    /// <param name="View">Its role when the request was made.</param>
+    internal sealed record Handover(Partition Partition, ReplicaView View, HandoverTag Tag);
+}

@@ -1,0 +1,89 @@
+using KRaftSharp.Broker.Replication.Partitions;
+
+namespace KRaftSharp.Broker.Replication.Stalls;
+
+/// <summary>The replicas whose disk does not respond, and for how long. Belongs to the monitor's strand.</summary>
+/// <remarks>A stall is one call that lasts, not a queue: a slow disk ends its calls. Time is counted in ticks, so that
+/// a pause of the process is not blamed on the disk.</remarks>
+internal sealed class StallTable(DiskProbes probes)
+{
+    /// <summary>The ticks after which a call counts as hanging.</summary>
+    public const int StalledTicks = 2;
+
+    // Disks that hang together do not return in the same millisecond.
+    private const int DistrustedTicks = 4;
+
+    private readonly Dictionary<Partition, Entry> _entries = [];
+
+    public long Tick { get; private set; }
+
+    /// <summary>The replicas that hang, in order.</summary>
+    public List<Stall> Stalls { get; } = [];
+
+    /// <summary>True unless the replica hangs, is being tested, or has hung a moment ago.</summary>
+    public bool IsTrusted(Partition partition) => probes.RunningSince(partition) is null
+        && !(_entries.TryGetValue(partition, out Entry? entry) && entry.DistrustedUntil > Tick);
+
+    /// <summary>Begins the next tick and looks at all replicas.</summary>
+    public void Scan(IReadOnlyList<Partition> partitions)
+    {
+        Tick++;
+        Stalls.Clear();
+        for (int i = 0; i < partitions.Count; i++)
+        {
+            Partition partition = partitions[i];
+            if (partition.RunningCallback is not null || partition.RunningFlush is not null || !probes.IsIdle
+                || _entries.Count > 0)
+            {
+                Look(partition);
+            }
+        }
+
+        foreach ((Partition partition, Entry entry) in _entries)
+        {
+            if (entry.SeenAt != Tick)
+            {
+                _entries.Remove(partition);
+            }
+        }
+    }
+
+    private void Look(Partition partition)
+    {
+        (int? callback, int? flush) = (partition.RunningCallback, partition.RunningFlush);
+        long? probedSince = probes.RunningSince(partition);
+        _entries.TryGetValue(partition, out Entry? entry);
+        if (callback is null && flush is null && probedSince is null && !(entry?.DistrustedUntil > Tick))
+        {
+            return;
+        }
+
+        entry ??= _entries[partition] = new Entry();
+        entry.SeenAt = Tick;
+        entry.Callback = entry.Callback.Next(callback);
+        entry.Flush = entry.Flush.Next(flush);
+        int ownTicks = Math.Max(entry.Callback.Ticks, entry.Flush.Ticks);
+        long ticks = Math.Max(ownTicks, Tick - (probedSince ?? Tick));
+        if (ticks >= StalledTicks)
+        {
+            entry.DistrustedUntil = Tick + DistrustedTicks;
+            Stalls.Add(new Stall(partition, ticks, ownTicks));
+        }
+    }
+
+    private readonly record struct Call(int? Number, int Ticks)
+    {
+        public Call Next(int? running) => new(running, running is not null && running == Number ? Ticks + 1 : 0);
+    }
+
+    private sealed class Entry
+    {
+        public Call Callback { get; set; }
+
+        public Call Flush { get; set; }
+
+        public long SeenAt { get; set; }
+
+        public long DistrustedUntil { get; set; }
+    }
+}

@@ -1,0 +1,106 @@
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Controller;
+using static KRaftSharp.Broker.Replication.Stalls.HandoverSender;
+
+namespace KRaftSharp.Broker.Replication.Stalls;
+
+/// <summary>Takes replicas that hang out of their ISR, if other replicas show that they can write. Belongs to the
+/// monitor's strand.</summary>
+/// <param name="withdrawn">Receives the replica, whether it led, and the current leader with its epoch.</param>
+internal sealed class Withdrawals(
+    StallServices services, Strand strand, StallTable table, HandoverSender sender,
+    Action<Partition, bool, int, int> withdrawn)
+{
+    // An answer takes up to a tick, and is used at the next.
+    private const int ResponseTicks = 2;
+
+    private readonly int _timeoutTicks = Math.Max(StallTable.StalledTicks, services.TimeoutMs / DiskMonitor.TickMs);
+    private readonly HashSet<Partition> _withdrawn = [];
+    private readonly HashSet<int> _asked = [];
+    private readonly Dictionary<int, (long Tick, HashSet<(Uuid, int)> Writable)> _answers = [];
+
+    public void OnTick()
+    {
+        _withdrawn.RemoveWhere(static partition => !partition.IsStalled);
+        if (services.TimeoutMs == 0 || table.Stalls.Count == 0)
+        {
+            _answers.Clear();
+            return;
+        }
+
+        List<Stall> due = table.Stalls.FindAll(
+            stall => stall.Ticks >= _timeoutTicks - ResponseTicks && !_withdrawn.Contains(stall.Partition));
+        foreach (IGrouping<int, Partition> peer in
+            from stall in due
+            from replica in stall.Partition.View.Replicas
+            where replica != services.BrokerId
+            group stall.Partition by replica)
+        {
+            Ask(peer.Key, peer);
+        }
+
+        List<Handover> handovers =
+        [
+            .. due.Where(stall => stall.Ticks >= _timeoutTicks).Select(stall => HandoverOf(stall.Partition))
+                .Where(static handover => handover.Tag.Writable.Count > 0)
+                .OrderByDescending(static handover => handover.View.IsLeader).Take(MaxPartitions),
+        ];
+        if (handovers.Count > 0 && sender.IsReady)
+        {
+            // From here on, the controller may elect a successor that lacks what the hanging write brings.
+            handovers.FindAll(static one => one.View.IsLeader)
+                .ForEach(static one => one.Partition.ResignedEpoch = one.View.LeaderEpoch);
+            sender.Send(handovers, OnDecided);
+        }
+    }
+
+    private static (Uuid, int) KeyOf(Partition partition) => (partition.TopicId, partition.TopicPartition.Partition);
+
+    private void Ask(int broker, IEnumerable<Partition> partitions)
+    {
+        if (_asked.Add(broker))
+        {
+            WriteCheck question = new(services.QuorumLeader(), [.. partitions.Select(KeyOf)]);
+            services.Ask(broker, question, answer => strand.Post(() =>
+            {
+                _asked.Remove(broker);
+                _answers[broker] = (table.Tick, [.. answer?.Replicas ?? []]);
+                if (answer is not null)
+                {
+                    services.OnPeerQuorumLeader(answer.Controller);
+                }
+            }));
+        }
+    }
+
+    private Handover HandoverOf(Partition partition)
+    {
+        ReplicaView view = partition.View;
+        int[] writable =
+        [
+            .. view.Replicas.Where(replica => _answers.TryGetValue(replica, out var answer)
+                && table.Tick - answer.Tick <= ResponseTicks && answer.Writable.Contains(KeyOf(partition))),
+        ];
+        return new Handover(partition, view, new HandoverTag(IsReclaim: false, writable));
+    }
+
+    private void OnDecided(Handover handover, AlterPartitionResponse.PartitionData? result)
+    {
+        Partition partition = handover.Partition;
+        if (result is { ErrorCode: ErrorCode.None, LeaderId: var leaderId, LeaderEpoch: var epoch })
+        {
+            _withdrawn.Add(partition);
+            withdrawn(partition, handover.View.IsLeader, leaderId, epoch);
+            services.Spawn(() =>
+                ReplicationLogMessages.Withdrew(services.Logger, partition.TopicPartition, leaderId, epoch));
+        }
+        else if (partition.View is { IsLeader: true, LeaderEpoch: var current } && current == partition.ResignedEpoch)
+        {
+            // Also without a result: a leader that cannot reach the controller continues, as in Kafka.
+            partition.ResignedEpoch = -1;
+        }
+    }
+}

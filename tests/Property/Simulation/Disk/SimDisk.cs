@@ -24,6 +24,9 @@ internal sealed class SimDisk
     /// <summary>The range of a sync's duration.</summary>
     public (int MinMs, int MaxMs) FlushDelay { get; set; } = UsualFlushDelay;
 
+    /// <summary>The latest fault that makes calls wait. It ends by itself.</summary>
+    public DiskHang? Hang { get; set; }
+
     /// <summary>True if an operation has failed since the last <see cref="Heal"/>.</summary>
     public bool HasFailed { get; set; }
 

@@ -95,6 +95,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
     public void SyncDirectory(string directory)
     {
+        WaitIfHanging(directory + "/", isFlush: true);
         RequireThere(directory);
         FailFlushIfDue(directory);
         if (!IsGone)
@@ -120,6 +121,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
     public void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true)
     {
+        WaitIfHanging(path, isDurable); // before the first step, which another call for this path could overtake
         string temporary = path + ".tmp";
         using (IStorageFile file = Open(temporary, StorageOpenMode.CreateOrTruncate))
         {
@@ -162,6 +164,14 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         {
             disk.Change(change);
             disk.CountWrite();
+        }
+    }
+
+    private void WaitIfHanging(string path, bool isFlush)
+    {
+        if (disk.Hang is { } hang && hang.WaitMs(path, isFlush, scheduler.NowMs) is > 0 and long waitMs)
+        {
+            hang.RunUntil(scheduler.NowMs + waitMs);
         }
     }
 
@@ -216,6 +226,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
         public void Write(ReadOnlySpan<byte> bytes, long position)
         {
+            storage.WaitIfHanging(path, isFlush: false);
             RequireWritable();
             storage.RequireSpace(path);
             if (!storage.IsGone)
@@ -250,6 +261,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
         public void Flush()
         {
+            storage.WaitIfHanging(path, isFlush: true);
             storage.RequireThere(path);
             storage.FailFlushIfDue(path);
             if (!storage.IsGone && !storage.IsNeverSynced(path))
@@ -267,7 +279,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
                 return ValueTask.FromException(new StorageException(StorageErrorKind.Io, path));
             }
 
-            return storage.FlushLater(file, storage.IsNeverSynced(path));
+            return storage.FlushLater(file, path, storage.IsNeverSynced(path));
         }
 
         public void Dispose()
@@ -291,7 +303,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
     }
 
     /// <summary>Schedules a sync. It completes even if the process pauses or dies.</summary>
-    private ValueTask FlushLater(SimFile file, bool isIgnored)
+    private ValueTask FlushLater(SimFile file, string path, bool isIgnored)
     {
         if (IsGone)
         {
@@ -300,6 +312,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
         long mark = file.BeginFlush();
         int delayUs = random.Between(disk.FlushDelay.MinMs * 1000, disk.FlushDelay.MaxMs * 1000);
+        delayUs += (int)(disk.Hang?.WaitMs(path, isFlush: true, scheduler.NowMs) ?? 0) * 1000;
         var done = new TaskCompletionSource();
         scheduler.Schedule(scheduler.World, TimeSpan.FromMicroseconds(delayUs), () =>
         {

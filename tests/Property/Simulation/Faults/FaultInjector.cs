@@ -69,6 +69,11 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
         }
 
         world.Say("fault", $"{fault.Kind} of node {target.Id} for {fault.DurationMs} ms");
+        if (HangingDisks.TryStrike(world, fault, target, cluster.Machines))
+        {
+            return;
+        }
+
         switch (fault.Kind)
         {
             case FaultKind.KillProcess:

@@ -102,4 +102,28 @@ internal enum FaultKind
 
     /// <summary>The target stops, often in a blackout, and returns without the folder of one partition.</summary>
     LoseFolder,
+
+    /// <summary>Calls to the folder of one partition hang on the target.</summary>
+    HangingFolder,
+
+    /// <summary>Calls to the folder of one partition hang on all nodes.</summary>
+    HangingFolderEverywhere,
+
+    /// <summary>Calls to the target's second log directory hang.</summary>
+    HangingDirectory,
+
+    /// <summary>Calls to the folder of the target's metadata log hang.</summary>
+    HangingMetadata,
+
+    /// <summary>All writes and syncs of the target hang.</summary>
+    HangingNode,
+
+    /// <summary>All writes and syncs of all nodes hang.</summary>
+    HangingAllNodes,
+
+    /// <summary>The target's syncs hang, while its writes pass.</summary>
+    HangingFlushes,
+
+    /// <summary>Each write to one log of the target takes seconds.</summary>
+    SlowWrites,
 }

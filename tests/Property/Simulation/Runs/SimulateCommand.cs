@@ -11,6 +11,7 @@ using KRaftSharp.Tests.Property.Simulation.Registries;
 using KRaftSharp.Tests.Property.Simulation.Setups;
 using KRaftSharp.Tests.Property.Simulation.Shares;
 using KRaftSharp.Tests.Property.Simulation.Silence;
+using KRaftSharp.Tests.Property.Simulation.Stalls;
 using KRaftSharp.Tests.Property.Simulation.Trims;
 
 namespace KRaftSharp.Tests.Property.Simulation.Runs;
@@ -47,6 +48,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new RegistrySimulation(),
         new SilenceSimulation(),
         new OutageSimulation(),
+        new StallSimulation(),
     ];
 
     /// <summary>Returns 0 on success, 1 after a violation, and 2 for invalid arguments.</summary>

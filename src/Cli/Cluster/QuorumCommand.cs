@@ -126,6 +126,10 @@ internal static class QuorumCommand
 
         QuorumReplica[] found = [.. among(await admin.Quorum.DescribeAsync(cancellation)).Where(
             replica => replica.Id == id)];
+
+        // After a disk was replaced, the leader lists the old directory for some minutes, but its log stands still.
+        long end = found.Select(replica => replica.LogEndOffset).DefaultIfEmpty().Max();
+        found = Array.FindAll(found, replica => replica.LogEndOffset == end);
         return found.Length == 1
             ? found[0].DirectoryId
             : throw new ToolException(

@@ -11,6 +11,7 @@ internal static class StorageCommand
         StorageInfoCommand.Create(),
         StorageStraysCommand.Create(),
         StorageForgetCommand.Create(),
+        StorageRecoverQuorumCommand.Create(),
         StorageRandomUuidCommand.Create(),
     };
 }

@@ -1,0 +1,158 @@
+using KRaftSharp.Log;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Raft.Driver;
+
+namespace KRaftSharp.Quorum.Raft.Recovery;
+
+/// <summary>Lets a quorum whose majority is lost for good continue from one copy of the metadata log. The node must be
+/// stopped.</summary>
+/// <remarks>Opening a log can repair and cut it, so all work happens in a scratch copy. No original file is changed or
+/// deleted.</remarks>
+/// <param name="directory">metadata.log.dir.</param>
+public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string directory, TimeProvider time)
+{
+    /// <summary>The lost voters may have reached later epochs. A new leader must not use one of those again, or
+    /// replicas would take different records for the same ones.</summary>
+    internal const int EpochGap = 1000;
+
+    private const int CopyBytes = 1024 * 1024;
+
+    // Neither name can be read as a partition, so a broker leaves these folders alone.
+    private const string KeptName = "metadata_before_recovery";
+    private const string ScratchName = "metadata_recovery_scratch";
+
+    private string Own => $"{directory}/{MetadataLog.DirectoryName}";
+
+    private string Scratch => $"{directory}/{ScratchName}";
+
+    private string Staged => $"{Scratch}/{MetadataLog.DirectoryName}";
+
+    /// <summary>Reads the logs, and changes nothing.</summary>
+    /// <param name="from">The folder of another node's metadata log, or null for this node's.</param>
+    /// <exception cref="InvalidDataException">The log is empty, or older than this node's.</exception>
+    public async Task<RecoveryPlan> PlanAsync(string? from)
+    {
+        string source = from ?? Own;
+        RecoveryPlan plan = await ReadAsync(source);
+        if (plan.End.EndOffset == 0)
+        {
+            throw new InvalidDataException($"{source} holds no metadata. Run the command on the node that has "
+                + $"survived, or name a copy of its folder {MetadataLog.DirectoryName} with --from.");
+        }
+
+        if (from is not null && (await ReadAsync(Own)).End is var own && own > plan.End)
+        {
+            throw new InvalidDataException(
+                $"This node's metadata log (epoch {own.Epoch}, offset {own.EndOffset}) is newer than {source} "
+                + $"(epoch {plan.End.Epoch}, offset {plan.End.EndOffset}). Recover from the newest copy.");
+        }
+
+        return plan;
+    }
+
+    /// <summary>Installs the log of a plan. With dynamic voters, this node becomes the only voter.</summary>
+    public async Task ExecuteAsync(RecoveryPlan plan)
+    {
+        MetadataLog log = await StageAsync(plan.Source);
+        try
+        {
+            QuorumStateFile state = new(storage, Staged);
+            int epoch = checked(Math.Max(state.Read().Epoch, log.LastEpoch) + EpochGap);
+            if (plan.IsDynamic)
+            {
+                ResetVoters(log, epoch);
+                await log.FlushAsync();
+            }
+
+            state.Write(new ElectionState(epoch, null, null), log.Voters.Current, log.Voters.KRaftVersion);
+        }
+        finally
+        {
+            await log.CloseAsync();
+        }
+
+        if (storage.DirectoryExists(Own))
+        {
+            storage.Rename(Own, plan.Kept);
+        }
+
+        storage.Rename(Staged, Own);
+        storage.SyncDirectory(directory);
+        storage.DeleteDirectory(Scratch);
+    }
+
+    private static long? LastTimestampOf(MetadataLog log)
+    {
+        if (log.EndOffset == log.StartOffset)
+        {
+            return null;
+        }
+
+        using LogReadResult last = log.Read(log.EndOffset - 1, 1, log.EndOffset);
+        return RecordBatchView.TryParse(last.Records.Span, out RecordBatchView batch) ? batch.MaxTimestamp : null;
+    }
+
+    private async Task<RecoveryPlan> ReadAsync(string source)
+    {
+        try
+        {
+            MetadataLog log = await StageAsync(source);
+            string kept = Enumerable.Range(1, int.MaxValue).Select(number => $"{directory}/{KeptName}_{number}")
+                .First(path => !storage.DirectoryExists(path));
+            RecoveryPlan plan = new(
+                source, new LogPoint(log.LastEpoch, log.EndOffset), LastTimestampOf(log), log.Voters.Current,
+                log.Voters.KRaftVersion > 0, kept);
+            await log.CloseAsync();
+            return plan;
+        }
+        finally
+        {
+            storage.DeleteDirectory(Scratch);
+        }
+    }
+
+    private void ResetVoters(MetadataLog log, int epoch)
+    {
+        Voter self = Voter.TryCreate(options.OwnKey, options.OwnListeners, options.ControllerListenerName, 0, 1)
+            ?? throw new InvalidDataException($"listeners: there is none named {options.ControllerListenerName}");
+        foreach (VoterSet voters in VoterReset.Steps(log.Voters.Current, self))
+        {
+            byte[] batch = MetadataBatches.Voters(new LogPoint(epoch, log.EndOffset), time.WallClockMs(), voters, null);
+            if (!log.TryAppend(batch, epoch))
+            {
+                throw new InvalidDataException($"The metadata log rejects the voters {voters}");
+            }
+        }
+    }
+
+    private ValueTask<MetadataLog> StageAsync(string source)
+    {
+        storage.DeleteDirectory(Scratch);
+        storage.CreateDirectory(Staged);
+        foreach (string name in storage.DirectoryExists(source) ? storage.ListFiles(source) : [])
+        {
+            if (name != InUseLink.Name)
+            {
+                Copy($"{source}/{name}", $"{Staged}/{name}");
+            }
+        }
+
+        storage.SyncDirectory(Staged);
+        return MetadataLog.OpenAsync(options, storage, Scratch, time);
+    }
+
+    private void Copy(string from, string to)
+    {
+        using IStorageFile source = storage.Open(from, StorageOpenMode.Read);
+        using IStorageFile target = storage.Open(to, StorageOpenMode.CreateOrTruncate);
+        byte[] buffer = new byte[CopyBytes];
+        for (long position = 0; position < source.Length; position += CopyBytes)
+        {
+            target.Write(buffer.AsSpan(0, source.Read(buffer, position)), position);
+        }
+
+        target.Flush();
+    }
+}

@@ -45,6 +45,6 @@ internal sealed class NodeDisk(string directory)
     public void Unmount()
     {
         Shell.Try("umount", directory);
-        Shell.Try("umount", _device);
+        Shell.Try("umount", "--lazy", _device); // the loop device releases its image a moment later
     }
 }

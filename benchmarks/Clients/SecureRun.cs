@@ -3,6 +3,7 @@ using System.Globalization;
 using Confluent.Kafka;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Network;
+using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Benchmarks.Clients;
 
@@ -44,7 +45,8 @@ internal static class SecureRun
         return 0;
 
         async Task ConnectAsync() => (await ChannelConnection.OpenAsync(
-            SocketLink.NewDialer(address, options), address, options, CancellationToken.None)).Link.Dispose();
+            SocketLink.NewDialer(address, options), address, options, new SetupProgress(TimeProvider.System),
+            CancellationToken.None)).Link.Dispose();
     }
 
     private static int Produce(Dictionary<string, string> config, string topic)

@@ -16,6 +16,9 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
     /// <summary>The change is committed, so a node whose metadata lags must not turn it into a timeout.</summary>
     private static readonly TimeSpan MaxMetadataWait = TimeSpan.FromSeconds(1);
 
+    /// <summary>The end offset of the last wait. It is beyond this node's metadata if that wait was in vain.</summary>
+    private long _awaitedOffset;
+
     /// <summary>Returns the controller's response, or REQUEST_TIMED_OUT for every item after the timeout.</summary>
     /// <exception cref="IOException">The controller does not support this version. The connection must be
     /// closed.</exception>
@@ -48,12 +51,23 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
         byte[] copy = data.ToArray();
         if (!IsRead(request.Key) && CommittedOffsetTag.Read(response.UnknownTags) is { } endOffset)
         {
-            await loader.WaitForOffsetAsync(endOffset, MaxMetadataWait);
+            await WaitForChangeAsync(endOffset);
         }
 
         return ResponseFrame.TryDecode(copy, request.Key, context.Version, out _, out IApiMessage? body, out _)
             ? body
             : ErrorResponses.Create(request, ErrorCode.UnknownServerError, version: context.Version);
+    }
+
+    /// <summary>Does not wait while the metadata stands still, because each request would then take the whole
+    /// limit.</summary>
+    private async Task WaitForChangeAsync(long endOffset)
+    {
+        if (loader.Current.Provenance.EndOffset >= Volatile.Read(ref _awaitedOffset))
+        {
+            await loader.WaitForOffsetAsync(endOffset, MaxMetadataWait);
+            Volatile.Write(ref _awaitedOffset, endOffset);
+        }
     }
 
     private static bool IsRead(ApiKey key) => key is ApiKey.DescribeQuorum or ApiKey.ListPartitionReassignments;

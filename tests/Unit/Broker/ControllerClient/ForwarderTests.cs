@@ -36,6 +36,19 @@ public sealed class ForwarderTests
     }
 
     [Fact]
+    public void Changes_BrokerLagsForLong_OnlyTheFirstWaitsUntilItHasCaughtUp()
+    {
+        _cluster.Call<CreatePartitionsResponse>(GrowTo(5));
+        Assert.NotNull(_cluster.Connect().Send<CreatePartitionsResponse>(GrowTo(6)).Response);
+
+        _cluster.ResumeReplication(1, isMetadata: true);
+        _cluster.AdvanceUntil(() => PartitionsAt(1) == 6);
+        _cluster.PauseReplication(1, isMetadata: true);
+
+        Assert.Null(_cluster.Connect().Send<CreatePartitionsResponse>(GrowTo(7)).Response);
+    }
+
+    [Fact]
     public void Read_BrokerLags_RespondsAtOnce()
     {
         _cluster.Call<CreatePartitionsResponse>(GrowTo(5), node: 2);

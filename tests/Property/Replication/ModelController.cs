@@ -80,7 +80,10 @@ internal sealed class ModelController(SimWorld world)
         Simulation.Clock.SimContext? life = from.Context;
         world.After(world.Rng.Between(1, 5), () =>
         {
-            var response = new RpcResult(RpcStatus.Ok, Alter((AlterPartitionRequest)request), 3, null);
+            // Like Apache Kafka, the model ignores the reports on logs without a leader.
+            RpcResult response = request is AlterPartitionRequest alter
+                ? new RpcResult(RpcStatus.Ok, Alter(alter), 3, null)
+                : new RpcResult(RpcStatus.Ok, new AssignReplicasToDirsResponse(), 0, null);
             if (life is { IsAlive: true })
             {
                 world.Scheduler.Schedule(

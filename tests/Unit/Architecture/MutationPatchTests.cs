@@ -111,7 +111,7 @@ public sealed partial class MutationPatchTests
     }
 
     [GeneratedRegex("^Run: (sim (quorum|cluster|reassignments|operations|coordinators|moves|consumers|shares|clients"
-        + "|trims|setups|stalls"
+        + "|trims|setups|stalls|recovery"
         + @"|durable|access|silence|outages)(?=:)|(property|unit) (?<name>\w+)\.(?<name>\w+))(: (?<name>[^:]+))*$")]
     private static partial Regex Run();
 }

@@ -7,6 +7,7 @@ using KRaftSharp.Tests.Property.Simulation.Coordinators;
 using KRaftSharp.Tests.Property.Simulation.Operations;
 using KRaftSharp.Tests.Property.Simulation.OwnClients;
 using KRaftSharp.Tests.Property.Simulation.Quorum;
+using KRaftSharp.Tests.Property.Simulation.Recovery;
 using KRaftSharp.Tests.Property.Simulation.Registries;
 using KRaftSharp.Tests.Property.Simulation.Setups;
 using KRaftSharp.Tests.Property.Simulation.Shares;
@@ -34,6 +35,7 @@ internal sealed class SimulateCommand(TextWriter output)
     [
         new QuorumSimulation(),
         new DurableSimulation(),
+        new RecoverySimulation(),
         new ClusterSimulation(),
         new ClusterSimulation { Reassigns = true },
         new OperationSimulation(),

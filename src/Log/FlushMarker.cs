@@ -1,4 +1,3 @@
-using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log;

@@ -6,15 +6,16 @@ namespace KRaftSharp.Protocol;
 /// ListPartitionReassignments, which brokers forward. It needs Describe on the cluster and changes nothing.</summary>
 public static class OfflinePartitionsQuery
 {
-    public static ListPartitionReassignmentsRequest NewRequest(int timeoutMs) => new()
+    public static ListPartitionReassignmentsRequest NewRequest(int timeoutMs, int maxPartitions) => new()
     {
         TimeoutMs = timeoutMs,
         Topics = [],
-        UnknownTags = TaggedMessages.ToFields(new OfflinePartitionsData()),
+        UnknownTags = TaggedMessages.ToFields(new OfflinePartitionsData { MaxPartitions = maxPartitions }),
     };
 
-    public static bool IsIn(ListPartitionReassignmentsRequest request) =>
-        TaggedMessages.Read<OfflinePartitionsData>(request.UnknownTags) is not null;
+    /// <summary>Returns the number of partitions to describe, or null for an ordinary request.</summary>
+    public static int? LimitOf(ListPartitionReassignmentsRequest request) =>
+        TaggedMessages.Read<OfflinePartitionsData>(request.UnknownTags)?.MaxPartitions;
 
     public static ListPartitionReassignmentsResponse NewResponse(OfflinePartitionsData data) =>
         new() { ErrorMessage = null, UnknownTags = TaggedMessages.ToFields(data) };

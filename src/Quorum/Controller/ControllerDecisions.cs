@@ -69,7 +69,8 @@ internal sealed class ControllerDecisions
             AlterConfigsRequest alter => _configs.Alter(alter),
             ElectLeadersRequest election => _partitions.ElectLeaders(election),
             AlterPartitionReassignmentsRequest alter => _reassignments.Alter(alter),
-            ListPartitionReassignmentsRequest list when OfflinePartitionsQuery.IsIn(list) => _recovery.Describe(),
+            ListPartitionReassignmentsRequest list when OfflinePartitionsQuery.LimitOf(list) is { } limit =>
+                _recovery.Describe(limit),
             ListPartitionReassignmentsRequest list => _reassignments.List(list),
             AlterClientQuotasRequest alter => _quotas.Alter(alter),
             AlterUserScramCredentialsRequest alter => _scram.Alter(alter),

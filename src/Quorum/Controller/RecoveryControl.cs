@@ -38,15 +38,15 @@ internal sealed class RecoveryControl(ControllerState state, ClusterControl clus
         return new ControllerDecision(records, response, IsAtomic: false);
     }
 
-    /// <summary>Describes all partitions without a leader, in order.</summary>
-    public ControllerDecision Describe()
+    /// <summary>Describes the partitions without a leader, in order.</summary>
+    public ControllerDecision Describe(int maxPartitions)
     {
         OfflinePartitionsData data = new();
         foreach (TopicImage topic in state.Image.Topics.InNameOrder)
         {
             foreach ((int index, PartitionRegistration partition) in topic.Partitions)
             {
-                if (!partition.HasLeader)
+                if (!partition.HasLeader && data.Partitions.Count < maxPartitions)
                 {
                     RecoveryCase found = state.Reports.CaseOf(topic.Id, index, partition, state.LeaderRule(partition));
                     data.Partitions.Add(

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Admin.Json;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -7,13 +8,23 @@ namespace KRaftSharp.Broker.Admin.Health;
 /// <summary>Derives the health of the cluster from this node's metadata.</summary>
 internal static class ClusterHealth
 {
-    private const int MaxExamples = 10;
+    public const int MaxExamples = 10;
+
+    private const string RecoveryAdvice =
+        "Start the awaited nodes. If they are lost, 'kraftsharp partitions recover' shows what an election would lose.";
 
     /// <summary>Lists the unhealthy partitions and brokers, most severe first.</summary>
-    public static IReadOnlyList<HealthReason> Reasons(MetadataImage image, PartitionCensus census)
+    /// <param name="offline">The active controller's view of the partitions without a leader, if it gave one.</param>
+    public static IReadOnlyList<HealthReason> Reasons(
+        MetadataImage image, PartitionCensus census, OfflinePartitionsData? offline = null)
     {
         List<HealthReason> reasons = [];
         Add(reasons, HealthStatus.Red, "leaderless", census.Offline, "partition has", "partitions have", "no leader");
+        if (reasons is [var leaderless] && offline is { Partitions.Count: > 0 })
+        {
+            reasons[0] = leaderless with { Details = [.. offline.Partitions.Select(Describe), RecoveryAdvice] };
+        }
+
         Add(reasons, HealthStatus.Red, "under-min-isr", census.UnderMinIsr, "partition has", "partitions have",
             "fewer in-sync replicas than min.insync.replicas");
         Add(reasons, HealthStatus.Yellow, "under-replicated", census.UnderReplicated, "partition has",
@@ -85,6 +96,11 @@ internal static class ClusterHealth
             ? []
             : [new(HealthStatus.Red, "quorum", $"The quorum would have {alive} of {quorum.Voters.Count} voters", [])];
     }
+
+    private static string Describe(OfflinePartitionsData.OfflinePartition partition) =>
+        $"{partition.Topic}-{partition.PartitionIndex}: {partition.Cause}" + string.Concat(partition.Replicas
+            .Where(replica => replica.EndOffset >= 0)
+            .Select(replica => $" Node {replica.BrokerId} has {replica.Holds}."));
 
     private static void Add(
         List<HealthReason> reasons, HealthStatus status, string code, IReadOnlyList<string> partitions,

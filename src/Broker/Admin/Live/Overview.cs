@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Admin.Http;
 using KRaftSharp.Broker.Admin.Json;
 using KRaftSharp.Broker.Admin.Kafka;
 using KRaftSharp.Broker.Admin.Services;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Admin.Live;
@@ -30,6 +31,9 @@ internal sealed class Overview(AdminServices services)
         Task<QuorumData?> describing = isCurrent
             ? WithinAsync(QuorumCalls.TryDescribeAsync(services.Kafka), limit.Token)
             : Task.FromResult<QuorumData?>(null);
+        Task<OfflinePartitionsData?> offline = isCurrent && census.Offline.Count > 0
+            ? WithinAsync(RecoveryCalls.TryDescribeAsync(services.Kafka, ClusterHealth.MaxExamples), limit.Token)
+            : Task.FromResult<OfflinePartitionsData?>(null);
         Task<BrokerState[]> brokers = BrokersAsync(image, reach, limit.Token);
         IReadOnlyList<NodeSample> samples = await services.Peers.CollectAsync(
             "/v1/node", services.Sample, AdminJson.Default.NodeSample, reach.IsUnreachable, limit.Token);
@@ -42,7 +46,7 @@ internal sealed class Overview(AdminServices services)
             new CensusData(
                 census.Topics, census.Partitions, census.Offline.Count, census.UnderReplicated.Count,
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
-            reach.Health(ClusterHealth.Reasons(image, census), ResourceHealth.Reasons(samples, quorum)),
+            reach.Health(ClusterHealth.Reasons(image, census, await offline), ResourceHealth.Reasons(samples, quorum)),
             samples);
     }
 

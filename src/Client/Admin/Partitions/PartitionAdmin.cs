@@ -103,7 +103,7 @@ public sealed class PartitionAdmin
     /// <summary>Describes the partitions without a leader; null if the active controller cannot.</summary>
     internal Task<OfflinePartitionsData?> DescribeOfflineAsync(CancellationToken cancellation) =>
         _calls.AnyAsync<ListPartitionReassignmentsResponse, OfflinePartitionsData?>(
-            OfflinePartitionsQuery.NewRequest(_calls.TimeoutMs),
+            OfflinePartitionsQuery.NewRequest(_calls.TimeoutMs, int.MaxValue),
             response => Outcome.Of(response.ErrorCode, response.ErrorMessage, OfflinePartitionsQuery.Read(response)),
             cancellation);
 

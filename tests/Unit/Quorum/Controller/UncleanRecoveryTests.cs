@@ -264,5 +264,5 @@ public sealed class UncleanRecoveryTests
     }
 
     private OfflinePartitionsData Describe() => OfflinePartitionsQuery.Read(
-        _bench.Call<ListPartitionReassignmentsResponse>(OfflinePartitionsQuery.NewRequest(1000)))!;
+        _bench.Call<ListPartitionReassignmentsResponse>(OfflinePartitionsQuery.NewRequest(1000, 10)))!;
 }

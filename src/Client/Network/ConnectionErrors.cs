@@ -13,8 +13,7 @@ internal static class ConnectionErrors
     /// <summary>True for a TLS or SASL failure, which a retry does not fix.</summary>
     public static bool IsAuthenticationError(Exception error) => error is SaslException or AuthenticationException;
 
-    public static string Describe(
-        Exception error, BrokerAddress address, TimeSpan timeout, string step) => error switch
+    public static string Describe(Exception error, BrokerAddress address, TimeSpan timeout, string step) => error switch
     {
         OperationCanceledException =>
             $"{address}: no connection within {timeout.TotalSeconds:0.#} s, mostly spent on {step}",

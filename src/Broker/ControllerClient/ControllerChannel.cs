@@ -8,7 +8,8 @@ namespace KRaftSharp.Broker.ControllerClient;
 /// request's deadline.</summary>
 public sealed class ControllerChannel : IDisposable
 {
-    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(20);
+    private const int BackoffStepMs = 2;
+    private const int MaxBackoffMs = 20;
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Func<PeerEndpoint?> _activeController;
@@ -19,6 +20,7 @@ public sealed class ControllerChannel : IDisposable
     private readonly List<Call> _waiting = [];
     private readonly ITimer _timer;
     private IRpcChannel? _channel;
+    private int _backoffMs = MaxBackoffMs;
     private bool _timerIsSet;
     private bool _isDisposed;
 
@@ -66,6 +68,8 @@ public sealed class ControllerChannel : IDisposable
             _channel = null;
         }
 
+        // A new leader rejects requests until its first record commits, which takes a few milliseconds.
+        (_backoffMs, _timerIsSet) = (0, false);
         RetryWaiting();
     });
 
@@ -134,7 +138,8 @@ public sealed class ControllerChannel : IDisposable
         if (!_timerIsSet)
         {
             _timerIsSet = true;
-            _timer.Change(RetryBackoff, Timeout.InfiniteTimeSpan);
+            _backoffMs = Math.Min(_backoffMs + BackoffStepMs, MaxBackoffMs);
+            _timer.Change(TimeSpan.FromMilliseconds(_backoffMs), Timeout.InfiniteTimeSpan);
         }
     }
 

@@ -179,9 +179,11 @@ internal sealed class PartitionChangeBuilder(
 
     private (int Leader, LeaderChoice Choice) ChooseUnclean()
     {
-        if (_replicas is [var only] && mayLead(only))
+        if (_replicas is [var only])
         {
-            return (only, LeaderChoice.Recovered);
+            return mayLead(only)
+                ? (only, LeaderChoice.Recovered)
+                : (PartitionRegistration.NoLeader, LeaderChoice.Clean);
         }
 
         // Kafka's rule, for brokers that cannot say what they hold: the last leader is the best guess.
@@ -221,23 +223,22 @@ internal sealed class PartitionChangeBuilder(
         bool hasLeader = record.Leader == PartitionRegistration.NoLeaderChange
             ? partition.HasLeader
             : record.Leader != PartitionRegistration.NoLeader;
-        IEnumerable<int> members = partition.LastKnownElr.Union(partition.Isr).Union(partition.Elr)
-            .Except(_isr).Except(_elr);
-        IEnumerable<int> known = (hasLeader ? members : LastLeader().Union(members))
-            .Where(replica => replica != Replaced && _replicas.Contains(replica));
-        if (context.Reports.AreSentByAll(_replicas))
+        List<int> known = hasLeader ? [] : LastLeader();
+        if (_replicas.Count > 1 && context.Reports.AreSentByAll(_replicas))
         {
-            return [.. known];
+            known.AddRange(partition.LastKnownElr.Union(partition.Isr).Union(partition.Elr)
+                .Except([.. known, .. _isr, .. _elr]));
         }
 
-        return hasLeader ? [] : [.. known.Intersect(LastLeader())];
+        return known.FindAll(replica => replica != Replaced && _replicas.Contains(replica));
     }
 
-    private IEnumerable<int> LastLeader() => partition switch
+    private List<int> LastLeader() => partition switch
     {
         { HasLeader: true } => [partition.Leader],
         { LastKnownElr: [var last, ..] } => [last],
-        _ => partition.Isr.TakeLast(1),
+        { Isr: [.., var last] } => [last],
+        _ => [],
     };
 
     private void SetAssignment(PartitionChangeRecord record)

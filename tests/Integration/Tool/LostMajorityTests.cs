@@ -6,7 +6,7 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Tool;
 
-/// <summary>What the tool and the routes say without a majority.</summary>
+/// <summary>The output of the tool and the routes without a majority.</summary>
 /// <remarks>The commands have a timeout of an hour, so a command that waits for it fails its test.</remarks>
 public sealed class LostMajorityTests
 {

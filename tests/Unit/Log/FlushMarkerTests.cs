@@ -2,7 +2,7 @@ using KRaftSharp.Log;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
-/// <summary>What a log may claim about its past after a restart.</summary>
+/// <summary>The flush marker of a log, across config changes and restarts.</summary>
 public sealed class FlushMarkerTests : IDisposable
 {
     private readonly ManagerFixture _fixture = new();

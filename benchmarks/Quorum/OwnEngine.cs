@@ -1,7 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Controller;
+using KRaftSharp.Broker.Handlers.Discovery;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Admission;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

@@ -1,8 +1,9 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 

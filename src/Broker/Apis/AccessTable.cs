@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Apis.Rules;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;

@@ -1,5 +1,8 @@
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Configs;
+using KRaftSharp.Broker.Handlers.Discovery;
+using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Configs;
 

@@ -1,6 +1,10 @@
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Configs;
+using KRaftSharp.Broker.Handlers.Controller;
+using KRaftSharp.Broker.Handlers.Discovery;
+using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Controller;
 using Microsoft.Extensions.Logging;

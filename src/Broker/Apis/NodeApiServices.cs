@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Apis.Rules;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Configs;
+using KRaftSharp.Broker.Handlers.Maintenance;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 

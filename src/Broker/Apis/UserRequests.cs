@@ -1,7 +1,8 @@
 using KRaftSharp.Broker.Apis.Rules;
 using KRaftSharp.Broker.ControllerClient;
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Controller;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

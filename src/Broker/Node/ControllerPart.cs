@@ -2,7 +2,7 @@ using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Liveness;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;

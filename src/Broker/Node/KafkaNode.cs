@@ -1,9 +1,11 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Maintenance;
 using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Security.Authorization;
@@ -129,7 +131,7 @@ public sealed class KafkaNode
     internal ClientQuotas? Quotas => _broker?.Quotas;
 
     /// <summary>The request statistics of all listeners. Any thread.</summary>
-    public IEnumerable<RequestStats> RequestStats => Network.RequestStats.Merge(
+    public IEnumerable<RequestStats> RequestStats => Network.Requests.RequestStats.Merge(
         new[] { _broker?.Processor, _controller?.Processor }
             .OfType<RequestProcessor>()
             .SelectMany(processor => processor.Table.Entries)

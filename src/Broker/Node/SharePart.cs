@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Groups.Share;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions;

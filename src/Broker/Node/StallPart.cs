@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.ControllerClient;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Protocol.Messages;

@@ -1,10 +1,10 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Broker.Replication.Stalls;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

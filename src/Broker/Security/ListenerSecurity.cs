@@ -3,6 +3,8 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Logins;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Security.Authentication;
 using KRaftSharp.Broker.Security.Tls;
 using KRaftSharp.Protocol.Security;

@@ -1,6 +1,6 @@
 using System.Net.Security;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Broker.Security.Tls;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Security;

@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.Security;
 

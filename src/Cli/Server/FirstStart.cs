@@ -1,5 +1,5 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Cli.Server;

@@ -1,10 +1,10 @@
 using System.Collections;
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.Server;
 

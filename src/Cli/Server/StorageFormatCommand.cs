@@ -1,12 +1,13 @@
 using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.Server;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Raft.Recovery;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.Server;
 

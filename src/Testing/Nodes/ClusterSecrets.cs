@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Security;
 using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Testing.Nodes;
 

@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Streams;
 
 namespace KRaftSharp.Testing.Nodes;
 

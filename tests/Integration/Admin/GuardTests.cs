@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
-using KRaftSharp.Broker.Admin.Http;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Server.Admin.Http;
 using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Tests.Integration.Admin;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using KRaftSharp.Broker.Admin.Metrics;
+using KRaftSharp.Server.Admin.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Integration.Admin;

@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
-using KRaftSharp.Broker.Admin.Http;
-using KRaftSharp.Broker.Admin.Peers;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Security;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using KRaftSharp.Broker.Admin.Http;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Security;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 using Microsoft.AspNetCore.Http;
 

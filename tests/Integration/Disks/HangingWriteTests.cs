@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Producer;
 

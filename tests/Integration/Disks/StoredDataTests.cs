@@ -3,10 +3,10 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Integration.Disks;

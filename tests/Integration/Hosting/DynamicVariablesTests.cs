@@ -1,7 +1,7 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Hosting;

@@ -1,10 +1,11 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Raft.Recovery;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 using Microsoft.Extensions.Logging.Abstractions;

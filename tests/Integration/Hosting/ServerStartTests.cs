@@ -2,14 +2,15 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -4,8 +4,8 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Cli.Server;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Tests.Integration.Hosting;
 

@@ -1,7 +1,9 @@
 using System.Net.Sockets;
 using System.Reflection;
 using System.Runtime.InteropServices;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Admission;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Streams;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Tests.Integration.Security;
 

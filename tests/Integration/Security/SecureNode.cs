@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
@@ -10,6 +10,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tests.Integration.Security;

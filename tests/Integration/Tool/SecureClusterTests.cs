@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Client.Security;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Admin;
 using KRaftSharp.Tests.Integration.Security;

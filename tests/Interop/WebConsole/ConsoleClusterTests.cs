@@ -17,7 +17,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
 
     [Fact]
     public void Files_Together_StayBelow200KB() => Assert.InRange(
-        new DirectoryInfo(Repository.PathOf("src", "Broker", "Admin", "Console", "Page"))
+        new DirectoryInfo(Repository.PathOf("src", "Server", "Admin", "Console", "Page"))
             .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length), 1, 199_999);
 
     [ChromiumTheory]

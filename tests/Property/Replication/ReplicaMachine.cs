@@ -1,5 +1,8 @@
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Discovery;
+using KRaftSharp.Broker.Handlers.Records;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;

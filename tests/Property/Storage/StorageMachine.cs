@@ -1,6 +1,5 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol.Primitives;

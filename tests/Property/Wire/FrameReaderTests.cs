@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using FsCheck.Xunit;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Streams;
 
 namespace KRaftSharp.Tests.Property.Wire;
 

@@ -16,16 +16,24 @@ public sealed class LayerTests(ITestOutputHelper output)
         ["KRaftSharp.Schemas"] = [],
         ["KRaftSharp.Registry"] = ["KRaftSharp.Schemas"],
         ["KRaftSharp.Client.SchemaRegistry"] = ["KRaftSharp.Client", "KRaftSharp.Schemas", "KRaftSharp.Protocol"],
-        ["KRaftSharp.Broker"] = ["KRaftSharp.Registry", "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol"],
+        ["KRaftSharp.Broker"] = ["KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol"],
+        ["KRaftSharp.Server"] =
+        [
+            "KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Registry", "KRaftSharp.Quorum", "KRaftSharp.Log",
+            "KRaftSharp.Protocol",
+        ],
         ["KRaftSharp.Client"] = ["KRaftSharp.Protocol"],
         ["KRaftSharp.Client.Hosting"] = ["KRaftSharp.Client", "KRaftSharp.Protocol"],
         ["KRaftSharp.Client.MessagePack"] = ["KRaftSharp.Client", "KRaftSharp.Protocol"],
         ["KRaftSharp.Testing"] =
-            ["KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol"],
+        [
+            "KRaftSharp.Server", "KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Quorum", "KRaftSharp.Log",
+            "KRaftSharp.Protocol",
+        ],
         ["kraftsharp"] =
         [
-            "KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Client.SchemaRegistry", "KRaftSharp.Quorum",
-            "KRaftSharp.Log", "KRaftSharp.Protocol",
+            "KRaftSharp.Server", "KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Client.SchemaRegistry",
+            "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol",
         ],
     };
 
@@ -104,6 +112,11 @@ public sealed class LayerTests(ITestOutputHelper output)
 
         Assert.Equal(edges, graph.Circles.Count());
     }
+
+    [Fact]
+    public void Broker_DoesNotUseAspNetCore() => Assert.DoesNotContain(
+        Assembly.Load("KRaftSharp.Broker").GetReferencedAssemblies(),
+        reference => reference.Name!.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal));
 
     /// <summary>The controller sees the quorum through its interface, so that tests can replace the driver.</summary>
     [Fact]

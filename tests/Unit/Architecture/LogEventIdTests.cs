@@ -14,7 +14,7 @@ public sealed class LogEventIdTests
     public void EventIds_OfServerAndClient_AreUnique()
     {
         ILookup<int, string> messages = (
-            from project in (string[])["Log", "Quorum", "Broker", "Client"]
+            from project in (string[])["Log", "Quorum", "Broker", "Server", "Client"]
             from type in Assembly.Load($"KRaftSharp.{project}").GetTypes()
             from method in type.GetMethods(Declared)
             from message in method.GetCustomAttributes<LoggerMessageAttribute>()

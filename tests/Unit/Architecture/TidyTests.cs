@@ -60,8 +60,7 @@ public sealed class TidyTests
 
         Assert.DoesNotContain(SourceTree.CSharpFiles, file =>
             (file.StartsWith("src/Quorum/", StringComparison.Ordinal)
-                || (file.StartsWith("src/Broker/", StringComparison.Ordinal)
-                    && !file.StartsWith("src/Broker/Admin/", StringComparison.Ordinal)))
+                || file.StartsWith("src/Broker/", StringComparison.Ordinal))
             && SourceTree.Lines(file).Any(line => line.Contains(OwnWords, StringComparison.Ordinal)));
     }
 

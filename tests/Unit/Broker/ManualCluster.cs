@@ -1,6 +1,6 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;

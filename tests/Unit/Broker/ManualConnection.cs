@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tests.Unit.Broker;

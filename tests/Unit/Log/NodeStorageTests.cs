@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Cli;
 using KRaftSharp.Cli.Output;

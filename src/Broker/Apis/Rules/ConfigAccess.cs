@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Configs;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

@@ -1,6 +1,6 @@
 using KRaftSharp.Broker.Groups.Share;
 using KRaftSharp.Broker.Groups.Streams;
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Discovery;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;

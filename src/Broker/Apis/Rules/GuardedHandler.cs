@@ -1,5 +1,5 @@
 using KRaftSharp.Broker.Handlers;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Protocol;
 

@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Handlers;
+using KRaftSharp.Broker.Handlers.Records;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;

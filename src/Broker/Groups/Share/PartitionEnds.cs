@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

@@ -1,5 +1,8 @@
 using System.Buffers.Binary;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Logins;
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;

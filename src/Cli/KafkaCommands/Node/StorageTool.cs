@@ -1,6 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Server;
 using KRaftSharp.Log.Checkpoints;
@@ -8,6 +8,7 @@ using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 

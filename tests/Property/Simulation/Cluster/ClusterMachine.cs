@@ -1,5 +1,5 @@
 using System.Globalization;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Security.Authentication;

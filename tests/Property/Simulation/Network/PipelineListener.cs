@@ -1,5 +1,8 @@
 using System.Text;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Logins;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Security.Authentication;
 using KRaftSharp.Protocol;
 using KRaftSharp.Tests.Property.Simulation.Clock;

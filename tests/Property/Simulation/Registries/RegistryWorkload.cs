@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using KRaftSharp.Broker.SchemaRegistry;
 using KRaftSharp.Registry;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Registry.Storage;
+using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.World;
 

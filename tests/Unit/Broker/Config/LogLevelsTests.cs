@@ -1,5 +1,5 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
+using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tests.Unit.Broker.Config;

@@ -1,4 +1,6 @@
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
 
 namespace KRaftSharp.Tests.Unit.Broker.Network;
 

@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Scheduling;
 
 namespace KRaftSharp.Tests.Unit.Broker.Network;
 

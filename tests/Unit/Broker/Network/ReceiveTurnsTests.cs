@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Streams;
 
 namespace KRaftSharp.Tests.Unit.Broker.Network;
 

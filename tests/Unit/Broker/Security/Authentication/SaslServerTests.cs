@@ -1,10 +1,10 @@
 using System.Text;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Hosting;
 using KRaftSharp.Broker.Security.Authentication;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Tests.Unit.Protocol.Security;
 
 namespace KRaftSharp.Tests.Unit.Broker.Security.Authentication;

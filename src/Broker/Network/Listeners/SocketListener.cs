@@ -1,0 +1,229 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using KRaftSharp.Broker.Network.Admission;
+using KRaftSharp.Broker.Network.Logins;
+using KRaftSharp.Broker.Network.Streams;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Network.Listeners;
+
+/// <summary>Accepts and tracks the connections of one listener.</summary>
+internal sealed class SocketListener : IAsyncDisposable
+{
+    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(50);
+
+    private readonly NodeListener _listener;
+    private readonly ListenerServices _services;
+    private readonly ListenerLogins? _logins;
+    private readonly Socket _socket;
+    private readonly ConcurrentDictionary<long, (SocketConnection Connection, Task Run)> _connections = new();
+    private readonly ITimer _idleTimer;
+    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _accepting = Task.CompletedTask;
+    private volatile bool _isStopped;
+
+    /// <param name="socket">A listening socket. This object disposes it.</param>
+    /// <param name="security">Null for plaintext.</param>
+    public SocketListener(
+        NodeListener listener, Socket socket, ListenerServices services, IListenerSecurity? security = null)
+    {
+        _logins = security is null ? null : new ListenerLogins(security, services, Authentications);
+        _listener = listener;
+        _services = services;
+        _socket = socket;
+        TimeSpan sweep = services.Limits.IdleMs < 0
+            ? Timeout.InfiniteTimeSpan
+            : TimeSpan.FromMilliseconds(Math.Clamp(services.Limits.IdleMs / 4, 10, 30_000));
+        _idleTimer = services.Time.CreateTimer(_ => CloseIdle(), null, sweep, sweep);
+        services.Quota.Register(listener.Name, CloseOldest);
+    }
+
+    /// <summary>The bound port. The system chooses it when the configured port is 0.</summary>
+    public int Port => ((IPEndPoint)_socket.LocalEndPoint!).Port;
+
+    public string Name => _listener.Name;
+
+    public AuthenticationCounts Authentications { get; } = new();
+
+    public bool AcceptsUnsignedTokens => _logins?.Security.AcceptsUnsignedTokens == true;
+
+    public int ConnectionCount => _connections.Count;
+
+    /// <summary>Snapshots of the open connections. Thread-safe.</summary>
+    public IEnumerable<ConnectionView> Connections => _connections.Values.Select(entry => entry.Connection.View);
+
+    /// <summary>A listening socket for the same port on another address. This object disposes it.</summary>
+    public Socket? SecondSocket { get; init; }
+
+    public void Start() =>
+        _accepting = Task.WhenAll(new[] { _socket, SecondSocket }.OfType<Socket>().Select(AcceptAsync));
+
+    /// <summary>Stops accepting, closes all connections and waits for them to end.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _isStopped = true;
+        _stopped.TrySetResult();
+        _socket.Dispose();
+        SecondSocket?.Dispose();
+        await _idleTimer.DisposeAsync();
+        await _accepting;
+        foreach ((SocketConnection connection, _) in _connections.Values)
+        {
+            connection.CloseConnection();
+        }
+
+        foreach ((_, Task run) in _connections.Values)
+        {
+            await run;
+        }
+    }
+
+    private async Task AcceptAsync(Socket listening)
+    {
+        await Task.WhenAny(_listener.MayServe, _stopped.Task);
+        await Task.Yield(); // leave the strand that completed the task
+        while (!_isStopped)
+        {
+            await Task.WhenAny(_services.Quota.WaitForSlotAsync(_listener.Name), _stopped.Task);
+            try
+            {
+                await AdmitAsync(await listening.AcceptAsync());
+            }
+            catch (SocketException error) when (!_isStopped)
+            {
+                // Too many open files, or the peer went away before it was accepted.
+                BrokerLogMessages.AcceptFailed(_services.Logger, _listener.Name, error.SocketErrorCode);
+                await Task.Delay(AcceptPause, _services.Time);
+            }
+            catch (Exception error) when (_isStopped && error is SocketException or ObjectDisposedException)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Serves a connection unless its address exceeds the connection limit or creation rate
+    /// (KIP-612).</summary>
+    private async ValueTask AdmitAsync(Socket socket)
+    {
+        if (socket.RemoteEndPoint is not IPEndPoint remote)
+        {
+            socket.Dispose();
+            return;
+        }
+
+        ConnectionQuota quota = _services.Quota;
+        IPAddress address = remote.Address.IsIPv4MappedToIPv6 ? remote.Address.MapToIPv4() : remote.Address;
+        long waitMs = quota.Rates.Admit(quota.Limits, _listener.Name, _services.Time.MonotonicMs());
+        long closeAfterMs = quota.Rates.AdmitAddress(
+            quota.Limits, _listener.Name, address.ToString(), _services.Time.MonotonicMs());
+        if (closeAfterMs > 0)
+        {
+            BrokerLogMessages.ConnectionRateExceeded(_services.Logger, _listener.Name, address, closeAfterMs);
+            _ = CloseLaterAsync(socket, closeAfterMs);
+            return;
+        }
+
+        if (waitMs > 0)
+        {
+            BrokerLogMessages.AcceptThrottled(_services.Logger, _listener.Name, waitMs);
+            await Task.WhenAny(
+                Task.Delay(TimeSpan.FromMilliseconds(waitMs), _services.Time), _stopped.Task);
+        }
+
+        if (_isStopped || !quota.TryAdd(_listener.Name, address))
+        {
+            BrokerLogMessages.TooManyConnections(_services.Logger, _listener.Name, address);
+            socket.Dispose();
+            return;
+        }
+
+        Serve(socket, address, remote.Port);
+    }
+
+    /// <summary>Closes after a delay, because the client would otherwise reconnect immediately.</summary>
+    private async Task CloseLaterAsync(Socket socket, long afterMs)
+    {
+        await Task.WhenAny(Task.Delay(TimeSpan.FromMilliseconds(afterMs), _services.Time), _stopped.Task);
+        socket.Dispose();
+    }
+
+    internal static void Configure(Socket socket, ListenerLimits limits)
+    {
+        socket.NoDelay = true;
+
+        // Detects a peer that vanished without closing, also with connections.max.idle.ms=-1.
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        if (limits.SendBufferBytes is { } send)
+        {
+            socket.SendBufferSize = send;
+        }
+
+        if (limits.ReceiveBufferBytes is { } receive)
+        {
+            socket.ReceiveBufferSize = receive;
+        }
+    }
+
+    private void Serve(Socket socket, IPAddress address, int port)
+    {
+        Configure(socket, _services.Limits);
+        ConnectionContext context = new(
+            _services.NextConnectionId(), _listener.Name, _listener.Kind, address.ToString())
+        {
+            ClientPort = port,
+            Protocol = _logins?.Security.Protocol ?? ListenerProtocol.Plaintext,
+        };
+        IConnectionStream stream = _services.WrapStream(new SocketStream(socket));
+        SocketConnection connection = new(stream, _listener.Processor, context, _services, _logins);
+        _connections[context.Id] = (connection, Task.CompletedTask);
+        Task run = RunAsync(connection, address);
+        if (!run.IsCompleted)
+        {
+            _connections.TryUpdate(context.Id, (connection, run), (connection, Task.CompletedTask));
+        }
+    }
+
+    private async Task RunAsync(SocketConnection connection, IPAddress address)
+    {
+        try
+        {
+            await connection.RunAsync();
+        }
+        finally
+        {
+            _connections.TryRemove(connection.Context.Id, out _);
+            _services.Quota.Remove(_listener.Name, address);
+        }
+    }
+
+    /// <summary>Closes the least recently used connection to admit a broker. Returns false if there is none.</summary>
+    private bool CloseOldest()
+    {
+        SocketConnection? oldest = _connections.Values.Select(static one => one.Connection)
+            .MinBy(static connection => connection.LastActiveMs);
+        if (oldest is null)
+        {
+            return false;
+        }
+
+        BrokerLogMessages.ConnectionEvicted(_services.Logger, oldest.Context.Id, oldest.Context.ClientHost);
+        oldest.CloseConnection();
+        return true;
+    }
+
+    private void CloseIdle()
+    {
+        long beforeMs = _services.Time.MonotonicMs() - _services.Limits.IdleMs;
+        foreach ((SocketConnection connection, _) in _connections.Values)
+        {
+            if (connection.IsIdleSince(beforeMs))
+            {
+                BrokerLogMessages.ConnectionIdle(
+                    _services.Logger, connection.Context.Id, connection.Context.ClientHost);
+                connection.CloseConnection();
+            }
+        }
+    }
+}

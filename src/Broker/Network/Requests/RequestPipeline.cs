@@ -1,0 +1,388 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Broker.Network.Scheduling;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Network.Requests;
+
+/// <summary>Starts the requests of one connection and sends their responses, both in arrival order. Produce requests
+/// may overlap each other; any other request waits for all earlier ones.</summary>
+/// <remarks>
+/// Thread-safe and independent of sockets, so the simulator uses it too. A frame is decoded only when it can start, and
+/// nothing starts while the sink is congested. When a request or the turn so far costs too much for the current thread,
+/// the <see cref="NodeScheduler"/> continues the pipeline in a lane.
+/// </remarks>
+public sealed class RequestPipeline
+{
+    private readonly RequestProcessor _processor;
+    private readonly IResponseSink _sink;
+    private readonly Strand _strand;
+    private readonly ConcurrentQueue<ReceivedFrame> _incoming = new();
+    private readonly Queue<PendingRequest> _inFlight = new();
+    private readonly ReceiveBatch _batch = new();
+    private readonly PipelineThrottle _throttle;
+    private FairQueue.Member? _member;
+    private ReceivedFrame? _next;
+    private volatile PendingRequest? _oldest;
+    private Lane? _scheduledLane;
+    private long _turnCost;
+    private bool _lastResponseWasLarge;
+    private bool _hasInputEnded;
+    private int _running;
+    private bool _onlyOverlappingRun;
+    private int _postedCompletions;
+    private bool _needsFlush;
+    private bool _isClosed;
+    private int _backlog;
+    private long _backlogBytes;
+
+    public RequestPipeline(RequestProcessor processor, ConnectionContext connection, IResponseSink sink)
+    {
+        _processor = processor;
+        _sink = sink;
+        Connection = connection;
+        _strand = new Strand { OnFatalError = processor.OnFatalError };
+        _throttle = new PipelineThrottle(processor.Clock, () => _strand.Post(OnThrottleDue));
+        processor.Pipelines.Add(this);
+    }
+
+    public ConnectionContext Connection { get; }
+
+    /// <summary>Null where there is only one thread, as in the simulator.</summary>
+    internal NodeScheduler? Scheduler { get; init; }
+
+    internal TimeProvider Clock => _processor.Clock;
+
+    internal RequestInterceptor Intercept => _processor.Intercept;
+
+    /// <summary>The number of received requests whose responses have not reached the sink. Thread-safe.</summary>
+    public int Backlog => Volatile.Read(ref _backlog);
+
+    /// <summary>The total frame size of the backlog. Thread-safe.</summary>
+    public long BacklogBytes => Volatile.Read(ref _backlogBytes);
+
+    /// <summary>True while the client is throttled: no request starts and reads must pause. Thread-safe.</summary>
+    public bool IsThrottled => _throttle.IsThrottled;
+
+    /// <summary>The first request that has started and is not answered. Thread-safe.</summary>
+    internal PendingRequest? Oldest => _oldest;
+
+    /// <inheritdoc cref="Strand.RunningCallback"/>
+    internal int? RunningCallback => _strand.RunningCallback;
+
+    /// <summary>Queues one frame, given without its length prefix.</summary>
+    /// <param name="frame">Valid until <paramref name="owner"/> is disposed.</param>
+    /// <param name="owner">Disposed when the request's bytes are no longer needed.</param>
+    /// <param name="moreFollow">True when another frame follows immediately. The requests start together with the last
+    /// frame.</param>
+    public void Receive(ReadOnlyMemory<byte> frame, IDisposable? owner = null, bool moreFollow = false)
+    {
+        Interlocked.Increment(ref _backlog);
+        Interlocked.Add(ref _backlogBytes, frame.Length);
+        _incoming.Enqueue(new ReceivedFrame(frame, owner, Clock.GetTimestamp()));
+        if (!moreFollow)
+        {
+            Resume();
+        }
+    }
+
+    /// <summary>Starts queued requests. The sink calls this when its congestion ends.</summary>
+    public void Resume() => _strand.Post(static (pipeline, _) => ((RequestPipeline)pipeline!).Pump(), this, null);
+
+    /// <summary>Discards pending responses and releases their buffers after the connection has closed.</summary>
+    public void Close() => _strand.Post(static (pipeline, _) => ((RequestPipeline)pipeline!).OnClosed(), this, null);
+
+    /// <summary>Closes the connection once every request that can start without waiting has started. A producer with
+    /// acks=0 closes its socket right after its last request.</summary>
+    internal void EndInput() => _strand.Post(() =>
+    {
+        _hasInputEnded = true;
+        Pump();
+    });
+
+    /// <summary>Closes the connection without its strand, which may be blocked. Any thread.</summary>
+    internal void Abort() => _sink.CloseConnection();
+
+    internal void Post(Action callback) => _strand.Post(callback);
+
+    internal void Completed(PendingRequest request)
+    {
+        Interlocked.Increment(ref _postedCompletions);
+        _strand.Post(
+            static (pipeline, request) => ((RequestPipeline)pipeline!).OnCompleted((PendingRequest)request!),
+            this, request);
+    }
+
+    private void Pump() => Pump(Scheduler is null ? Lane.Paced : NodeScheduler.CurrentLane);
+
+    private void Pump(Lane current)
+    {
+        SendCompleted();
+        _batch.Open();
+        Lane? needed = _scheduledLane is null ? StartRequests(current) : null;
+        _batch.Complete();
+        if (!_inFlight.TryPeek(out PendingRequest? next) || next.IsDone || next.Context.IsCompleting?.Invoke() != true)
+        {
+            Flush();
+        }
+
+        for (; _isClosed && Peek() is { } dropped; _next = null)
+        {
+            dropped.Owner?.Dispose();
+        }
+
+        if (needed is { } lane)
+        {
+            _scheduledLane = lane;
+            Scheduler!.Schedule(lane, _member ??= new FairQueue.Member(RunTurn));
+        }
+        else if (_hasInputEnded && _scheduledLane is null)
+        {
+            CloseConnection();
+        }
+    }
+
+    private void RunTurn()
+    {
+        // A post could run on the thread that has just scheduled the turn. That thread is about to leave the strand:
+        // no request starts while a turn is scheduled.
+        SpinWait wait = default;
+        while (!_strand.TryRun(static (pipeline, _) => ((RequestPipeline)pipeline!).OnTurn(), this, null))
+        {
+            wait.SpinOnce();
+        }
+    }
+
+    private void OnTurn()
+    {
+        Lane lane = _scheduledLane!.Value;
+        (_scheduledLane, _turnCost) = (null, 0);
+        Pump(lane);
+    }
+
+    // ConcurrentQueue.TryPeek would keep the queue from reusing its slots, and with them every frame alive.
+    private ReceivedFrame? Peek() => _next ??= _incoming.TryDequeue(out ReceivedFrame frame) ? frame : null;
+
+    /// <summary>Returns the lane in which the next request has to start; null when none can start now.</summary>
+    private Lane? StartRequests(Lane current)
+    {
+        while (Peek() is { } frame)
+        {
+            var key = (ApiKey)RequestProcessor.KeyOf(frame.Bytes);
+            if (_isClosed || _sink.IsCongested || IsThrottled || !MayStart(key))
+            {
+                return null;
+            }
+
+            if (Scheduler is not null && _turnCost >= RequestCost.TurnBytes)
+            {
+                return key == ApiKey.Produce ? Lane.Pool : Lane.Shared;
+            }
+
+            if (_lastResponseWasLarge && current < Lane.Shared && !RequestCost.CarriesRecords(key))
+            {
+                return Lane.Shared;
+            }
+
+            try
+            {
+                if (Start(frame, current) is { } needed)
+                {
+                    return needed;
+                }
+            }
+            catch (OutOfMemoryException error)
+            {
+                CloseConnection();
+                _processor.LogOutOfMemory(Connection, $"{key} failed: {error.Message}");
+            }
+        }
+
+        _turnCost = 0;
+        return null;
+    }
+
+    private bool MayStart(ApiKey key) =>
+        _running == 0 || (_onlyOverlappingRun && _processor.Table.Find((short)key) is { MayOverlap: true });
+
+    /// <summary>Starts a request, or returns the lane that it needs. It is decoded again there, so that a waiting
+    /// request holds only its frame.</summary>
+    private Lane? Start(in ReceivedFrame frame, Lane current)
+    {
+        DecodedRequest decoded = Decode(frame.Bytes, current);
+        if (decoded.IsHeavy)
+        {
+            return current < Lane.Heavy ? Lane.Heavy : Lane.Paced;
+        }
+
+        if (decoded.Body is not { } body)
+        {
+            CloseConnection();
+            return null;
+        }
+
+        if (current < Lane.Paced && decoded.Bytes > RequestCost.TurnBytes && decoded.Bytes > PacedBytes(frame.Bytes))
+        {
+            return Lane.Paced;
+        }
+
+        RequestCost cost = RequestCost.Of(body, decoded.Bytes);
+        if (cost.Lane > current)
+        {
+            return cost.Lane;
+        }
+
+        RequestContext context = new(
+            Connection, decoded.Header, decoded.Version, Clock.MonotonicMs(frame.ReceivedAt), _batch);
+        context.Charge(decoded.Bytes);
+        if (Connection.Memory is { IsClosed: true })
+        {
+            CloseConnection();
+            return null;
+        }
+
+        PendingRequest request = new(this, context, body, decoded.Entry)
+        {
+            FrameBytes = frame.Bytes.Length,
+            ReceivedAt = frame.ReceivedAt,
+        };
+        _inFlight.Enqueue(request);
+        _oldest ??= request;
+        context.Hold(frame.Owner);
+        _next = null;
+        _turnCost += cost.Bytes;
+        _onlyOverlappingRun = decoded.Entry.MayOverlap;
+        _running++;
+        Scheduler?.OnRequest(current);
+        if (request.Start())
+        {
+            Finish(request);
+            SendCompleted();
+        }
+
+        return null;
+    }
+
+    private DecodedRequest Decode(ReadOnlyMemory<byte> frame, Lane current)
+    {
+        DecodedRequest decoded = _processor.Decode(
+            Connection, frame, current == Lane.Paced ? long.MaxValue : RequestCost.HeavyBytes);
+        return decoded.IsHeavy && current == Lane.Heavy
+            ? _processor.Decode(Connection, frame, PacedBytes(frame))
+            : decoded;
+    }
+
+    // Copies of the frame are a few large objects, which lengthen no garbage collection.
+    private long PacedBytes(ReadOnlyMemory<byte> frame) => RequestCost.PacedBytes(Scheduler!.CountElements())
+        + RequestProcessor.CopiedBytes(RequestProcessor.KeyOf(frame), frame.Length);
+
+    private void Flush()
+    {
+        if (_needsFlush)
+        {
+            _needsFlush = false;
+            _sink.Flush();
+        }
+    }
+
+    private void CloseConnection()
+    {
+        if (!_isClosed)
+        {
+            _isClosed = true;
+            Flush();
+            _sink.CloseConnection();
+        }
+    }
+
+    private void OnCompleted(PendingRequest request)
+    {
+        // Only the last of the queued completions sends, so that their responses share one send.
+        bool isLast = Interlocked.Decrement(ref _postedCompletions) == 0;
+        Finish(request);
+        if (isLast)
+        {
+            Pump();
+        }
+    }
+
+    private void Finish(PendingRequest request)
+    {
+        _running--;
+        RequestContext context = request.Context;
+        if (!_processor.TryEncodeResponse(request, out OutgoingResponse? response) || context.ClosesConnection)
+        {
+            CloseConnection();
+        }
+
+        bool hasRecords = RequestCost.CarriesRecords(request.Entry.Key);
+        long cost = (response?.Frame.Length ?? 0L) * (hasRecords ? 1 : RequestCost.ResponseFactor);
+        _turnCost += cost;
+        _lastResponseWasLarge = !hasRecords && cost >= RequestCost.TurnBytes;
+        _throttle.Extend(request.ThrottleMs);
+        context.ReleaseRequest();
+        if (response is null)
+        {
+            context.ReturnBuffers();
+        }
+
+        if (_isClosed)
+        {
+            response?.Dispose();
+            response = null;
+        }
+
+        request.Finish(response);
+    }
+
+    private void SendCompleted()
+    {
+        while (!_isClosed && _inFlight.TryPeek(out PendingRequest? first) && first.IsDone)
+        {
+            _inFlight.Dequeue();
+            _oldest = _inFlight.TryPeek(out PendingRequest? second) ? second : null;
+            Interlocked.Add(ref _backlogBytes, -first.FrameBytes);
+            first.Context.ReleaseCharge();
+            _needsFlush = true; // also without a response: the sink may be waiting for the backlog to shrink
+            if (first.Response is { } response)
+            {
+                _sink.Send(response);
+            }
+
+            Interlocked.Decrement(ref _backlog); // after Send: a login waits until both are empty
+            first.Sent();
+        }
+    }
+
+    private void OnThrottleDue()
+    {
+        if (_throttle.TryEnd())
+        {
+            _sink.Flush(); // also resumes reading
+            Pump();
+        }
+    }
+
+    private void OnClosed()
+    {
+        _isClosed = true;
+        _processor.Pipelines.Remove(this);
+        _throttle.Dispose();
+        while (_inFlight.TryDequeue(out PendingRequest? request))
+        {
+            if (request.IsDone)
+            {
+                request.Response?.Dispose();
+            }
+            else
+            {
+                request.Context.OnAbandoned?.Invoke();
+            }
+        }
+
+        Pump();
+        _processor.OnConnectionClosed(Connection);
+    }
+
+    private readonly record struct ReceivedFrame(ReadOnlyMemory<byte> Bytes, IDisposable? Owner, long ReceivedAt);
+}

@@ -1,0 +1,21 @@
+namespace KRaftSharp.Broker.Network.Scheduling;
+
+/// <summary>The places where a request can start, in the order of the cost that they allow.</summary>
+internal enum Lane
+{
+    /// <summary>The current thread, which may be one that watches sockets.</summary>
+    Inline,
+
+    /// <summary>Any thread of the pool.</summary>
+    Pool,
+
+    /// <summary>A few threads that connections share fairly, for work of milliseconds.</summary>
+    Shared,
+
+    /// <summary>A few threads for work that can take seconds or much memory.</summary>
+    Heavy,
+
+    /// <summary>One thread for requests with thousands of elements, more than the cluster has partitions. It rests
+    /// between turns; see <see cref="PauseBudget"/>.</summary>
+    Paced,
+}

@@ -1,0 +1,72 @@
+using KRaftSharp.Protocol.Primitives;
+
+namespace KRaftSharp.Broker.Network.Scheduling;
+
+/// <summary>Chooses the threads on which a node works; see docs/internals/threads.md. Thread-safe.</summary>
+/// <param name="start">Runs a callback on another thread.</param>
+/// <param name="pauses">Null for a paced lane that never rests.</param>
+internal sealed class NodeScheduler(
+    TimeProvider time, Action<Action> start, int sharedThreads, int heavyThreads, PauseBudget? pauses = null)
+{
+    private const int MaxLaneThreads = 4;
+    private const long HeapBytesPerHeavyThread = 1024 * 1024 * 1024;
+
+    private readonly FairQueue _shared = new(time, start, sharedThreads);
+    private readonly FairQueue _heavy = new(time, start, heavyThreads);
+    private readonly FairQueue _paced = new(time, start, maxThreads: 1, pauses);
+    private readonly FairQueue _logins = new(time, start, LoginThreads);
+
+    /// <summary>Returns the number of topics and partitions in the cluster.</summary>
+    public Func<int> CountElements { get; init; } = static () => 0;
+
+    public static int LoginThreads => Math.Max(1, Environment.ProcessorCount / 2);
+
+    /// <summary>The lane of the current thread outside a scheduled turn.</summary>
+    public static Lane CurrentLane => Thread.CurrentThread.IsThreadPoolThread ? Lane.Pool : Lane.Inline;
+
+    /// <summary>Creates a scheduler for the cores and the heap of this process.</summary>
+    public static NodeScheduler Create(TimeProvider time, Func<int> countElements)
+    {
+        int threads = Math.Clamp(Environment.ProcessorCount / 2, 1, MaxLaneThreads);
+        int heavyThreads = (int)Math.Clamp(BytePool.HeapLimitBytes / HeapBytesPerHeavyThread, 1, threads);
+        PauseBudget pauses = new(time, GC.GetTotalPauseDuration);
+        return new NodeScheduler(time, RunInPool, threads, heavyThreads, pauses) { CountElements = countElements };
+    }
+
+    public static void RunInPool(Action action) =>
+        ThreadPool.UnsafeQueueUserWorkItem(static action => action(), action, preferLocal: false);
+
+    /// <summary>Returns one connection's way to the threads for TLS handshakes and SASL.</summary>
+    public ThreadSwitch NewLoginSwitch()
+    {
+        Action? next = null;
+        FairQueue.Member member = new(() => next!());
+        return new ThreadSwitch(continuation =>
+        {
+            next = continuation;
+            _logins.Enqueue(member);
+        });
+    }
+
+    /// <summary>Notes that a request starts in a lane.</summary>
+    public void OnRequest(Lane lane)
+    {
+        if (lane != Lane.Paced)
+        {
+            pauses?.OnOtherRequest();
+        }
+    }
+
+    /// <summary>Runs one turn of a connection in a lane other than <see cref="Lane.Inline"/>.</summary>
+    public void Schedule(Lane lane, FairQueue.Member connection)
+    {
+        if (lane == Lane.Pool)
+        {
+            start(connection.Turn);
+        }
+        else
+        {
+            (lane == Lane.Shared ? _shared : lane == Lane.Heavy ? _heavy : _paced).Enqueue(connection);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Network.Scheduling;
+
+/// <summary>A pair of local sockets that shows whether one socket thread is running.</summary>
+internal sealed partial class SocketThreadProbe : IDisposable
+{
+    private const int LocalFamily = 1;
+    private const int Stream = 1;
+
+    private readonly Socket _sender;
+    private readonly Socket _receiver;
+    private volatile bool _hasAnswered = true;
+
+    /// <summary>Probes the next socket thread: the runtime assigns them in turn.</summary>
+    /// <exception cref="SocketException">The process has no free descriptor.</exception>
+    public SocketThreadProbe()
+    {
+        Span<int> pair = stackalloc int[2];
+        if (SocketPair(LocalFamily, Stream, 0, pair) != 0)
+        {
+            throw new SocketException((int)SocketError.TooManyOpenSockets);
+        }
+
+        _sender = new Socket(new SafeSocketHandle(pair[0], ownsHandle: true)) { Blocking = false };
+        _receiver = new Socket(new SafeSocketHandle(pair[1], ownsHandle: true));
+        _ = RespondAsync();
+    }
+
+    /// <summary>Asks the thread for a sign of life. Returns false if it has given none since the last call.</summary>
+    public bool Ask()
+    {
+        bool hasAnswered = _hasAnswered;
+        _hasAnswered = false;
+        _sender.Send([0], SocketFlags.None, out _);
+        return hasAnswered;
+    }
+
+    /// <summary>Ends the receiving side too.</summary>
+    public void Dispose() => _sender.Dispose();
+
+    private async Task RespondAsync()
+    {
+        using Socket receiver = _receiver;
+        byte[] buffer = new byte[64];
+        while (await receiver.ReceiveAsync(buffer, SocketFlags.None) > 0)
+        {
+            // In the pool, it is the sweep that has received.
+            if (NodeScheduler.CurrentLane == Lane.Inline)
+            {
+                Strand.LimitTurnsOnCurrentThread(NodeScheduler.RunInPool);
+                _hasAnswered = true;
+            }
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "socketpair")]
+    private static partial int SocketPair(int family, int type, int protocol, Span<int> pair);
+}

@@ -1,0 +1,270 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Connections;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Transport;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Broker.Peers.Sockets;
+
+/// <summary>A channel to one node. It connects and reconnects on demand. Requests wait until the new connection has
+/// negotiated versions.</summary>
+/// <remarks>The setup of a connection has a limit of its own. If a request's deadline ended it, a lookup or a login
+/// that takes longer than one request would keep two nodes apart for ever.</remarks>
+internal sealed class PeerSocketChannel : IRpcChannel
+{
+    private readonly string _purpose;
+    private readonly string _clientId;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Strand _strand = new();
+    private readonly Queue<OutgoingCall> _unsent = new();
+    private readonly Queue<OutgoingCall> _sent = new();
+    private readonly ITimer _timer;
+    private IChannelSession? _session;
+    private long _timerDueMs = long.MaxValue;
+    private int _lastCorrelationId;
+    private volatile bool _awaitsRecords;
+    private bool _isDisposed;
+
+    public PeerSocketChannel(PeerEndpoint target, string purpose, string clientId, TimeProvider time, ILogger logger)
+    {
+        Target = target;
+        _purpose = purpose;
+        _clientId = clientId;
+        _time = time;
+        _logger = logger;
+        _timer = time.CreateTimer(
+            static channel => ((PeerSocketChannel)channel!).OnTimer(), this, Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan);
+    }
+
+    /// <inheritdoc/>
+    public PeerEndpoint Target { get; }
+
+    public IPeerSecurity? Security { get; init; }
+
+    public required ChannelSetup Setup { private get; init; }
+
+    public required Func<PeerSocketChannel, SetupProgress, IChannelSession> NewSession { private get; init; }
+
+    public required Action<Action> Defer { private get; init; }
+
+    /// <summary>True if the last request was a fetch. Thread-safe.</summary>
+    public bool AwaitsRecords => _awaitsRecords;
+
+    /// <inheritdoc/>
+    public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
+    {
+        short version = Math.Min(maxVersion, request.HighestVersion);
+        int correlationId = Interlocked.Increment(ref _lastCorrelationId);
+        OutgoingCall call = new(request.Key, correlationId, (long)timeout.TotalMilliseconds, completion)
+        {
+            Version = version,
+            Frame = RequestFrame.Encode(request, version, correlationId, _clientId),
+        };
+        call.StartTimeout(_time.MonotonicMs());
+        _strand.Post(static (channel, call) => ((PeerSocketChannel)channel!).OnSend((OutgoingCall)call!), this, call);
+    }
+
+    /// <inheritdoc/>
+    public void Disconnect() => _strand.Post(() => Break(_session, RpcStatus.Disconnected));
+
+    public void Dispose() => _strand.Post(() =>
+    {
+        _isDisposed = true;
+        Break(_session, RpcStatus.Disconnected);
+        _timer.Dispose();
+    });
+
+    /// <summary>Resumes sending after the handshake of a new session, or after a write that had to wait.</summary>
+    internal void OnWritable(IChannelSession session, bool isNew) => _strand.Post(() =>
+    {
+        if (ReferenceEquals(session, _session))
+        {
+            if (isNew)
+            {
+                BrokerLogMessages.Connected(_logger, _purpose, Target.Host, Target.Port);
+                Setup.Succeeded();
+                foreach (OutgoingCall call in _unsent)
+                {
+                    // With only the rest of its time, a call would close the connection that took so long.
+                    call.StartTimeout(_time.MonotonicMs());
+                }
+            }
+
+            session.IsWritable = true;
+            Transmit(isNew);
+        }
+    });
+
+    internal void OnBroken(IChannelSession session, RpcStatus status, string reason) => _strand.Post(() =>
+    {
+        if (ReferenceEquals(session, _session))
+        {
+            BrokerLogMessages.ChannelFailed(_logger, _purpose, Target.Host, Target.Port, status, reason);
+            Setup.Failed(reason, isSecured: Security is not null);
+        }
+
+        Break(session, status);
+    });
+
+    internal void OnFrame(IChannelSession session, ReadOnlyMemory<byte> frame, IDisposable owner) => _strand.Post(() =>
+    {
+        if (!ReferenceEquals(session, _session))
+        {
+            owner.Dispose();
+            return;
+        }
+
+        if (!_sent.TryDequeue(out OutgoingCall? call)
+            || ResponseFrame.Decode(frame, call.Key, call.Version, call.CorrelationId) is not { } body)
+        {
+            owner.Dispose();
+            call?.Fail(RpcStatus.Disconnected, Defer);
+            Break(session, RpcStatus.Disconnected);
+            return;
+        }
+
+        call.Complete(new RpcResult(RpcStatus.Ok, body, call.Version, owner));
+        if (_unsent.Count > 0)
+        {
+            Transmit();
+        }
+    });
+
+    private void OnSend(OutgoingCall call)
+    {
+        if (_isDisposed)
+        {
+            call.Fail(RpcStatus.Disconnected, Defer);
+            return;
+        }
+
+        _awaitsRecords = call.Key == ApiKey.Fetch;
+        _unsent.Enqueue(call);
+        ArmTimer(call.DeadlineMs);
+        Transmit();
+    }
+
+    // Before a SASL session ends (KIP-368), its requests complete and a new connection takes over.
+    private void Transmit(bool isNewSession = false)
+    {
+        bool isExpiring = !isNewSession && _session is { IsWritable: true, IsExpiring: true };
+        if (_session is null || (isExpiring && _sent.Count == 0))
+        {
+            _session?.Dispose();
+            _session = NewSession(this, Setup.Begin());
+            WatchSetup();
+            _ = _session.RunAsync();
+        }
+        else if (_session.IsWritable && !isExpiring)
+        {
+            TransmitUnsent();
+        }
+    }
+
+    private void TransmitUnsent()
+    {
+        while (_unsent.TryDequeue(out OutgoingCall? call))
+        {
+            if (!_session!.TryAdd(call))
+            {
+                call.Fail(RpcStatus.UnsupportedVersion, Defer);
+                continue;
+            }
+
+            _sent.Enqueue(call);
+        }
+
+        _ = _session!.FlushAsync();
+    }
+
+    private void Break(IChannelSession? session, RpcStatus status)
+    {
+        session?.Dispose();
+        if (session is null || !ReferenceEquals(session, _session))
+        {
+            return;
+        }
+
+        _session = null;
+        Setup.Cancel();
+        FailAll(_sent, status);
+        FailAll(_unsent, status);
+    }
+
+    private void FailAll(Queue<OutgoingCall> calls, RpcStatus status)
+    {
+        while (calls.TryDequeue(out OutgoingCall? call))
+        {
+            call.Fail(status, Defer);
+        }
+    }
+
+    private void ArmTimer(long dueMs)
+    {
+        if (dueMs < _timerDueMs)
+        {
+            _timerDueMs = dueMs;
+            _timer.Change(
+                TimeSpan.FromMilliseconds(Math.Max(1, dueMs - _time.MonotonicMs())), Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void OnTimer() => _strand.Post(() =>
+    {
+        _timerDueMs = long.MaxValue;
+        if (_isDisposed)
+        {
+            return;
+        }
+
+        long nowMs = _time.MonotonicMs();
+        ExpireUnsent(nowMs);
+        if (_sent.Any(call => call.DeadlineMs <= nowMs))
+        {
+            while (_sent.TryDequeue(out OutgoingCall? call))
+            {
+                call.Fail(call.DeadlineMs <= nowMs ? RpcStatus.TimedOut : RpcStatus.Disconnected, Defer);
+            }
+
+            // Responses arrive in order, so the late one blocks all that follow.
+            Break(_session, RpcStatus.Disconnected);
+        }
+        else if (!Setup.HasTimeLeft())
+        {
+            Break(_session, RpcStatus.Disconnected);
+        }
+
+        WatchSetup();
+        foreach (OutgoingCall call in _sent.Concat(_unsent))
+        {
+            ArmTimer(call.DeadlineMs);
+        }
+    });
+
+    /// <summary>Fails the late calls that wait for the connection. Its setup continues for the next.</summary>
+    private void ExpireUnsent(long nowMs)
+    {
+        for (int left = _unsent.Count; left > 0; left--)
+        {
+            OutgoingCall call = _unsent.Dequeue();
+            if (call.DeadlineMs <= nowMs)
+            {
+                call.Fail(RpcStatus.TimedOut, Defer);
+            }
+            else
+            {
+                _unsent.Enqueue(call);
+            }
+        }
+    }
+
+    private void WatchSetup()
+    {
+        if (Setup.NextCheckInMs is { } delayMs)
+        {
+            ArmTimer(_time.MonotonicMs() + delayMs);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Live;
+using KRaftSharp.Server.Admin.Metrics;
+using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Admin.Usage;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Admin;
+
+/// <summary>The Kestrel server and its routes, behind the listeners of <see cref="AdminServer"/>.</summary>
+internal sealed class AdminHost : IAsyncDisposable
+{
+    private const int MaxConnections = 1024;
+
+    private readonly WebApplication _app;
+    private readonly EventHub _hub;
+
+    public AdminHost(
+        AdminServices services, IReadOnlyList<IMetricsSource> metrics,
+        IReadOnlyList<AdminListener> listeners, AdminTls? tls, NodeHistory history, ILogger logger)
+    {
+        AdminDispatcher dispatcher = new(services.Guard, services.Node.Config.NodeId, logger);
+        _hub = new EventHub(services);
+        WebApplicationBuilder builder = KestrelSetup.NewBuilder(
+            listeners, MaxConnections, items => tls!.CreateServerOptions(items, services.Logins));
+        builder.Services.AddRoutingCore();
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            // The cursor of a search has an offset for each partition.
+            kestrel.Limits.MaxRequestLineSize = 256 * 1024;
+            // Record streams have no total limit. Each route limits the size that it reads.
+            kestrel.Limits.MaxRequestBodySize = null;
+        });
+        _app = builder.Build();
+        _app.Use((http, next) =>
+        {
+            string target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+            http.Request.Path = new PathString(AdminPath.Normalize(target));
+            return next(http);
+        });
+        _app.UseRouting();
+        foreach (IGrouping<string, AdminRoute> path in
+            AdminRoutes.Of(services, _hub, metrics, history).GroupBy(route => route.Path))
+        {
+            foreach (AdminRoute route in path)
+            {
+                _app.MapMethods(path.Key, route.Methods, dispatcher.For(route));
+            }
+
+            // Ordered after all routes, so it matches only unsupported methods.
+            string allowed = string.Join(", ", path.SelectMany(route => route.Methods));
+            _app.Map(path.Key, http => AdminDispatcher.NotAllowedAsync(http, allowed)).WithOrder(1);
+        }
+
+        _app.MapFallback("{*path}", AdminDispatcher.NotFoundAsync);
+    }
+
+    public Task StartAsync() => _app.StartAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _hub.DisposeAsync();
+        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(1));
+        await _app.StopAsync(timeout.Token);
+        await _app.DisposeAsync();
+    }
+}

@@ -1,0 +1,116 @@
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Derives the health of the cluster from this node's metadata.</summary>
+internal static class ClusterHealth
+{
+    public const int MaxExamples = 10;
+
+    private const string RecoveryAdvice =
+        "Start the awaited nodes. If they are lost, 'kraftsharp partitions recover' shows what an election would lose.";
+
+    /// <summary>Lists the unhealthy partitions and brokers, most severe first.</summary>
+    /// <param name="offline">The active controller's view of the partitions without a leader, if it gave one.</param>
+    public static IReadOnlyList<HealthReason> Reasons(
+        MetadataImage image, PartitionCensus census, OfflinePartitionsData? offline = null)
+    {
+        List<HealthReason> reasons = [];
+        Add(reasons, HealthStatus.Red, "leaderless", census.Offline, "partition has", "partitions have", "no leader");
+        if (reasons is [var leaderless] && offline is { Partitions.Count: > 0 })
+        {
+            reasons[0] = leaderless with { Details = [.. offline.Partitions.Select(Describe), RecoveryAdvice] };
+        }
+
+        Add(reasons, HealthStatus.Red, "under-min-isr", census.UnderMinIsr, "partition has", "partitions have",
+            "fewer in-sync replicas than min.insync.replicas");
+        Add(reasons, HealthStatus.Yellow, "under-replicated", census.UnderReplicated, "partition has",
+            "partitions have", "replicas that are not in sync");
+        Add(reasons, HealthStatus.Yellow, "offline-replicas", census.OfflineReplicas, "replica is", "replicas are",
+            "offline");
+        List<string> fenced = [.. image.Cluster.Brokers.Values.Where(broker => broker.IsFenced)
+            .Select(broker => $"{broker.Id}")];
+        if (fenced.Count > 0)
+        {
+            reasons.Add(new HealthReason(
+                HealthStatus.Yellow, "fenced-brokers",
+                $"{fenced.Count} {(fenced.Count == 1 ? "broker is" : "brokers are")} fenced",
+                fenced));
+        }
+
+        return reasons;
+    }
+
+    /// <summary>Lists the partitions that would fail without a broker. Empty if the broker may be stopped.</summary>
+    public static IReadOnlyList<HealthReason> CheckRestart(MetadataImage image, EffectiveConfigs configs, int broker)
+    {
+        // Ordered by partition first, so that the few examples name as many topics as possible.
+        var served =
+            from topic in image.Topics.InNameOrder
+            let minIsr = configs.MinInsyncReplicas(image.Configs, topic.Name)
+            from partition in topic.Partitions
+            where partition.Value.HasLeader && partition.Value.Isr.Contains(broker)
+            orderby partition.Key
+            select ($"{topic.Name}-{partition.Key}", partition.Value, minIsr);
+        List<string> leaderless = [], underMinIsr = [];
+        int unreplicated = 0;
+        foreach ((string name, PartitionRegistration partition, int minIsr) in served)
+        {
+            int remaining = partition.Isr.Count(id => id != broker && image.Cluster.IsActive(id));
+            if (remaining < partition.EffectiveMinIsr(minIsr))
+            {
+                (remaining == 0 ? leaderless : underMinIsr).Add(name);
+            }
+
+            unreplicated += partition.Replicas.Length == 1 ? 1 : 0;
+        }
+
+        List<HealthReason> reasons = [];
+        string share = leaderless.Count > 1 ? $"{unreplicated} of them " : "";
+        string cause = unreplicated > 0 ? $", {share}because this broker has the only replica" : "";
+        Add(reasons, HealthStatus.Red, "leaderless", leaderless, "partition", "partitions",
+            "would have no leader" + cause);
+        Add(reasons, HealthStatus.Red, "under-min-isr", underMinIsr, "partition", "partitions",
+            "would reject acks=all writes");
+        return reasons;
+    }
+
+    /// <summary>Checks that the quorum keeps its majority without a voter.</summary>
+    /// <param name="quorum">Null if the quorum has no leader.</param>
+    public static IReadOnlyList<HealthReason> CheckVoterRestart(
+        QuorumData? quorum, ClusterImage cluster, int node, int fetchTimeoutMs)
+    {
+        if (quorum is null)
+        {
+            return [new HealthReason(HealthStatus.Red, "quorum", "The quorum has no leader", [])];
+        }
+
+        // A dedicated controller is never fenced: only its fetches show that it is alive.
+        long? nowMs = quorum.Voters.Max(voter => voter.LastCaughtUpMs);
+        int alive = quorum.Voters.Count(voter => voter.Id != node && cluster.Broker(voter.Id) is not { IsFenced: true }
+            && nowMs - voter.LastCaughtUpMs <= fetchTimeoutMs);
+        return alive > quorum.Voters.Count / 2
+            ? []
+            : [new(HealthStatus.Red, "quorum", $"The quorum would have {alive} of {quorum.Voters.Count} voters", [])];
+    }
+
+    private static string Describe(OfflinePartitionsData.OfflinePartition partition) =>
+        $"{partition.Topic}-{partition.PartitionIndex}: {partition.Cause}" + string.Concat(partition.Replicas
+            .Where(replica => replica.EndOffset >= 0)
+            .Select(replica => $" Node {replica.BrokerId} has {replica.Holds}."));
+
+    private static void Add(
+        List<HealthReason> reasons, HealthStatus status, string code, IReadOnlyList<string> partitions,
+        string singular, string plural, string what)
+    {
+        if (partitions.Count > 0)
+        {
+            reasons.Add(new HealthReason(
+                status, code, $"{partitions.Count} {(partitions.Count == 1 ? singular : plural)} {what}",
+                [.. partitions.Take(MaxExamples)]));
+        }
+    }
+}

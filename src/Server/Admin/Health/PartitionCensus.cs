@@ -1,0 +1,49 @@
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Partition counts by health condition.</summary>
+internal sealed record PartitionCensus(
+    int Topics, int Partitions, IReadOnlyList<string> Offline, IReadOnlyList<string> UnderReplicated,
+    IReadOnlyList<string> UnderMinIsr, int NotPreferred, int Reassigning, IReadOnlyList<string> OfflineReplicas)
+{
+    public static PartitionCensus Of(MetadataImage image, EffectiveConfigs configs)
+    {
+        int count = 0, notPreferred = 0, reassigning = 0;
+        List<string> offline = [], underReplicated = [], underMinIsr = [], offlineReplicas = [];
+        foreach (TopicImage topic in image.Topics.InNameOrder)
+        {
+            int minIsr = configs.MinInsyncReplicas(image.Configs, topic.Name);
+            foreach ((int id, PartitionRegistration partition) in topic.Partitions)
+            {
+                count++;
+                notPreferred += partition.HasPreferredLeader ? 0 : 1;
+                reassigning += partition.IsReassigning ? 1 : 0;
+                foreach (int broker in partition.OfflineReplicas(image.Cluster))
+                {
+                    offlineReplicas.Add($"{topic.Name}-{id} on broker {broker}");
+                }
+
+                if (!partition.HasLeader)
+                {
+                    offline.Add($"{topic.Name}-{id}");
+                }
+
+                if (partition.IsUnderReplicated())
+                {
+                    underReplicated.Add($"{topic.Name}-{id}");
+                }
+
+                if (partition.IsUnderMinIsr(minIsr))
+                {
+                    underMinIsr.Add($"{topic.Name}-{id}");
+                }
+            }
+        }
+
+        return new PartitionCensus(
+            image.Topics.Count, count, offline, underReplicated, underMinIsr, notPreferred, reassigning,
+            offlineReplicas);
+    }
+}

@@ -1,0 +1,26 @@
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Kafka's definitions of an unhealthy partition, shared by routes and metrics.</summary>
+internal static class PartitionHealth
+{
+    /// <summary>Returns min.insync.replicas capped at the number of replicas, as the leader applies it.</summary>
+    public static int EffectiveMinIsr(this PartitionRegistration partition, int minIsr) =>
+        Math.Min(minIsr, partition.Replicas.Length);
+
+    public static bool IsUnderMinIsr(this PartitionRegistration partition, int minIsr) =>
+        partition.Isr.Length < partition.EffectiveMinIsr(minIsr);
+
+    public static bool IsAtMinIsr(this PartitionRegistration partition, int minIsr) =>
+        partition.Isr.Length == partition.EffectiveMinIsr(minIsr);
+
+    /// <summary>Compares the ISR with the replicas, without those that a reassignment is still adding.</summary>
+    public static bool IsUnderReplicated(this PartitionRegistration partition) =>
+        partition.Isr.Length < partition.Replicas.Length - partition.AddingReplicas.Length;
+
+    /// <summary>Returns the replicas on a fenced or unregistered broker, or in a failed log directory.</summary>
+    public static int[] OfflineReplicas(this PartitionRegistration partition, ClusterImage cluster) => Array.FindAll(
+        partition.Replicas,
+        id => cluster.Broker(id) is not { IsFenced: false } broker || !broker.IsOnline(partition.DirectoryOf(id)));
+}

@@ -1,0 +1,99 @@
+using System.Globalization;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>The nodes that one node reaches, and the rule that says whether its metadata is current.</summary>
+/// <param name="Leader">The leader that the node's Raft replica knows. It can outlive its majority by seconds.</param>
+/// <param name="Reached">The nodes that have responded, and the node itself.</param>
+internal sealed record Reachability(
+    int Self, IReadOnlyList<int> Voters, int? Leader, IReadOnlyList<int> Reached,
+    IReadOnlyList<UnreachableNode> Unreachable)
+{
+    /// <summary>True if a record was committed after the voters were lost. Then they are lost only to this node.
+    /// </summary>
+    public bool StillCommits { get; init; }
+
+    /// <summary>The time of the node's newest metadata record.</summary>
+    public long? MetadataTimeMs { get; init; }
+
+    /// <summary>Null while the node follows an active controller.</summary>
+    public ControllerOutage? Outage => HasController ? null : new ControllerOutage(
+        string.Join(". ", Unreachable.Select(Describe).Prepend(Cause)) + ".", IsMajorityLost, MetadataTimeMs);
+
+    private int ReachedVoters => Voters.Count(Reached.Contains);
+
+    private int MissingVoters => (Voters.Count / 2) + 1 - ReachedVoters;
+
+    private bool IsMajorityLost => Voters.Count > 0 && MissingVoters > 0;
+
+    // A leader that removes itself is no voter, and so is not probed.
+    private bool HasController => Leader is { } leader
+        && (StillCommits || (!IsMajorityLost && (Reached.Contains(leader) || !Voters.Contains(leader))));
+
+    private string Cause
+    {
+        get
+        {
+            if (Voters.Count == 0)
+            {
+                return $"The quorum has no leader that node {Self} reaches. Check controller.quorum.bootstrap.servers";
+            }
+
+            string count = $"node {Self} reaches {ReachedVoters} of {Voters.Count} voters";
+            return IsMajorityLost
+                ? $"No majority: {count}. Start {VotersToStart()}, or repair the network"
+                : $"The quorum has no leader, although {count}. If no election ends this, read the voters' logs";
+        }
+    }
+
+    public bool IsUnreachable(int node) => Unreachable.Any(lost => lost.Node == node);
+
+    /// <summary>Combines all findings into the health of the cluster.</summary>
+    /// <param name="fromMetadata">Findings that are only as current as the metadata.</param>
+    /// <param name="measured">Findings from responses of this moment.</param>
+    public HealthResult Health(IEnumerable<HealthReason> fromMetadata, IEnumerable<HealthReason> measured)
+    {
+        List<HealthReason> reasons = [];
+        if (!HasController)
+        {
+            reasons.Add(new HealthReason(HealthStatus.Red, "no-controller", Cause, []));
+        }
+
+        reasons.AddRange(fromMetadata.Select(
+            reason => HasController ? reason : reason with { Message = $"Last known: {reason.Message}" }));
+        if (Unreachable.Count > 0)
+        {
+            HealthReason lost = new(
+                HealthStatus.Yellow, "unreachable-nodes",
+                $"Node {Self} cannot reach {Unreachable.Count} {(Unreachable.Count == 1 ? "node" : "nodes")}",
+                [.. Unreachable.Select(one => $"{one.Node}")])
+            {
+                Details = [.. Unreachable.Select(Describe)],
+            };
+            reasons.Insert(HasController ? reasons.Count : 1, lost);
+        }
+
+        return HealthResult.Of([.. reasons, .. measured]) with
+        {
+            Outage = Outage,
+            Unreachable = Unreachable.Count > 0 ? Unreachable : null,
+        };
+    }
+
+    private static string Describe(UnreachableNode lost) => string.Create(
+        CultureInfo.InvariantCulture, $"Node {lost.Node} {lost.Cause}, unreachable since "
+        + $"{DateTimeOffset.FromUnixTimeMilliseconds(lost.SinceMs):yyyy-MM-dd HH:mm:ss}Z");
+
+    private string VotersToStart()
+    {
+        int[] down = [.. Voters.Where(voter => !Reached.Contains(voter))];
+        string first = string.Join(", ", down[..^1]);
+        return (down.Length, MissingVoters) switch
+        {
+            (1, _) => $"node {down[0]}",
+            (_, 1) => $"node {first} or {down[^1]}",
+            _ => $"{MissingVoters} of the nodes {first} and {down[^1]}",
+        };
+    }
+}

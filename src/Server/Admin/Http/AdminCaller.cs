@@ -1,0 +1,104 @@
+using System.Text.Json;
+using KRaftSharp.Broker.Security.Authorization;
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Metadata;
+using Microsoft.AspNetCore.Http;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>The sender of an HTTP request: a user of the cluster, limited by ACLs, or the holder of a role.</summary>
+/// <param name="method">none, open, token, password or certificate.</param>
+internal sealed class AdminCaller(AdminRole role, string method)
+{
+    public const string ClusterName = AclRule.ClusterName;
+    public const string Anonymous = "User:ANONYMOUS";
+    private static readonly AsyncLocal<Caller?> Ambient = new();
+    private readonly Authorizer? _authorizer;
+    private readonly string _request = "";
+
+    public AdminCaller(HttpContext http, string principal, string method, Authorizer authorizer)
+        : this(AdminRole.Admin, method)
+    {
+        (User, _authorizer) = (new Caller(principal, UserLogins.AddressOf(http)), authorizer);
+        _request = $"{http.Request.Method} {http.Request.Path}";
+    }
+
+    public static AdminCaller Unknown { get; } = new(AdminRole.None, "none");
+
+    /// <summary>The user for which Kafka requests are sent; null for the node. It flows with the HTTP request, so that
+    /// a route cannot use the node's rights by omission.</summary>
+    public static Caller? CurrentUser => Ambient.Value;
+
+    public AdminRole Role => role;
+
+    public string Method => method;
+
+    public Caller? User { get; }
+
+    /// <summary>Sends Kafka requests as the node until disposed. For work that several callers share.</summary>
+    public static IDisposable AsNode() => new UserScope(null);
+
+    /// <summary>Sends Kafka requests as this caller until disposed.</summary>
+    public IDisposable Enter() => new UserScope(User);
+
+    /// <summary>Checks a right without a line in the audit log. For filtering lists.</summary>
+    public bool Allows(
+        AclOperation operation, AclResourceType type = AclResourceType.Cluster, string name = ClusterName) =>
+        User is { } user
+            ? _authorizer!.For(user, _request).Silent.Allows(operation, type, name)
+            : role >= (operation is AclOperation.Read or AclOperation.Describe or AclOperation.DescribeConfigs
+                ? AdminRole.Reader
+                : AdminRole.Admin);
+
+    public bool MayDescribeTopic(string name) => Allows(AclOperation.Describe, AclResourceType.Topic, name);
+
+    public bool MayDescribeGroup(string id) => Allows(AclOperation.Describe, AclResourceType.Group, id);
+
+    /// <summary>True if DescribeLogDirs or Fetch would show the caller a topic's size in bytes.</summary>
+    public bool MaySeeSizeOf(string topic) =>
+        Allows(AclOperation.Describe) || Allows(AclOperation.Read, AclResourceType.Topic, topic);
+
+    /// <exception cref="AdminHttpException">The ACLs deny the operation to a user.</exception>
+    public void Require(
+        AclOperation operation, AclResourceType type = AclResourceType.Cluster, string name = ClusterName)
+    {
+        if (User is { } user && !_authorizer!.For(user, _request).Allows(operation, type, name))
+        {
+            throw _authorizer.IsLoaded
+                ? new AdminHttpException(403, 40301, $"{user.Principal} needs {NameOf(operation)} on {type} {name}")
+                : new AdminHttpException(503, 50003, "This node has not loaded the ACLs yet");
+        }
+    }
+
+    /// <summary>Returns the topics on which the caller has a right, in name order.</summary>
+    public IEnumerable<TopicImage> VisibleTopics(MetadataImage image, AclOperation operation = AclOperation.Describe) =>
+        image.Topics.InNameOrder.Where(topic => Allows(operation, AclResourceType.Topic, topic.Name));
+
+    /// <summary>Returns the names of the allowed operations on a topic or the cluster.</summary>
+    public string[] OperationsOn(AclResourceType type, string name)
+    {
+        AclOperation[] all =
+        [
+            .. type == AclResourceType.Topic
+                ? (AclOperation[])[AclOperation.Read, AclOperation.Write, AclOperation.Delete]
+                : [AclOperation.ClusterAction, AclOperation.IdempotentWrite],
+            AclOperation.Create, AclOperation.Alter, AclOperation.Describe, AclOperation.DescribeConfigs,
+            AclOperation.AlterConfigs,
+        ];
+        return [.. all.Where(operation => Allows(operation, type, name)).Select(NameOf)];
+    }
+
+    public override string ToString() => User?.Principal ?? role.ToString();
+
+    private static string NameOf(AclOperation operation) =>
+        JsonNamingPolicy.SnakeCaseUpper.ConvertName(operation.ToString());
+
+    private sealed class UserScope : IDisposable
+    {
+        private readonly Caller? _before = Ambient.Value;
+
+        public UserScope(Caller? user) => Ambient.Value = user;
+
+        public void Dispose() => Ambient.Value = _before;
+    }
+}

@@ -1,0 +1,114 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using KRaftSharp.Broker.Security.Authorization;
+using Microsoft.AspNetCore.Http;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>Authenticates requests, and blocks cross-site request forgery and DNS rebinding.</summary>
+internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Authorizer authorizer, TimeProvider time)
+{
+    private const string Bearer = "Bearer ";
+    public const string TokenCookie = "kraftsharp-token";
+
+    private readonly KnownToken[] _tokens =
+        [.. options.Tokens.Select(token => new KnownToken(Hash(token.Key), token.Value))];
+
+    public AdminOptions Options => options;
+
+    public PeerSignatures Signatures { get; } = new(options.Tokens, time);
+
+    /// <summary>True for a request from a web page of another origin. A proxy in between may end TLS, and may replace
+    /// Host if the browser sends Sec-Fetch-Site, which pages cannot set.</summary>
+    public static bool IsCrossOrigin(HttpRequest request) =>
+        request.Headers.Origin.ToString() is { Length: > 0 } origin
+        && request.Headers["Sec-Fetch-Site"] != "same-origin"
+        && !origin.Equals($"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase)
+        && !origin.Equals($"https://{request.Host}", StringComparison.OrdinalIgnoreCase);
+
+    /// <exception cref="AdminHttpException">A password is wrong, or was sent in clear text.</exception>
+    public async ValueTask<AdminCaller> AuthenticateAsync(HttpContext http)
+    {
+        if (!options.IsGuarded)
+        {
+            return authorizer.IsEnabled ? UserOf(http, AdminCaller.Anonymous, "open") : new(AdminRole.Admin, "open");
+        }
+
+        if (await logins.ByPasswordAsync(http) is { } user)
+        {
+            return UserOf(http, user, "password");
+        }
+
+        if (AdminTls.HasAdminCertificate(http))
+        {
+            return new AdminCaller(AdminRole.Admin, "certificate");
+        }
+
+        string? header = http.Request.Headers.Authorization;
+        string? token = header?.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) == true
+            ? header[Bearer.Length..].Trim()
+            // A browser cannot set headers on the console's event stream.
+            : http.Request.Cookies[TokenCookie];
+        AdminRole role = token is null ? Signatures.RoleOf(http) : RoleOfToken(token);
+        return role != AdminRole.Admin && UserLogins.CertificateOf(http)?.Principal is { } owner
+            ? UserOf(http, owner, "certificate")
+            : role == AdminRole.None ? AdminCaller.Unknown
+            : new AdminCaller(role, "token");
+    }
+
+    /// <summary>True if the credentials of a running stream still belong to its caller.</summary>
+    public async ValueTask<bool> IsLoggedInAsync(AdminCall call)
+    {
+        try
+        {
+            return call.Caller.User is not { } user || (await AuthenticateAsync(call.Http)).User == user;
+        }
+        catch (AdminHttpException)
+        {
+            return false;
+        }
+    }
+
+    public AdminCaller UserOf(HttpContext http, string principal, string method) =>
+        new(http, principal, method, authorizer);
+
+    /// <summary>Rejects browser requests that come from another site.</summary>
+    /// <exception cref="AdminHttpException">The Host or Origin header names another site.</exception>
+    public void CheckOrigin(HttpContext http, bool isChange)
+    {
+        string host = http.Request.Host.Host;
+        // Browsers always send a host. Simple health probes may omit it.
+        if (!options.IsGuarded && host is not ("" or "localhost")
+            && !(IPAddress.TryParse(host.Trim('[', ']'), out IPAddress? address) && IPAddress.IsLoopback(address)))
+        {
+            // DNS rebinding: a foreign name that resolves to loopback would let its pages read this endpoint.
+            throw new AdminHttpException(403, 40301, $"Host {host} is not allowed. Use localhost or configure tokens");
+        }
+
+        if (isChange && IsCrossOrigin(http.Request))
+        {
+            throw new AdminHttpException(403, 40301, "Cross-origin requests must not change state");
+        }
+    }
+
+    /// <summary>Compares with every token in constant time, to prevent timing attacks.</summary>
+    private AdminRole RoleOfToken(string token)
+    {
+        byte[] hash = Hash(token);
+        AdminRole role = AdminRole.None;
+        foreach ((byte[] known, AdminRole its) in _tokens)
+        {
+            if (CryptographicOperations.FixedTimeEquals(hash, known))
+            {
+                role = its;
+            }
+        }
+
+        return role;
+    }
+
+    private static byte[] Hash(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
+
+    private sealed record KnownToken(byte[] Digest, AdminRole Role);
+}

@@ -1,0 +1,47 @@
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>Rejects a request with an HTTP status and the body <c>{error_code, message}</c>.</summary>
+internal sealed class AdminHttpException(int status, int code, string message) : Exception(message)
+{
+    public int Status => status;
+
+    /// <summary>The error code of the Confluent REST API: usually the status followed by two digits.</summary>
+    public int Code => code;
+
+    /// <summary>The Kafka error behind the status, if there is one.</summary>
+    public ErrorCode Error { get; private init; }
+
+    /// <summary>True if this node need not retry, because only an operator can remove the cause.</summary>
+    public bool IsLasting { get; private init; }
+
+    /// <summary>Creates the exception for a request that fails because there is no active controller.</summary>
+    public static AdminHttpException Outage(string message)
+    {
+        (int status, int code) = KafkaErrorMap.StatusOf(ErrorCode.NotController);
+        return new AdminHttpException(status, code, message) { Error = ErrorCode.NotController, IsLasting = true };
+    }
+
+    public static AdminHttpException BadRequest(string message) => new(400, 40002, message);
+
+    public static AdminHttpException NotFound(string message) => new(404, 404, message);
+
+    /// <summary>Creates the exception for a Kafka error.</summary>
+    /// <param name="message">The broker's message. If it is empty, Kafka's default text for the error is used.</param>
+    public static AdminHttpException Of(ErrorCode error, string? message)
+    {
+        (int status, int code) = KafkaErrorMap.StatusOf(error);
+        string text = string.IsNullOrEmpty(message) ? ErrorCodes.Message(error) : message;
+        return new AdminHttpException(status, code, text) { Error = error };
+    }
+
+    /// <exception cref="AdminHttpException"><paramref name="error"/> is not <c>None</c>.</exception>
+    public static void ThrowIf(ErrorCode error, string? message = null)
+    {
+        if (error != ErrorCode.None)
+        {
+            throw Of(error, message);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Threading.Channels;
+using KRaftSharp.Broker.Config;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>Accepts connections on one admin address. The first connection starts the web server.</summary>
+internal sealed class AdminListener : IAsyncDisposable
+{
+    private const int Backlog = 128;
+
+    // Further connections wait in the socket's backlog.
+    private const int MaxWaiting = 16;
+    private static readonly TimeSpan AcceptBackoff = TimeSpan.FromMilliseconds(100);
+
+    private readonly Socket _socket;
+    private readonly Channel<Socket> _accepted = Channel.CreateBounded<Socket>(MaxWaiting);
+    private readonly CancellationTokenSource _stop = new();
+    private Task _loop = Task.CompletedTask;
+
+    private AdminListener(Socket socket, bool isHttps)
+    {
+        _socket = socket;
+        IsHttps = isHttps;
+        LocalEndPoint = (IPEndPoint)socket.LocalEndPoint!;
+    }
+
+    public bool IsHttps { get; }
+
+    public IPEndPoint LocalEndPoint { get; }
+
+    public string Url => $"{(IsHttps ? "https" : "http")}://{LocalEndPoint}";
+
+    /// <summary>The connections that Kestrel has not taken yet. Completes when the listener stops.</summary>
+    public ChannelReader<Socket> Accepted => _accepted.Reader;
+
+    /// <exception cref="NodeConfigException">The address cannot be bound.</exception>
+    public static AdminListener Bind(AdminEndpoint endpoint)
+    {
+        Socket socket = new(endpoint.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            if (endpoint.Address.Equals(IPAddress.IPv6Any))
+            {
+                socket.DualMode = true;
+            }
+
+            socket.Bind(new IPEndPoint(endpoint.Address, endpoint.Port));
+            socket.Listen(Backlog);
+            return new AdminListener(socket, endpoint.IsHttps);
+        }
+        catch (SocketException error)
+        {
+            socket.Dispose();
+            throw new NodeConfigException(
+                $"Invalid value for configuration {endpoint.Key}: Failed to bind to address {endpoint}: "
+                + error.Message,
+                error);
+        }
+    }
+
+    /// <param name="ensureStarted">Starts the web server if needed. Returns false if it cannot start.</param>
+    public void Start(Func<Task<bool>> ensureStarted) => _loop = AcceptAsync(ensureStarted);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        _socket.Dispose();
+        await _loop;
+        while (_accepted.Reader.TryRead(out Socket? left))
+        {
+            left.Dispose();
+        }
+
+        _stop.Dispose();
+    }
+
+    private async Task AcceptAsync(Func<Task<bool>> ensureStarted)
+    {
+        while (!_stop.IsCancellationRequested)
+        {
+            try
+            {
+                Socket accepted = await _socket.AcceptAsync(_stop.Token);
+                await HandOverAsync(accepted, ensureStarted);
+            }
+            catch (OperationCanceledException)
+            {
+            }
+            catch (ObjectDisposedException)
+            {
+            }
+            catch (SocketException)
+            {
+                // The peer disconnected, or no file descriptor is free. Retry after a backoff.
+                await Task.Delay(AcceptBackoff);
+            }
+        }
+
+        _accepted.Writer.TryComplete();
+    }
+
+    private async Task HandOverAsync(Socket accepted, Func<Task<bool>> ensureStarted)
+    {
+        try
+        {
+            accepted.NoDelay = true;
+
+            // The start is slow, and this can be the thread that serves the sockets of Kafka clients.
+            if (await Task.Run(ensureStarted))
+            {
+                await _accepted.Writer.WriteAsync(accepted, _stop.Token);
+                return;
+            }
+
+            accepted.Dispose();
+        }
+        catch
+        {
+            accepted.Dispose();
+            throw;
+        }
+    }
+}

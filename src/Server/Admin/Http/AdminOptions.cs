@@ -1,0 +1,137 @@
+using System.Net;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Security;
+using KRaftSharp.Quorum.Configs;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>The validated configuration of the admin HTTP endpoint.</summary>
+/// <param name="Tokens">The role of each bearer token.</param>
+internal sealed record AdminOptions(
+    IReadOnlyList<AdminEndpoint> Endpoints, IReadOnlyDictionary<string, AdminRole> Tokens, string? CertificateFile,
+    string? KeyFile, string? ClientCaFile, int MaxBodyBytes, Uri? OtlpEndpoint)
+{
+    /// <summary>True when authentication is configured. Otherwise the endpoint is loopback only.</summary>
+    public bool IsGuarded => Tokens.Count > 0 || ClientCaFile is not null || HasUsers;
+
+    /// <summary>True when callers can and must log in, unless they have an admin token or certificate.</summary>
+    public bool HasUsers { get; init; }
+
+    /// <summary>Returns true if a listener for users has SASL or client certificates.</summary>
+    public static bool HasLogins(NodeConfig config) =>
+        ListenerConfig.UsedBy(config).Append(new ListenerConfig(config, config.InterBrokerListener))
+            .Where(one => NodeSecurity.ServesUsers(config, one.Name))
+            .Any(one => one.UsesSasl || (one.UsesTls && one.GetString("ssl.client.auth") != "none"));
+
+    /// <exception cref="NodeConfigException">A value is invalid, or would expose the endpoint without
+    /// authentication.</exception>
+    public static AdminOptions From(NodeConfig config)
+    {
+        AdminOptions options = new(
+            [.. config.GetList(OwnConfigs.AdminListeners).Select(AdminEndpoint.Parse)],
+            TokensOf(config.GetString(OwnConfigs.AdminTokens)), config.GetString(OwnConfigs.AdminCertificateFile),
+            config.GetString(OwnConfigs.AdminKeyFile), config.GetString(OwnConfigs.AdminClientCaFile),
+            config.GetInt(OwnConfigs.AdminMaxBodyBytes), OtlpOf(config))
+        {
+            HasUsers = HasLogins(config),
+        };
+        bool usesListenerCertificate = options is { CertificateFile: null, KeyFile: null }
+            && config.Listeners.Any(listener => new ListenerConfig(config, listener.Name).UsesTls);
+        foreach (AdminEndpoint endpoint in options.Endpoints)
+        {
+            if (!endpoint.IsLoopback && !options.IsGuarded)
+            {
+                throw new NodeConfigException(
+                    $"Invalid value {endpoint} for configuration {OwnConfigs.AdminListeners}: an address that is not "
+                    + $"loopback needs {OwnConfigs.AdminTokens} or {OwnConfigs.AdminClientCaFile}, or a SASL listener");
+            }
+
+            if (endpoint.IsHttps && (options.CertificateFile is null || options.KeyFile is null)
+                && !usesListenerCertificate)
+            {
+                throw new NodeConfigException(
+                    $"Invalid value {endpoint} for configuration {OwnConfigs.AdminListeners}: https needs "
+                    + $"{OwnConfigs.AdminCertificateFile} and {OwnConfigs.AdminKeyFile}, or a listener with TLS");
+            }
+        }
+
+        return options;
+    }
+
+    private static Uri? OtlpOf(NodeConfig config)
+    {
+        if (config.GetString(OwnConfigs.OtlpEndpoint) is not { Length: > 0 } text)
+        {
+            return null;
+        }
+
+        return Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) && uri.Scheme is ("http" or "https")
+            ? uri
+            : throw new NodeConfigException(
+                $"Invalid value {text} for configuration {OwnConfigs.OtlpEndpoint}: http://host:port");
+    }
+
+    private static Dictionary<string, AdminRole> TokensOf(string? text)
+    {
+        Dictionary<string, AdminRole> tokens = new(StringComparer.Ordinal);
+        foreach (string entry in (text ?? "").Split(
+            ',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        {
+            int colon = entry.IndexOf(':', StringComparison.Ordinal);
+            AdminRole role = colon < 0 ? AdminRole.None : entry[..colon] switch
+            {
+                "admin" => AdminRole.Admin,
+                "reader" => AdminRole.Reader,
+                _ => AdminRole.None,
+            };
+            if (role == AdminRole.None || colon == entry.Length - 1)
+            {
+                // The value is a secret, so the message omits it.
+                throw new NodeConfigException(
+                    $"Invalid value for configuration {OwnConfigs.AdminTokens}: role:token with role admin or reader");
+            }
+
+            tokens[entry[(colon + 1)..]] = role;
+        }
+
+        return tokens;
+    }
+}
+
+/// <summary>One address of the admin endpoint.</summary>
+internal sealed record AdminEndpoint(bool IsHttps, string Host, int Port)
+{
+    public bool IsLoopback => Host == "localhost" || (IPAddress.TryParse(Host, out IPAddress? address)
+        && IPAddress.IsLoopback(address));
+
+    /// <summary>The address to bind. An empty host means all interfaces.</summary>
+    public IPAddress Address => Host switch
+    {
+        "localhost" => IPAddress.Loopback,
+        "" or "0.0.0.0" => IPAddress.Any,
+        _ => IPAddress.TryParse(Host, out IPAddress? address)
+            ? address
+            : throw new NodeConfigException(
+                $"Invalid value {this} for configuration {Key}: the host must be an address"),
+    };
+
+    /// <summary>The config key that names this address.</summary>
+    public string Key { get; init; } = OwnConfigs.AdminListeners;
+
+    public static AdminEndpoint Parse(string text) => Parse(text, OwnConfigs.AdminListeners);
+
+    public static AdminEndpoint Parse(string text, string key)
+    {
+        string absolute = text.Replace("://:", "://0.0.0.0:", StringComparison.Ordinal);
+        if (!Uri.TryCreate(absolute, UriKind.Absolute, out Uri? uri)
+            || uri.Scheme is not ("http" or "https") || uri.PathAndQuery != "/" || uri.UserInfo.Length > 0)
+        {
+            throw new NodeConfigException(
+                $"Invalid value {text} for configuration {key}: http://host:port or https://host:port");
+        }
+
+        return new AdminEndpoint(uri.Scheme == "https", uri.Host.Trim('[', ']'), uri.Port) { Key = key };
+    }
+
+    public override string ToString() => $"{(IsHttps ? "https" : "http")}://{Host}:{Port}";
+}

@@ -1,0 +1,56 @@
+using System.Text.Json.Serialization.Metadata;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>Handles one request to a route.</summary>
+/// <exception cref="AdminHttpException">The request is rejected.</exception>
+internal delegate ValueTask<AdminResponse> AdminHandler(AdminCall call);
+
+/// <summary>One HTTP route with its handler, required role and OpenAPI description.</summary>
+/// <param name="Path">The path template, with parameters in braces.</param>
+/// <param name="Role">The minimum role of the caller.</param>
+/// <param name="Summary">A one-line description.</param>
+internal sealed record AdminRoute(
+    string Method, string Path, AdminRole Role, string Summary, AdminHandler Handle)
+{
+    /// <summary>The query parameters.</summary>
+    public IReadOnlyList<AdminQuery> Query { get; init; } = [];
+
+    /// <summary>The type of the request body, or null if there is none.</summary>
+    public JsonTypeInfo? Body { get; init; }
+
+    public bool IsBodyOptional { get; init; }
+
+    /// <summary>The HTTP status of a successful response.</summary>
+    public int Success { get; init; } = 200;
+
+    /// <summary>The body type of a successful response, or null if there is none.</summary>
+    public JsonTypeInfo? Response { get; init; }
+
+    /// <summary>The media type of the response.</summary>
+    public string Media { get; init; } = "application/json";
+
+    /// <summary>The accepted methods. GET implies HEAD, except for an event stream, where HEAD would never
+    /// end.</summary>
+    public string[] Methods => Method == "GET" && Media != "text/event-stream" ? ["GET", "HEAD"] : [Method];
+
+    /// <summary>The OpenAPI tag that groups the route.</summary>
+    public string Tag => Path.StartsWith("/v3", StringComparison.Ordinal) ? "v3"
+        : Path.StartsWith("/v1", StringComparison.Ordinal) ? "v1" : "node";
+
+    /// <summary>True when the route changes state.</summary>
+    public bool IsChange => Method is not "GET";
+}
+
+/// <summary>A query parameter with its JSON type (string, integer or boolean) and description.</summary>
+internal sealed record AdminQuery(string Name, string Type, string Meaning)
+{
+    public static AdminQuery DryRun { get; } =
+        new("dry_run", "boolean", "Validate the request without applying it.");
+
+    public static AdminQuery PageSize { get; } = new("page_size", "integer",
+        "The maximum number of entries (default 1000, maximum 10000).");
+
+    public static AdminQuery PageToken { get; } =
+        new("page_token", "string", "The token from metadata.next of the previous page.");
+}

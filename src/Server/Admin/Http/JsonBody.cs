@@ -1,0 +1,79 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>Parses the JSON of a request.</summary>
+internal static class JsonBody
+{
+    /// <exception cref="AdminHttpException">The JSON is malformed, too deep, or of another shape.</exception>
+    public static T Parse<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type)
+    {
+        json = json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
+        try
+        {
+            T body = JsonSerializer.Deserialize(json, type)
+                ?? throw AdminHttpException.BadRequest("The body must not be null");
+            return json.IndexOf("null"u8) >= 0 && HasNullItem(json)
+                ? throw AdminHttpException.BadRequest("Invalid request body: a list must not contain null")
+                : body;
+        }
+        catch (JsonException error)
+        {
+            string path = error.Path is { Length: > 0 } ? $" at {error.Path}" : "";
+            string position = $"{path}, line {error.LineNumber + 1}, byte {error.BytePositionInLine}";
+            throw AdminHttpException.BadRequest(IsTooDeep(json)
+                ? $"The JSON is nested deeper than the maximum depth of {AdminJson.MaxDepth}{position}. "
+                    + "Send such a record with the type STRING or BINARY."
+                : $"Invalid request body: malformed or unexpected JSON{position}");
+        }
+    }
+
+    // The serializer does not check the items of lists. The key and value of a record may hold any JSON.
+    private static bool HasNullItem(ReadOnlySpan<byte> json)
+    {
+        Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = AdminJson.MaxDepth });
+        while (reader.Read())
+        {
+            if (reader.TokenType == JsonTokenType.Null)
+            {
+                return true;
+            }
+
+            if (reader.TokenType == JsonTokenType.PropertyName)
+            {
+                bool isData = reader.ValueTextEquals("key"u8) || reader.ValueTextEquals("value"u8);
+                if (reader.Read() && isData)
+                {
+                    reader.Skip();
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private static bool IsTooDeep(ReadOnlySpan<byte> json)
+    {
+        Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = AdminJson.MaxDepth + 1 });
+        try
+        {
+            while (reader.Read())
+            {
+                if (reader.CurrentDepth == AdminJson.MaxDepth
+                    && reader.TokenType is JsonTokenType.StartArray or JsonTokenType.StartObject)
+                {
+                    return true;
+                }
+            }
+        }
+        catch (JsonException)
+        {
+            // It is malformed before it reaches the limit.
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,60 @@
+using System.Net;
+using System.Net.Security;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>The Kestrel configuration that the admin endpoint and the schema registry share.</summary>
+internal static class KestrelSetup
+{
+    /// <param name="tlsOptions">Takes the items of a connection to an HTTPS listener.</param>
+    public static WebApplicationBuilder NewBuilder(
+        IReadOnlyList<AdminListener> listeners, int maxConnections,
+        Func<IDictionary<object, object?>, SslServerAuthenticationOptions> tlsOptions)
+    {
+        FairLimit connections = new(maxConnections, "connections");
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        // Kestrel's log messages are of no use to an operator.
+        builder.Services.AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance);
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            foreach (AdminListener listener in listeners)
+            {
+                kestrel.Listen(listener.LocalEndPoint, listen => Configure(listen, listener.IsHttps));
+            }
+        });
+        if (listeners.Any(static listener => listener.IsHttps))
+        {
+            builder.WebHost.UseKestrelHttpsConfiguration();
+        }
+
+        builder.Services.AddSingleton<IConnectionListenerFactory>(new AdminTransport(listeners));
+        return builder;
+
+        void Configure(ListenOptions listen, bool isHttps)
+        {
+            // HTTP/2 has no data rate per request, which streams need, and multiplies the connection limit.
+            listen.Protocols = HttpProtocols.Http1;
+            listen.Use(next => async connection =>
+            {
+                using IDisposable? lease = connections.TryTake(((IPEndPoint)connection.RemoteEndPoint!).Address);
+                await (lease is null ? Task.CompletedTask : next(connection));
+            });
+            if (isHttps)
+            {
+                listen.UseHttps(new TlsHandshakeCallbackOptions
+                {
+                    OnConnection = context => new(tlsOptions(context.Connection.Items)),
+                });
+            }
+        }
+    }
+}

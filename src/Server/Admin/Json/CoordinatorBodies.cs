@@ -1,0 +1,34 @@
+namespace KRaftSharp.Server.Admin.Json;
+
+internal sealed record GroupSummary(string GroupId, string Type, string State, string ProtocolType, int Coordinator);
+
+internal sealed record GroupData(
+    string GroupId, string Type, string State, int Coordinator, string Assignor, int? Epoch,
+    IReadOnlyList<GroupMemberData> Members, IReadOnlyList<GroupLagData> Lags, long TotalLag);
+
+internal sealed record GroupMemberData(
+    string MemberId, string? InstanceId, string ClientId, string Host, int? Epoch,
+    IReadOnlyList<PartitionBody> Assignment);
+
+/// <param name="Current">The committed offset, or null if there is none.</param>
+/// <param name="MemberId">Null if the partition is not assigned.</param>
+internal sealed record GroupLagData(
+    string Topic, int Partition, long? Current, long? End, long Lag, string? MemberId);
+
+/// <param name="To">earliest, latest, offset, shift or timestamp.</param>
+/// <param name="Topics">Null selects every partition with a committed offset.</param>
+internal sealed record ResetOffsetsBody(
+    string To, long? Value = null, IReadOnlyList<string>? Topics = null, IReadOnlyList<int>? Partitions = null);
+
+internal sealed record OffsetChange(string Topic, int Partition, long? Before, long After);
+
+internal sealed record TransactionSummary(string TransactionalId, long ProducerId, string State, int Coordinator);
+
+/// <param name="StartedMs">The start of the open transaction in Unix milliseconds, or null.</param>
+internal sealed record TransactionData(
+    string TransactionalId, long ProducerId, int ProducerEpoch, string State, int Coordinator, int TimeoutMs,
+    long? StartedMs, IReadOnlyList<PartitionBody> Partitions);
+
+/// <param name="OpenSince">The first offset of its open transaction; null for none.</param>
+internal sealed record ProducerData(
+    long ProducerId, int ProducerEpoch, int LastSequence, long LastTimestampMs, long? OpenSince);

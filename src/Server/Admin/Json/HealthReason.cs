@@ -1,0 +1,51 @@
+using System.Text.Json.Serialization;
+
+namespace KRaftSharp.Server.Admin.Json;
+
+/// <summary>The severity of a health condition.</summary>
+public enum HealthStatus
+{
+    Green,
+
+    /// <summary>Everything is available, but one more failure may change that.</summary>
+    Yellow,
+
+    /// <summary>Part of the cluster is unavailable.</summary>
+    Red,
+}
+
+/// <summary>One unhealthy condition.</summary>
+/// <param name="Code">A stable identifier for scripts.</param>
+/// <param name="Examples">Some of the affected partitions or brokers.</param>
+public sealed record HealthReason(
+    HealthStatus Status, string Code, string Message, IReadOnlyList<string> Examples)
+{
+    /// <summary>Sentences about the affected items. The console and the tool show each on its own line, in place of
+    /// the examples.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Details { get; init; }
+}
+
+/// <summary>A node that does not respond to this one.</summary>
+/// <param name="SinceMs">The time of its last response, or of the first attempt if there was none.</param>
+/// <param name="Cause">The result of the last attempt, such as "refuses the connection".</param>
+public sealed record UnreachableNode(int Node, long SinceMs, string Cause);
+
+/// <summary>The lack of an active controller, as one node sees it. Its metadata may be outdated.</summary>
+/// <param name="Message">The cause, the remedy and the unreachable nodes.</param>
+/// <param name="IsMajorityLost">False if enough voters respond to elect a leader.</param>
+/// <param name="MetadataTimeMs">The time of the node's newest metadata record, or null if it has read none.</param>
+public sealed record ControllerOutage(string Message, bool IsMajorityLost, long? MetadataTimeMs);
+
+/// <summary>The overall health status and its reasons.</summary>
+public sealed record HealthResult(HealthStatus Status, IReadOnlyList<HealthReason> Reasons)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ControllerOutage? Outage { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<UnreachableNode>? Unreachable { get; init; }
+
+    internal static HealthResult Of(IReadOnlyList<HealthReason> reasons) => new(
+        reasons.Count == 0 ? HealthStatus.Green : reasons.Max(reason => reason.Status), reasons);
+}

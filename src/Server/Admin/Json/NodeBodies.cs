@@ -1,0 +1,39 @@
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Node;
+
+namespace KRaftSharp.Server.Admin.Json;
+
+/// <summary>A node's measurements for the last second. Rates are per second.</summary>
+/// <param name="Produce">The latency from request to response.</param>
+/// <param name="Fetch">The processing time, without the wait for records that the client requested.</param>
+/// <param name="Cpu">Cores in use.</param>
+/// <param name="IsHeld">True when an operator keeps the broker fenced.</param>
+/// <param name="CommitMs">The commit latency of metadata records, or null if the node was not the leader.</param>
+/// <param name="AppliedOffset">The offset up to which the node has applied the metadata log.</param>
+internal sealed record NodeSample(
+    int Node, long TimeMs, double BytesIn, double BytesOut, double MessagesIn, double Requests, LatencyData Produce,
+    LatencyData Fetch, double Cpu, long MemoryBytes, long MetadataEnd, long AppliedOffset, bool IsLoading, bool IsHeld,
+    int Connections, double? CommitMs, IReadOnlyList<DiskState> Disks, bool AcceptsUnsignedTokens = false);
+
+/// <summary>A request count with latency percentiles in milliseconds.</summary>
+internal readonly record struct LatencyData(long Count, double P50, double P99);
+
+/// <param name="TotalBytes">The size of the volume, or null if unknown.</param>
+internal sealed record LogDirData(
+    int Broker, string Path, bool IsOnline, long? TotalBytes, long? UsableBytes, int Replicas, long ReplicaBytes);
+
+internal sealed record LoggerData(string Name, string? Level);
+
+internal sealed record LoggerBody(string? Level);
+
+internal sealed record ConfigSchemaData(
+    string Resource, string Name, string Type, string? Default, string? Allowed, string Doc, bool IsDynamic,
+    bool IsSensitive);
+
+internal sealed record NodeConnections(int Node, IReadOnlyList<ConnectionView> Connections);
+
+internal sealed record NodeInvariants(int Node, IReadOnlyList<InvariantData> Invariants);
+
+/// <param name="Checked">The number of checked items, such as partitions.</param>
+/// <param name="Violations">The items that violate the invariant.</param>
+internal sealed record InvariantData(string Name, string Statement, int Checked, IReadOnlyList<string> Violations);

@@ -1,0 +1,45 @@
+using System.Text.Json.Serialization;
+
+namespace KRaftSharp.Server.Admin.Json;
+
+/// <param name="Role">none, reader or admin, or user if the ACLs decide.</param>
+/// <param name="AcceptsPassword">True when a password may be sent on this connection.</param>
+internal sealed record SessionData(
+    string? Principal, string Role, string Method, bool LoginRequired, bool AcceptsPassword, bool AcceptsToken,
+    bool Authorizer, IReadOnlyList<string> ClusterOperations, string? ClusterId, int Node);
+
+internal sealed record LoginBody(string Username, string Password);
+
+internal sealed record AclCheckData(bool Allowed);
+
+internal sealed record ScramUserData(string Name, IReadOnlyList<CredentialData> Credentials);
+
+internal sealed record CredentialData(string Mechanism, int Iterations);
+
+internal sealed record PasswordBody(string Password, string? Mechanism = null, int? Iterations = null);
+
+/// <param name="Hmac">The token's password. Only the response to its creation has it.</param>
+internal sealed record TokenData(
+    string TokenId, string Owner, string Requester, IReadOnlyList<string> Renewers, long IssueMs, long ExpiryMs,
+    long MaxMs, string? Hmac);
+
+internal sealed record TokenBody(
+    string? Owner = null, IReadOnlyList<string>? Renewers = null, long? MaxLifetimeMs = null);
+
+/// <param name="Entity">The name for each entity type; null for the default entity.</param>
+/// <param name="Values">The quotas. In a change, null removes one.</param>
+internal sealed record QuotaData(Dictionary<string, string?> Entity, Dictionary<string, double?> Values);
+
+/// <summary>Source-generated serialization for the security routes.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(SessionData))]
+[JsonSerializable(typeof(LoginBody))]
+[JsonSerializable(typeof(AclCheckData))]
+[JsonSerializable(typeof(List<ScramUserData>))]
+[JsonSerializable(typeof(PasswordBody))]
+[JsonSerializable(typeof(List<TokenData>))]
+[JsonSerializable(typeof(TokenBody))]
+[JsonSerializable(typeof(List<QuotaData>))]
+internal sealed partial class SecurityJson : JsonSerializerContext;

@@ -1,0 +1,26 @@
+namespace KRaftSharp.Server.Admin.Kafka;
+
+/// <summary>A group as its coordinator lists it.</summary>
+/// <param name="Type">classic, consumer, share or streams, as the broker spells it.</param>
+internal sealed record ListedGroup(string Id, int Coordinator, string ProtocolType, string State, string Type)
+{
+    /// <summary>True when the group only stores offsets and has no membership protocol.</summary>
+    public bool IsSimple => ProtocolType.Length == 0;
+
+    public bool IsShare => Type.Equals("share", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The state as HTTP APIs spell it, such as PREPARING_REBALANCE.</summary>
+    public string UpperState => string.Concat(State.Select((letter, index) =>
+        index > 0 && char.IsUpper(letter) ? $"_{letter}" : $"{char.ToUpperInvariant(letter)}"));
+}
+
+/// <summary>A group with its members.</summary>
+/// <param name="Epoch">Null for a classic group, because DescribeGroups omits the generation.</param>
+internal sealed record AdminGroupDescription(
+    ListedGroup Group, string Assignor, int? Epoch, IReadOnlyList<AdminGroupMember> Members);
+
+internal sealed record AdminGroupMember(
+    string Id, string? InstanceId, string ClientId, string Host, int? Epoch,
+    IReadOnlyList<(string Topic, int Partition)> Assignment);
+
+internal readonly record struct CommittedPosition(long Offset, int LeaderEpoch, string? Metadata);

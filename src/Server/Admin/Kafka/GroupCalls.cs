@@ -1,0 +1,196 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Server.Admin.Http;
+
+namespace KRaftSharp.Server.Admin.Kafka;
+
+/// <summary>Requests about groups of all types, their members and their offsets.</summary>
+internal sealed class GroupCalls(KafkaGateway kafka)
+{
+    // The last version with topic names. Later ones use ids, which cannot be resolved for a deleted topic.
+    public const short OffsetsByName = 9;
+
+    /// <summary>Lists the groups of all coordinators, sorted by id.</summary>
+    public async Task<IReadOnlyList<ListedGroup>> ListAsync()
+    {
+        IReadOnlyList<ListedGroup[]> lists = await kafka.CallEachAsync(ListAsync);
+        return [.. lists.SelectMany(list => list).OrderBy(group => group.Id, StringComparer.Ordinal)];
+    }
+
+    /// <summary>Returns the coordinator's list entry for a group, or null.</summary>
+    public Task<ListedGroup?> FindAsync(string group) => kafka.AtCoordinatorAsync(group, async coordinator =>
+        (await ListAsync(coordinator)).FirstOrDefault(other => other.Id == group));
+
+    /// <summary>Describes a group of any type, with its members.</summary>
+    /// <exception cref="AdminHttpException">The group does not exist.</exception>
+    public Task<AdminGroupDescription> DescribeAsync(string group) =>
+        kafka.AtCoordinatorAsync(group, coordinator => DescribeAsync(group, coordinator));
+
+    private async Task<AdminGroupDescription> DescribeAsync(string group, int coordinator) =>
+        (await ListAsync(coordinator)).FirstOrDefault(other => other.Id == group) is { } listed
+            ? await DescribeAsync(listed)
+            : throw AdminHttpException.Of(ErrorCode.GroupIdNotFound, $"Group {group} not found");
+
+    public Task<AdminGroupDescription> DescribeAsync(ListedGroup group) => group.Type.ToUpperInvariant() switch
+    {
+        "CONSUMER" => ConsumerAsync(group.Coordinator, group),
+        "SHARE" => ShareAsync(group.Coordinator, group),
+        "STREAMS" => StreamsAsync(group.Coordinator, group),
+        _ => ClassicAsync(group.Coordinator, group),
+    };
+
+    /// <summary>The committed offsets of a group; empty for a group that never committed.</summary>
+    public Task<IReadOnlyDictionary<(string Topic, int Partition), CommittedPosition>> CommittedAsync(string group) =>
+        kafka.AtCoordinatorAsync(group, coordinator => CommittedAsync(group, coordinator));
+
+    private async Task<IReadOnlyDictionary<(string Topic, int Partition), CommittedPosition>> CommittedAsync(
+        string group, int coordinator)
+    {
+        OffsetFetchRequest request = new()
+        {
+            Groups = [new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = group, Topics = null }],
+        };
+        return await kafka.CallAsync(coordinator, request, (OffsetFetchResponse response) =>
+        {
+            OffsetFetchResponse.OffsetFetchResponseGroup result = response.Groups[0];
+            AdminHttpException.ThrowIf(result.ErrorCode);
+            return (from topic in result.Topics
+                    from partition in topic.Partitions
+                    where partition.ErrorCode == ErrorCode.None && partition.CommittedOffset >= 0
+                    select ((topic.Name, partition.PartitionIndex), new CommittedPosition(
+                        partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.Metadata)))
+                .ToDictionary(pair => pair.Item1, pair => pair.Item2);
+        }, OffsetsByName);
+    }
+
+    /// <summary>Commits offsets as a non-member. The group must be empty.</summary>
+    /// <exception cref="AdminHttpException">The group has members, or a partition is rejected.</exception>
+    public async Task CommitAsync(string group, IEnumerable<((string Topic, int Partition) Key, long Offset)> offsets)
+    {
+        OffsetCommitRequest request = new() { GroupId = group };
+        foreach (var topic in offsets.GroupBy(entry => entry.Key.Topic))
+        {
+            request.Topics.Add(new OffsetCommitRequest.OffsetCommitRequestTopic
+            {
+                Name = topic.Key,
+                Partitions = [.. topic.Select(entry => new OffsetCommitRequest.OffsetCommitRequestPartition
+                {
+                    PartitionIndex = entry.Key.Partition,
+                    CommittedOffset = entry.Offset,
+                    CommittedMetadata = "",
+                })],
+            });
+        }
+
+        await kafka.AtCoordinatorAsync(group, coordinator => kafka.CallAsync(coordinator, request, (
+            OffsetCommitResponse response) =>
+        {
+            foreach (var partition in response.Topics.SelectMany(topic => topic.Partitions))
+            {
+                AdminHttpException.ThrowIf(partition.ErrorCode, partition.ErrorCode == ErrorCode.UnknownMemberId
+                    ? $"Group {group} has members: stop them before changing its offsets" : null);
+            }
+
+            return true;
+        }, OffsetsByName));
+    }
+
+    public async Task DeleteAsync(string group)
+    {
+        DeleteGroupsRequest request = new() { GroupsNames = [group] };
+        await kafka.AtCoordinatorAsync(group, coordinator => kafka.CallAsync(coordinator, request, (
+            DeleteGroupsResponse response) =>
+        {
+            AdminHttpException.ThrowIf(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
+            return true;
+        }));
+    }
+
+    /// <summary>Lists the groups of one coordinator.</summary>
+    public Task<ListedGroup[]> ListAsync(int broker) =>
+        kafka.CallAsync(broker, new ListGroupsRequest(), (ListGroupsResponse response) =>
+            response.Groups.Select(group => new ListedGroup(
+                group.GroupId, broker, group.ProtocolType, group.GroupState,
+                group.GroupType.Length == 0 ? "classic" : group.GroupType)).ToArray());
+
+    private async Task<AdminGroupDescription> ClassicAsync(int coordinator, ListedGroup listed)
+    {
+        DescribeGroupsRequest request = new() { Groups = [listed.Id] };
+        return await kafka.CallAsync(coordinator, request, (DescribeGroupsResponse response) =>
+        {
+            DescribeGroupsResponse.DescribedGroup group = response.Groups[0];
+            AdminHttpException.ThrowIf(group.ErrorCode, group.ErrorMessage);
+            return new AdminGroupDescription(
+                listed with { State = group.GroupState }, group.ProtocolData, null,
+                [.. group.Members.Select(member => new AdminGroupMember(
+                    member.MemberId, member.GroupInstanceId, member.ClientId, member.ClientHost, null,
+                    ClassicAssignment(member.MemberAssignment)))]);
+        });
+    }
+
+    private async Task<AdminGroupDescription> ConsumerAsync(int coordinator, ListedGroup listed)
+    {
+        ConsumerGroupDescribeRequest request = new() { GroupIds = [listed.Id] };
+        return await kafka.CallAsync(coordinator, request, (ConsumerGroupDescribeResponse response) =>
+        {
+            ConsumerGroupDescribeResponse.DescribedGroup group = response.Groups[0];
+            AdminHttpException.ThrowIf(group.ErrorCode, group.ErrorMessage);
+            return new AdminGroupDescription(
+                listed with { State = group.GroupState }, group.AssignorName, group.GroupEpoch,
+                [.. group.Members.Select(member => new AdminGroupMember(
+                    member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, member.MemberEpoch,
+                    [.. from topic in member.Assignment.TopicPartitions
+                        from partition in topic.Partitions
+                        select (topic.TopicName, partition)]))]);
+        });
+    }
+
+    private async Task<AdminGroupDescription> ShareAsync(int coordinator, ListedGroup listed)
+    {
+        ShareGroupDescribeRequest request = new() { GroupIds = [listed.Id] };
+        return await kafka.CallAsync(coordinator, request, (ShareGroupDescribeResponse response) =>
+        {
+            ShareGroupDescribeResponse.DescribedGroup group = response.Groups[0];
+            AdminHttpException.ThrowIf(group.ErrorCode, group.ErrorMessage);
+            return new AdminGroupDescription(
+                listed with { State = group.GroupState }, group.AssignorName, group.GroupEpoch,
+                [.. group.Members.Select(member => new AdminGroupMember(
+                    member.MemberId, null, member.ClientId, member.ClientHost, member.MemberEpoch,
+                    [.. from topic in member.Assignment.TopicPartitions
+                        from partition in topic.Partitions
+                        select (topic.TopicName, partition)]))]);
+        });
+    }
+
+    private async Task<AdminGroupDescription> StreamsAsync(int coordinator, ListedGroup listed)
+    {
+        StreamsGroupDescribeRequest request = new() { GroupIds = [listed.Id] };
+        return await kafka.CallAsync(coordinator, request, (StreamsGroupDescribeResponse response) =>
+        {
+            StreamsGroupDescribeResponse.DescribedGroup group = response.Groups[0];
+            AdminHttpException.ThrowIf(group.ErrorCode, group.ErrorMessage);
+            Dictionary<string, List<string>> sources = (group.Topology?.Subtopologies ?? []).ToDictionary(
+                part => part.SubtopologyId,
+                part => part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(topic => topic.Name)).ToList());
+            return new AdminGroupDescription(
+                listed with { State = group.GroupState }, group.AssignorName ?? "", group.GroupEpoch,
+                [.. group.Members.Select(member => new AdminGroupMember(
+                    member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, member.MemberEpoch,
+                    [.. from tasks in member.Assignment.ActiveTasks
+                        from topic in sources.GetValueOrDefault(tasks.SubtopologyId) ?? []
+                        from partition in tasks.Partitions
+                        select (topic, partition)]))]);
+        });
+    }
+
+    /// <summary>Decodes the assignment of a classic member. Empty if it does not use the consumer protocol.</summary>
+    private static List<(string, int)> ClassicAssignment(ReadOnlyMemory<byte> bytes)
+    {
+        ConsumerProtocolAssignment assignment = new();
+        return bytes.Length > 0 && VersionPrefixCodec.TryDecodeLenient(bytes, assignment, out _, out _)
+            ? [.. from topic in assignment.AssignedPartitions
+                  from partition in topic.Partitions
+                  select (topic.Topic, partition)]
+            : [];
+    }
+}

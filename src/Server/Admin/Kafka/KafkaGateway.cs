@@ -1,0 +1,212 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Broker.Apis;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Http;
+
+namespace KRaftSharp.Server.Admin.Kafka;
+
+/// <summary>Sends ordinary Kafka requests on behalf of HTTP callers, so that any node can serve the whole
+/// cluster.</summary>
+/// <param name="nodeId">This node. It is preferred when any broker can serve a request.</param>
+/// <param name="interBrokerListener">The listener for connections between brokers.</param>
+internal sealed class KafkaGateway(
+    ITransport transport, TimeProvider time, Func<MetadataImage> image, int nodeId, string interBrokerListener,
+    UserRequests users, PeerWatch watch) : IDisposable
+{
+    public static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ElectionWait = TimeSpan.FromMilliseconds(700);
+
+    // Responses come in order, so requests that wait for a controller have their own connections.
+    private readonly ConcurrentDictionary<(PeerEndpoint Target, bool IsForwarded), IRpcChannel> _channels = new();
+
+    /// <summary>This node's metadata image.</summary>
+    public MetadataImage Image => image();
+
+    public int NodeId => nodeId;
+
+    /// <summary>The ids of the unfenced brokers, in ascending order.</summary>
+    public IReadOnlyList<int> AliveBrokers =>
+        [.. image().Cluster.Brokers.Values.Where(broker => !broker.IsFenced).Select(broker => broker.Id)];
+
+    /// <summary>This node if it is an unfenced broker, otherwise another unfenced broker.</summary>
+    /// <exception cref="AdminHttpException">No broker is alive.</exception>
+    public int AnyBroker
+    {
+        get
+        {
+            IReadOnlyList<int> alive = AliveBrokers;
+            return alive.Contains(nodeId) ? nodeId
+                : alive.Count > 0 ? alive[0]
+                : throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, "No broker is available");
+        }
+    }
+
+    /// <summary>Sends a request to one broker. The response is valid only during <paramref name="read"/>.</summary>
+    /// <exception cref="AdminHttpException">The broker is unknown, does not respond, or does not support the
+    /// API.</exception>
+    public async Task<TResult> CallAsync<TResponse, TResult>(
+        int broker, IApiMessage request, Func<TResponse, TResult> read, short maxVersion = short.MaxValue)
+        where TResponse : class, IApiMessage
+    {
+        if (EndpointOf(broker) is not { } endpoint)
+        {
+            throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, $"Broker {broker} is not available");
+        }
+
+        if (await watch.FindLossOfAsync(broker) is { } outage)
+        {
+            throw AdminHttpException.Outage($"Broker {broker} is needed for this request. {outage.Message}");
+        }
+
+        IRpcChannel channel = _channels.GetOrAdd(
+            (endpoint, IsForwarded(request)), key => transport.Open(key.Target, "admin-http"));
+        using RpcResult response = await SendAsync(channel, request, Math.Min(request.HighestVersion, maxVersion));
+        return response.Status switch
+        {
+            RpcStatus.Ok => read((TResponse)response.Response!),
+            RpcStatus.UnsupportedVersion => throw AdminHttpException.Of(
+                ErrorCode.UnsupportedVersion, $"Broker {broker} does not support {request.Key}"),
+            RpcStatus.TimedOut => throw AdminHttpException.Of(
+                ErrorCode.RequestTimedOut, $"Broker {broker} did not respond to {request.Key} in time"),
+            _ => throw AdminHttpException.Of(
+                ErrorCode.NetworkException, $"Broker {broker} cannot be reached ({response.Status})"),
+        };
+    }
+
+    /// <summary>Calls all unfenced brokers in parallel and returns the results in id order. An unreachable broker is
+    /// retried until it responds or is fenced. A fenced one is omitted.</summary>
+    /// <exception cref="AdminHttpException">A broker rejects the request, or stays unfenced and unavailable for five
+    /// seconds.</exception>
+    public async Task<IReadOnlyList<T>> CallEachAsync<T>(Func<int, Task<T>> send)
+    {
+        (bool IsAlive, T? Result)[] results = await Task.WhenAll(AliveBrokers.Select(CallAliveAsync));
+        return [.. results.Where(one => one.IsAlive).Select(one => one.Result!)];
+
+        async Task<(bool, T?)> CallAliveAsync(int broker)
+        {
+            try
+            {
+                return (true, await RetryAsync(() => send(broker), () => AliveBrokers.Contains(broker)));
+            }
+            catch (AdminHttpException) when (!AliveBrokers.Contains(broker))
+            {
+                return (false, default);
+            }
+        }
+    }
+
+    /// <summary>Calls the leader of a partition. Retries during a leader change, so <paramref name="send"/> must be
+    /// idempotent, or <paramref name="mayRetry"/> must limit the retries.</summary>
+    /// <exception cref="AdminHttpException">The partition does not exist or stays without a leader.</exception>
+    public Task<T> AtLeaderAsync<T>(
+        string topic, int partition, Func<int, Task<T>> send, Func<bool>? mayRetry = null) =>
+        RetryAsync(() => send(LeaderOf(topic, partition)), mayRetry ?? (() => true));
+
+    /// <summary>Sends a request to any broker, which forwards it to the controller if needed.</summary>
+    /// <exception cref="AdminHttpException">The request needs a controller, and the majority is lost.</exception>
+    public async Task<TResult> CallAnyAsync<TResponse, TResult>(IApiMessage request, Func<TResponse, TResult> read)
+        where TResponse : class, IApiMessage
+    {
+        if (IsForwarded(request) && (await watch.FindOutageAsync())?.Outage is { IsMajorityLost: true } outage)
+        {
+            throw AdminHttpException.Outage(outage.Message);
+        }
+
+        return await CallAsync(AnyBroker, request, read);
+    }
+
+    /// <summary>Waits briefly for the end of an election.</summary>
+    /// <exception cref="AdminHttpException">There is no active controller.</exception>
+    public async Task RequireControllerAsync()
+    {
+        long start = time.GetTimestamp();
+        while ((await watch.FindOutageAsync())?.Outage is { } outage)
+        {
+            if (outage.IsMajorityLost || time.GetElapsedTime(start) > ElectionWait)
+            {
+                throw AdminHttpException.Outage(outage.Message);
+            }
+
+            await Task.Delay(RetryBackoff, time);
+        }
+    }
+
+    /// <exception cref="AdminHttpException">The partition does not exist or has no leader.</exception>
+    public int LeaderOf(string topic, int partition)
+    {
+        PartitionRegistration registration = image().Topics.Partition(topic, partition)
+            ?? throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, null);
+        return registration.HasLeader
+            ? registration.Leader
+            : throw AdminHttpException.Of(ErrorCode.LeaderNotAvailable, $"Partition {topic}-{partition} has no leader");
+    }
+
+    /// <summary>Calls the coordinator of a group or transactional id. Retries while the coordinator is starting or
+    /// moving.</summary>
+    /// <param name="keyType">0 for a group, 1 for a transactional id.</param>
+    public Task<T> AtCoordinatorAsync<T>(string key, Func<int, Task<T>> send, sbyte keyType = 0)
+    {
+        FindCoordinatorRequest request = new() { KeyType = keyType, CoordinatorKeys = [key] };
+        return RetryAsync(
+            async () => await send(await CallAnyAsync(request, (FindCoordinatorResponse response) =>
+            {
+                FindCoordinatorResponse.Coordinator found = response.Coordinators[0];
+                AdminHttpException.ThrowIf(found.ErrorCode, found.ErrorMessage);
+                return found.NodeId;
+            })),
+            () => true);
+    }
+
+    public void Dispose()
+    {
+        foreach (IRpcChannel channel in _channels.Values)
+        {
+            channel.Dispose();
+        }
+    }
+
+    private static bool IsForwarded(IApiMessage request) => ApiTable.Get(request.Key)!.IsForwardable;
+
+    private Task<RpcResult> SendAsync(IRpcChannel channel, IApiMessage request, short version)
+    {
+        if (AdminCaller.CurrentUser is { } user)
+        {
+            return users.SendAsync(user, channel, request, version, RequestTimeout);
+        }
+
+        TaskCompletionSource<RpcResult> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        channel.Send(request, version, RequestTimeout, done.SetResult);
+        return done.Task;
+    }
+
+    // Topic ids come from this node's image, so a broker that does not know one is behind.
+    private async Task<T> RetryAsync<T>(Func<Task<T>> send, Func<bool> shouldRetry)
+    {
+        long start = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await send();
+            }
+            catch (AdminHttpException error) when ((error.Status == 503 || error.Error == ErrorCode.UnknownTopicId)
+                && !error.IsLasting && time.GetElapsedTime(start) < RetryTimeout && shouldRetry())
+            {
+                await Task.Delay(RetryBackoff, time);
+            }
+        }
+    }
+
+    private PeerEndpoint? EndpointOf(int broker) =>
+        image().Cluster.Broker(broker) is { } registered
+            && registered.Listeners.TryGetValue(interBrokerListener, out ListenerEndpoint? listener)
+            ? new PeerEndpoint(broker, listener.Host, listener.Port)
+            : null;
+}

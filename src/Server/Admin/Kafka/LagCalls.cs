@@ -1,0 +1,61 @@
+namespace KRaftSharp.Server.Admin.Kafka;
+
+/// <summary>Computes the lag of a group.</summary>
+internal sealed class LagCalls(GroupCalls groups, OffsetCalls offsets, ShareOffsetCalls shares)
+{
+    /// <summary>Returns the lag of each assigned or committed partition, sorted.</summary>
+    public async Task<IReadOnlyList<PartitionLag>> OfAsync(AdminGroupDescription description)
+    {
+        ListedGroup group = description.Group;
+        if (group.IsShare)
+        {
+            return await OfShareAsync(description);
+        }
+
+        var committed = await groups.CommittedAsync(group.Id);
+        Dictionary<(string, int), AdminGroupMember> owners = [];
+        foreach (AdminGroupMember member in description.Members)
+        {
+            foreach ((string, int) partition in member.Assignment)
+            {
+                owners[partition] = member;
+            }
+        }
+
+        List<(string Topic, int Partition)> partitions = [.. committed.Keys.Union(owners.Keys).Order()];
+        var ends = await offsets.ListAsync(partitions, OffsetCalls.Latest);
+        return partitions.ConvertAll(partition => new PartitionLag(
+            partition.Topic, partition.Partition,
+            committed.TryGetValue(partition, out CommittedPosition current) ? current.Offset : null,
+            ends.TryGetValue(partition, out long end) ? end : null,
+            owners.GetValueOrDefault(partition)));
+    }
+
+    /// <summary>Returns the lag of a share group, whose partitions have no single owner.</summary>
+    private async Task<IReadOnlyList<PartitionLag>> OfShareAsync(AdminGroupDescription description)
+    {
+        var states = await shares.DescribeAsync(description.Group.Id);
+        var ends = await offsets.ListAsync(states.Keys, OffsetCalls.Latest);
+        return [.. states.OrderBy(state => state.Key).Select(state => new PartitionLag(
+            state.Key.Topic, state.Key.Partition, state.Value.Start < 0 ? null : state.Value.Start,
+            ends.TryGetValue(state.Key, out long end) ? end : null, null)
+        {
+            // Acknowledged records after the start offset are not lag. Only the share coordinator can count them.
+            KnownLag = state.Value.Lag,
+        })];
+    }
+}
+
+/// <summary>The lag of a group in one partition.</summary>
+/// <param name="Current">The committed offset, or null.</param>
+/// <param name="End">The high watermark, or null while the partition has no leader.</param>
+/// <param name="Owner">The assigned member, or null.</param>
+internal sealed record PartitionLag(string Topic, int Partition, long? Current, long? End, AdminGroupMember? Owner)
+{
+    /// <summary>The lag reported by the share coordinator, or null.</summary>
+    public long? KnownLag { get; init; }
+
+    /// <summary>The lag, or 0 if either offset is unknown.</summary>
+    public long Lag => KnownLag
+        ?? (Current is { } current && End is { } end ? Math.Max(0, end - current) : 0);
+}

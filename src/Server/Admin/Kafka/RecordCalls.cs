@@ -1,0 +1,189 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Http;
+
+namespace KRaftSharp.Server.Admin.Kafka;
+
+/// <summary>Produces single records and reads small pages for scripts and the console. Not built for
+/// throughput.</summary>
+internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
+{
+    /// <summary>The size after decompression at which a page ends.</summary>
+    public const long MaxPageBytes = 64 * 1024 * 1024;
+
+    private const short All = -1;
+    private const int TimeoutMs = 15_000;
+    private const int FetchBytes = 1024 * 1024;
+
+    private int _roundRobin;
+
+    /// <summary>Appends one record with acks=all.</summary>
+    /// <param name="partition">Null selects by key hash, or round-robin without a key.</param>
+    /// <exception cref="AdminHttpException">The topic does not exist, or the leader rejects the record.</exception>
+    public async Task<ProducedRecord> ProduceAsync(
+        string topicName, int? partition, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value,
+        IReadOnlyList<RecordHeader> headers, long? timestampMs)
+    {
+        TopicImage topic = Topic(topicName);
+        int target = TargetOf(topicName, partition, key);
+        long timestamp = timestampMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
+        using RecordBatchBuilder builder = new();
+        builder.Append(timestamp, key, value, [.. headers]);
+        ProduceRequest request = new()
+        {
+            Acks = All,
+            TimeoutMs = TimeoutMs,
+            TopicData =
+            [
+                new ProduceRequest.TopicProduceData
+                {
+                    Name = topicName,
+                    TopicId = topic.Id,
+                    PartitionData =
+                    [
+                        new ProduceRequest.PartitionProduceData { Index = target, Records = builder.Build() },
+                    ],
+                },
+            ],
+        };
+        // The request is not idempotent, so only a broker that has written nothing allows a retry.
+        bool isUnwritten = true;
+        return await kafka.AtLeaderAsync(topicName, target, SendAsync, () => isUnwritten);
+
+        Task<ProducedRecord> SendAsync(int leader)
+        {
+            isUnwritten = false;
+            return kafka.CallAsync<ProduceResponse, ProducedRecord>(leader, request, ReadResult);
+        }
+
+        ProducedRecord ReadResult(ProduceResponse response)
+        {
+            ProduceResponse.PartitionProduceResponse result = response.Responses[0].PartitionResponses[0];
+            isUnwritten = result is
+            {
+                BaseOffset: < 0, ErrorCode: ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicId,
+            };
+            AdminHttpException.ThrowIf(result.ErrorCode, result.ErrorMessage);
+            return new ProducedRecord(
+                target, result.BaseOffset, result.LogAppendTimeMs >= 0 ? result.LogAppendTimeMs : timestamp);
+        }
+    }
+
+    /// <summary>Returns the partition that a record would be written to.</summary>
+    /// <exception cref="AdminHttpException">The partition does not exist or has no leader.</exception>
+    public int TargetOf(string topicName, int? partition, ReadOnlyMemory<byte>? key)
+    {
+        int target = partition ?? PartitionOf(key, Topic(topicName).Partitions.Count);
+        kafka.LeaderOf(topicName, target);
+        return target;
+    }
+
+    /// <summary>Reads records from an offset with a single fetch, up to a maximum count and size.</summary>
+    public async Task<RecordPage> ReadAsync(
+        string topicName, int partition, long offset, int max, bool onlyCommitted)
+    {
+        TopicImage topic = Topic(topicName);
+        FetchRequest request = new()
+        {
+            MaxWaitMs = 0,
+            MinBytes = 0,
+            MaxBytes = FetchBytes,
+            IsolationLevel = (sbyte)(onlyCommitted ? 1 : 0),
+            Topics =
+            [
+                new FetchRequest.FetchTopic
+                {
+                    Topic = topicName,
+                    TopicId = topic.Id,
+                    Partitions =
+                    [
+                        new FetchRequest.FetchPartition
+                        {
+                            Partition = partition,
+                            FetchOffset = offset,
+                            PartitionMaxBytes = FetchBytes,
+                        },
+                    ],
+                },
+            ],
+        };
+        return await kafka.AtLeaderAsync(topicName, partition, leader => kafka.CallAsync(leader, request, (
+            FetchResponse response) =>
+        {
+            AdminHttpException.ThrowIf(response.ErrorCode);
+            FetchResponse.PartitionData data = response.Responses[0].Partitions[0];
+            AdminHttpException.ThrowIf(data.ErrorCode, data.ErrorCode == ErrorCode.OffsetOutOfRange
+                ? $"Offset {offset} is outside {data.LogStartOffset} to {data.HighWatermark}" : null);
+            return Read(data, offset, max);
+        }));
+    }
+
+    private static RecordPage Read(FetchResponse.PartitionData data, long offset, int max)
+    {
+        List<ReadRecord> records = [];
+        HashSet<long> aborted = [];
+        List<FetchResponse.AbortedTransaction> open = [.. data.AbortedTransactions ?? []];
+        (long next, long bytesLeft) = (offset, MaxPageBytes);
+        var batches = new RecordBatchEnumerator((data.Records ?? default).Span);
+        while (records.Count < max && bytesLeft > 0 && batches.MoveNext())
+        {
+            RecordBatchView batch = batches.Current;
+            long last = batch.LastOffset;
+            aborted.UnionWith(from transaction in open
+                              where transaction.FirstOffset <= last
+                              select transaction.ProducerId);
+            open.RemoveAll(transaction => transaction.FirstOffset <= last);
+            if (batch.IsControl)
+            {
+                // A marker ends its producer's open transaction.
+                aborted.Remove(batch.ProducerId);
+                next = batch.NextOffset;
+                continue;
+            }
+
+            if (batch.IsTransactional && aborted.Contains(batch.ProducerId))
+            {
+                next = batch.NextOffset;
+                continue;
+            }
+
+            next = ReadBatch(batch, offset, max, records, next, ref bytesLeft);
+        }
+
+        return new RecordPage(records, next, data.LogStartOffset, data.HighWatermark, data.LastStableOffset);
+    }
+
+    private static long ReadBatch(
+        RecordBatchView batch, long offset, int max, List<ReadRecord> records, long next, ref long bytesLeft)
+    {
+        using RecordReader reader = new(batch, MaxPageBytes);
+        while (records.Count < max && reader.MoveNext())
+        {
+            ref readonly RecordView record = ref reader.Current;
+            next = record.Offset + 1;
+            if (record.Offset >= offset)
+            {
+                records.Add(ReadRecord.SizeOf(record) <= MaxPageBytes
+                    ? ReadRecord.From(record)
+                    : throw new AdminHttpException(
+                        413, 41301, $"The record at offset {record.Offset} is too large for HTTP. Use a consumer"));
+                if ((bytesLeft -= records[^1].Bytes) <= 0)
+                {
+                    return next;
+                }
+            }
+        }
+
+        return reader.Error != RecordErrorKind.None || records.Count < max ? Math.Max(next, batch.NextOffset) : next;
+    }
+
+    private TopicImage Topic(string name) => kafka.Image.Topics.TryGet(name, out TopicImage? topic)
+        ? topic
+        : throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, null);
+
+    private int PartitionOf(ReadOnlyMemory<byte>? key, int count) => key is { } bytes
+        ? Murmur2.PartitionOf(bytes.Span, count)
+        : (Interlocked.Increment(ref _roundRobin) & int.MaxValue) % count;
+}

@@ -1,0 +1,26 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Server.Admin.Http;
+
+namespace KRaftSharp.Server.Admin.Kafka;
+
+/// <summary>Requests about partitions without a leader.</summary>
+internal static class RecoveryCalls
+{
+    private const int TimeoutMs = 2000;
+
+    /// <summary>Describes the first of those partitions, or returns null if the active controller does not.</summary>
+    public static async Task<OfflinePartitionsData?> TryDescribeAsync(KafkaGateway kafka, int maxPartitions)
+    {
+        try
+        {
+            return await kafka.CallAnyAsync(
+                OfflinePartitionsQuery.NewRequest(TimeoutMs, maxPartitions),
+                (ListPartitionReassignmentsResponse response) => OfflinePartitionsQuery.Read(response));
+        }
+        catch (AdminHttpException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Kafka;
+
+/// <summary>Creates, grows and deletes topics, elects leaders and moves replicas.</summary>
+internal sealed class TopicCalls(KafkaGateway kafka)
+{
+    private const int TimeoutMs = 30_000;
+
+    /// <summary>Election type that elects the preferred replica.</summary>
+    public const sbyte Preferred = 0;
+
+    /// <summary>Election type that elects any live replica if no in-sync replica is alive.</summary>
+    public const sbyte Unclean = 1;
+
+    /// <exception cref="AdminHttpException">The controller rejects the topic.</exception>
+    public async Task CreateAsync(CreateTopicsRequest.CreatableTopic topic, bool validateOnly)
+    {
+        CreateTopicsRequest request = new() { Topics = [topic], TimeoutMs = TimeoutMs, ValidateOnly = validateOnly };
+        await kafka.CallAnyAsync(request, (CreateTopicsResponse response) =>
+        {
+            AdminHttpException.ThrowIf(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage);
+            return true;
+        });
+    }
+
+    public async Task DeleteAsync(string topic)
+    {
+        DeleteTopicsRequest request = new()
+        {
+            Topics = [new DeleteTopicsRequest.DeleteTopicState { Name = topic }],
+            TimeoutMs = TimeoutMs,
+        };
+        await kafka.CallAnyAsync(request, (DeleteTopicsResponse response) =>
+        {
+            AdminHttpException.ThrowIf(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
+            return true;
+        });
+    }
+
+    /// <param name="count">The new number of partitions.</param>
+    public async Task GrowAsync(string topic, int count, bool validateOnly)
+    {
+        CreatePartitionsRequest request = new()
+        {
+            Topics =
+            [
+                new CreatePartitionsRequest.CreatePartitionsTopic { Name = topic, Count = count, Assignments = null },
+            ],
+            TimeoutMs = TimeoutMs,
+            ValidateOnly = validateOnly,
+        };
+        await kafka.CallAnyAsync(request, (CreatePartitionsResponse response) =>
+        {
+            AdminHttpException.ThrowIf(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
+            return true;
+        });
+    }
+
+    /// <summary>Elects leaders and returns a result for each partition.</summary>
+    public Task<IReadOnlyList<PartitionOpResult>> ElectAsync(
+        sbyte type, IEnumerable<(string Topic, int Partition)>? partitions)
+    {
+        ElectLeadersRequest request = new()
+        {
+            ElectionType = type,
+            TopicPartitions = partitions is null ? null : [.. partitions
+                .GroupBy(partition => partition.Topic, partition => partition.Partition)
+                .Select(topic => new ElectLeadersRequest.TopicPartitionsValue
+                {
+                    Topic = topic.Key,
+                    Partitions = [.. topic],
+                })],
+            TimeoutMs = TimeoutMs,
+        };
+        return kafka.CallAnyAsync<ElectLeadersResponse, IReadOnlyList<PartitionOpResult>>(request, response =>
+        {
+            AdminHttpException.ThrowIf(response.ErrorCode);
+            return [.. from topic in response.ReplicaElectionResults
+                       from partition in topic.PartitionResult
+                       select ResultOf(
+                           topic.Topic, partition.PartitionId, partition.ErrorCode, partition.ErrorMessage)];
+        });
+    }
+
+    /// <summary>Starts reassignments. Null replicas cancel a partition's reassignment.</summary>
+    public Task<IReadOnlyList<PartitionOpResult>> ReassignAsync(
+        IEnumerable<(string Topic, int Partition, IReadOnlyList<int>? Replicas)> moves)
+    {
+        AlterPartitionReassignmentsRequest request = new() { TimeoutMs = TimeoutMs };
+        foreach (var topic in moves.GroupBy(move => move.Topic))
+        {
+            request.Topics.Add(new AlterPartitionReassignmentsRequest.ReassignableTopic
+            {
+                Name = topic.Key,
+                Partitions = [.. topic.Select(move => new AlterPartitionReassignmentsRequest.ReassignablePartition
+                {
+                    PartitionIndex = move.Partition,
+                    Replicas = move.Replicas is null ? null : [.. move.Replicas],
+                })],
+            });
+        }
+
+        return kafka.CallAnyAsync<AlterPartitionReassignmentsResponse, IReadOnlyList<PartitionOpResult>>(
+            request, response =>
+            {
+                AdminHttpException.ThrowIf(response.ErrorCode, response.ErrorMessage);
+                return [.. from topic in response.Responses
+                           from partition in topic.Partitions
+                           select ResultOf(
+                               topic.Name, partition.PartitionIndex, partition.ErrorCode, partition.ErrorMessage)];
+            });
+    }
+
+    public static PartitionOpResult ResultOf(string topic, int partition, ErrorCode error, string? message) =>
+        error == ErrorCode.None
+            ? new(topic, partition, 0, null, null)
+            : new(topic, partition, KafkaErrorMap.StatusOf(error).Code, ErrorCodes.KafkaName(error),
+                string.IsNullOrEmpty(message) ? ErrorCodes.Message(error) : message);
+}

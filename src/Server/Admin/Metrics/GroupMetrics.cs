@@ -1,0 +1,121 @@
+using System.Globalization;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Metrics;
+
+/// <summary>Offsets and lag of the groups that this node coordinates, named as in kafka_exporter.</summary>
+/// <remarks>Fetched from the brokers on demand and cached for five seconds.</remarks>
+internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
+{
+    private const string Prefix = "kafka_consumergroup_";
+    private const string ClassicGroups = "kafka_coordinator_group_groupmetadatamanager_numgroups";
+    private static readonly TimeSpan MaxCacheAge = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
+    private static readonly string[] ClassicStates =
+        ["Stable", "Empty", "Dead", "PreparingRebalance", "CompletingRebalance"];
+
+    private readonly Lock _lock = new();
+    private volatile IReadOnlyList<GroupSnapshot> _groups = [];
+    private Task _refresh = Task.CompletedTask;
+    private Task _wait = Task.CompletedTask;
+    private long _refreshedAt;
+
+    public async ValueTask RefreshAsync()
+    {
+        Task pending;
+        lock (_lock)
+        {
+            if (_refresh.IsCompleted && (_refreshedAt == 0 || services.Time.GetElapsedTime(_refreshedAt) > MaxCacheAge))
+            {
+                _refreshedAt = services.Time.GetTimestamp();
+                _refresh = CallAsync();
+
+                // A broker that does not respond must not make the scrapes of the other nodes time out.
+                _wait = Task.WhenAny(_refresh, Task.Delay(MaxWait, services.Time)).Unwrap();
+            }
+
+            pending = _wait;
+        }
+
+        await pending;
+    }
+
+    public void Write(MetricsSink sink)
+    {
+        IReadOnlyList<GroupSnapshot> groups = _groups;
+        sink.Metric(Prefix + "members", "gauge", "Members of a group.");
+        foreach (GroupSnapshot group in groups)
+        {
+            sink.Sample(Prefix + "members", group.Members, "consumergroup", group.Id);
+        }
+
+        Gauge(sink, groups, "current_offset", "The committed offset or share start offset.", lag => lag.Current);
+        Gauge(sink, groups, "lag", "Records between the committed offset and the end.",
+            lag => lag is { Current: null } or { End: null, KnownLag: null } ? null : lag.Lag);
+        sink.Gauge(ClassicGroups, "Classic groups.", groups.Count(group => group.ClassicState is not null));
+        foreach (string state in ClassicStates)
+        {
+            sink.Gauge(ClassicGroups + state.ToLowerInvariant(), $"Classic groups in the state {state}.",
+                groups.Count(group => group.ClassicState == state));
+        }
+    }
+
+    private static void Gauge(
+        MetricsSink sink, IReadOnlyList<GroupSnapshot> groups, string name, string help,
+        Func<PartitionLag, long?> value)
+    {
+        sink.Metric(Prefix + name, "gauge", help);
+        foreach (GroupSnapshot group in groups)
+        {
+            foreach (PartitionLag lag in group.Lags)
+            {
+                if (value(lag) is { } known)
+                {
+                    sink.Sample(
+                        Prefix + name, known, "consumergroup", group.Id, "topic", lag.Topic, "partition",
+                        lag.Partition.ToString(CultureInfo.InvariantCulture));
+                }
+            }
+        }
+    }
+
+    private async Task CallAsync()
+    {
+        List<GroupSnapshot> groups = [];
+        try
+        {
+            foreach (ListedGroup group in await services.Groups.ListAsync(services.Node.Config.NodeId))
+            {
+                if (await TryDescribeAsync(group) is { } snapshot)
+                {
+                    groups.Add(snapshot);
+                }
+            }
+        }
+        catch (AdminHttpException)
+        {
+            // The coordinator is moving. Its new node reports these groups.
+        }
+
+        _groups = groups;
+    }
+
+    private async Task<GroupSnapshot?> TryDescribeAsync(ListedGroup group)
+    {
+        try
+        {
+            AdminGroupDescription description = await services.Groups.DescribeAsync(group);
+            return new GroupSnapshot(
+                group.Id, description.Members.Count, await services.Lags.OfAsync(description),
+                description.Epoch is null ? description.Group.State : null);
+        }
+        catch (AdminHttpException error) when (error.Status == 404)
+        {
+            return null; // Deleted since it was listed, which must not hide the other groups.
+        }
+    }
+
+    private sealed record GroupSnapshot(string Id, int Members, IReadOnlyList<PartitionLag> Lags, string? ClassicState);
+}

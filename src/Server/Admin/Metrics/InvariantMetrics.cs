@@ -1,0 +1,20 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Metrics;
+
+/// <summary>Runs <see cref="InvariantChecks"/> on each scrape and reports the violations.</summary>
+internal sealed class InvariantMetrics(KafkaNode node) : IMetricsSource
+{
+    public void Write(MetricsSink sink)
+    {
+        NodeInvariants now = InvariantChecks.Of(node);
+        const string Violations = "kraftsharp_invariant_violations";
+        sink.Metric(Violations, "gauge", "The number of items that violate an invariant, up to 10.");
+        foreach (InvariantData invariant in now.Invariants)
+        {
+            sink.Sample(Violations, invariant.Violations.Count, "invariant", invariant.Name);
+        }
+    }
+}

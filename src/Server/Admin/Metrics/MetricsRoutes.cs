@@ -1,0 +1,64 @@
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Server.Admin.Http;
+
+namespace KRaftSharp.Server.Admin.Metrics;
+
+/// <summary>Serves <c>/metrics</c> in the Prometheus text format, with the names that Kafka dashboards
+/// expect.</summary>
+internal sealed class MetricsRoutes(IReadOnlyList<IMetricsSource> sources)
+{
+    private const string TextFormat = "text/plain; version=0.0.4; charset=utf-8";
+
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("GET", "/metrics", AdminRole.Reader, "This node's metrics in the Prometheus text format.", WriteAsync)
+        { Media = TextFormat },
+    ];
+
+    private async ValueTask<AdminResponse> WriteAsync(AdminCall call)
+    {
+        using IDisposable scope = AdminCaller.AsNode(); // the sources cache their values for all callers
+        PrometheusText text = new();
+        MetricsSink sink = call.Caller.User is null ? text : new VisibleSamples(text, call.Caller);
+        foreach (IMetricsSource source in sources)
+        {
+            await source.RefreshAsync();
+            source.Write(sink);
+        }
+
+        call.Http.Response.ContentType = TextFormat;
+        await call.Http.Response.Body.WriteAsync(text.Bytes, call.Aborted);
+        return AdminResponse.Written;
+    }
+
+    /// <summary>Omits the samples of the topics, groups and quotas that a user may not describe.</summary>
+    private sealed class VisibleSamples(MetricsSink target, AdminCaller caller) : MetricsSink
+    {
+        private readonly Dictionary<(string Label, string Value), bool> _decisions = [];
+
+        public override void Metric(string name, string type, string help) => target.Metric(name, type, help);
+
+        public override void Sample(string name, double value, params ReadOnlySpan<string> labels)
+        {
+            for (int i = 0; i + 1 < labels.Length; i += 2)
+            {
+                if (!IsVisible((labels[i], labels[i + 1])))
+                {
+                    return;
+                }
+            }
+
+            target.Sample(name, value, labels);
+        }
+
+        private bool IsVisible((string Label, string Value) key) => _decisions.TryGetValue(key, out bool known)
+            ? known
+            : _decisions[key] = key.Label switch
+            {
+                "topic" => caller.MayDescribeTopic(key.Value),
+                "consumergroup" => caller.MayDescribeGroup(key.Value),
+                "user" => caller.Allows(AclOperation.DescribeConfigs),
+                _ => true,
+            };
+    }
+}

@@ -1,0 +1,60 @@
+using System.Net.Http.Headers;
+using System.Text;
+using KRaftSharp.Broker.Security;
+using KRaftSharp.Broker.Security.Tls;
+using KRaftSharp.Protocol.Connections;
+using KRaftSharp.Server.Admin.Http;
+
+namespace KRaftSharp.Server.Admin.Peers;
+
+/// <summary>Sends HTTP requests to other nodes with this node's credentials: an admin token, or the password or
+/// certificate of the inter-broker listener. The route must have authorized its caller.</summary>
+internal sealed class PeerClient(AdminOptions options, NodeSecurity security, PeerSignatures signatures) : IDisposable
+{
+    private readonly Lock _lock = new();
+    private HttpClient? _http;
+    private TlsStores? _stores;
+
+    /// <param name="isSameHost">True if the peer runs on this machine. Otherwise a loopback URL is not its own.</param>
+    public async Task<HttpResponseMessage> SendAsync(
+        HttpMethod method, int nodeId, Uri url, bool isSameHost, CancellationToken cancellation)
+    {
+        using HttpRequestMessage request = new(method, url);
+        request.Headers.Add(AdminDispatcher.NodeHeader, $"{nodeId}");
+        bool isPrivate = url.Scheme == "https" || (url.IsLoopback && isSameHost);
+        (string? token, AdminRole role) = options.Tokens.OrderByDescending(entry => entry.Value).FirstOrDefault();
+        request.Headers.Authorization =
+            role != AdminRole.Admin && isPrivate && security.BrokerLogin is var (user, password)
+                ? new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")))
+            : token is null ? null
+            : isPrivate ? new AuthenticationHeaderValue("Bearer", token)
+            : signatures.Sign(token, nodeId, method, url);
+        return await Current().SendAsync(request, cancellation);
+    }
+
+    public void Dispose() => _http?.Dispose();
+
+    private HttpClient Current()
+    {
+        lock (_lock)
+        {
+            TlsStores? stores = security.BrokerStores;
+            // After a renewal, the old client finishes its requests and its idle connections time out.
+            if (_http is null || _stores != stores)
+            {
+                SocketsHttpHandler handler = new()
+                {
+                    ConnectCallback = Dialer.DialHttpAsync,
+                    // A proxy from the environment would see the credentials, and often cannot reach the nodes.
+                    UseProxy = false,
+                    AllowAutoRedirect = false,
+                    PooledConnectionLifetime = TimeSpan.FromMinutes(10),
+                    SslOptions = new AdminTls(options).CreateClientOptions(stores),
+                };
+                (_http, _stores) = (new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan }, stores);
+            }
+
+            return _http;
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using System.Net;
+using System.Net.Security;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.SchemaRegistry;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Admin.RegistryHttp;
+
+/// <summary>Applies the cluster's logins and ACLs to the requests on the registry's own listeners.</summary>
+internal sealed class RegistryEndpoint(
+    KafkaNode node, LocalRegistry registry, AdminOptions admin, UserLogins logins, ILogger logger)
+{
+    private readonly FairLimit _bodies = AdminCall.NewBodyLimit(RegistryExchange.MaxBodyBytes);
+    private AdminTls? _tls;
+
+    /// <exception cref="NodeConfigException">The node has no certificate.</exception>
+    public void LoadCertificate(string key)
+    {
+        // The admin endpoint's own client certificates grant nothing here.
+        _tls ??= new AdminTls(admin with { ClientCaFile = null });
+        if (_tls.Certificate is null && logins.Security.ServerCertificate is null)
+        {
+            throw new NodeConfigException(
+                $"Invalid value for configuration {key}: https needs {OwnConfigs.AdminCertificateFile} and "
+                + $"{OwnConfigs.AdminKeyFile}, or a listener with TLS");
+        }
+    }
+
+    public SslServerAuthenticationOptions TlsOptions(IDictionary<object, object?> connection) =>
+        _tls!.CreateServerOptions(connection, logins);
+
+    public async Task ServeAsync(HttpContext http)
+    {
+        AdminCaller? caller = null;
+        try
+        {
+            CheckBrowser(http);
+            string principal = logins.IsRequired
+                ? await logins.AuthenticateAsync(http) ?? throw new AdminHttpException(401, 401, "Unauthorized")
+                : AdminCaller.Anonymous;
+            caller = new AdminCaller(http, principal, "", node.Authorizer);
+            await RegistryExchange.RunAsync(new(http, caller, RegistryExchange.MaxBodyBytes, _bodies), registry, 0);
+        }
+        catch (AdminHttpException error)
+        {
+            bool needsLogin = error.Status == 401;
+            http.Response.Headers.WWWAuthenticate = needsLogin ? "Basic realm=\"schema-registry\"" : null;
+            await RegistryExchange.RejectAsync(http, error.Status, needsLogin ? "Unauthorized"
+                : error.Status == 403 && caller is not null ? "Forbidden"
+                : error.Message);
+        }
+        catch (Exception error) when (error is not (IOException or OperationCanceledException))
+        {
+            RegistryLogMessages.Failed(logger, error);
+            await RegistryExchange.RejectAsync(http, 500, "Internal error. See the node's log output");
+        }
+    }
+
+    /// <summary>Keeps web pages of other sites away: cross-origin requests, and DNS rebinding to loopback.</summary>
+    private static void CheckBrowser(HttpContext http)
+    {
+        HttpRequest request = http.Request;
+        // A page can replace User-Agent, but it cannot remove Origin from a write.
+        bool isBrowser = request.Headers.Origin.Count > 0
+            || request.Headers.UserAgent.ToString().StartsWith("Mozilla/", StringComparison.Ordinal);
+        bool isRebound = isBrowser && !request.IsHttps && IPAddress.IsLoopback(http.Connection.LocalIpAddress!)
+            && request.Host.Host != "localhost" && !IPAddress.TryParse(request.Host.Host, out _);
+        if (AdminGuard.IsCrossOrigin(request) || isRebound)
+        {
+            throw new AdminHttpException(403, 403, "Requests from web pages of other sites are not allowed");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Registry.Api;
+using KRaftSharp.Registry.State;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.SchemaRegistry;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace KRaftSharp.Server.Admin.RegistryHttp;
+
+/// <summary>Passes HTTP requests to the registry, from its own listeners or from the admin endpoint.</summary>
+internal static class RegistryExchange
+{
+    public const string AdminPattern = "/v1/schema-registry/{**path}";
+
+    public const int MaxBodyBytes = 4 * 1024 * 1024;
+
+    /// <summary>The registry's API as routes of the admin endpoint, for the console.</summary>
+    public static IEnumerable<AdminRoute> Routes(LocalRegistry registry) =>
+        from method in (string[])["GET", "POST", "PUT", "DELETE"]
+        select new AdminRoute(method, AdminPattern, AdminRole.Reader, "The schema registry's API.", async call =>
+        {
+            await RunAsync(call, registry, 2);
+            return AdminResponse.Written;
+        });
+
+    /// <param name="skipped">The number of path segments before the registry's own.</param>
+    public static async Task RunAsync(AdminCall call, LocalRegistry registry, int skipped)
+    {
+        HttpContext http = call.Http;
+
+        // A target that came through a proxy starts with "scheme://host".
+        string raw = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        skipped += raw.StartsWith('/') ? 1 : 3;
+        string target = raw.Split('/', skipped + 1).ElementAtOrDefault(skipped) ?? "";
+        RegistryRequest request = new(http.Request.Method, target)
+        {
+            ContentType = http.Request.ContentType,
+            Accept = http.Request.Headers.Accept,
+            Allows = isWrite => Allows(call, isWrite),
+            ReadBody = http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
+                ? () => call.ReadBytesAsync(MaxBodyBytes)
+                : null,
+        };
+        await WriteAsync(http, await registry.Api.HandleAsync(request));
+    }
+
+    public static Task RejectAsync(HttpContext http, int status, string message) =>
+        WriteAsync(http, RegistryResponse.Of(new RegistryException(status, message), http.Request.Headers.Accept));
+
+    private static bool Allows(AdminCall call, bool isWrite)
+    {
+        if (isWrite && call.IsDryRun)
+        {
+            throw AdminHttpException.BadRequest("The schema registry has no dry run. Use its compatibility check");
+        }
+
+        AclOperation operation = isWrite ? AclOperation.Write : AclOperation.Read;
+        call.Caller.Require(operation, AclResourceType.Topic, SchemasTopic.Name); // users, with the audit log
+        return call.Caller.User is not null || call.Caller.Allows(operation);
+    }
+
+    private static async Task WriteAsync(HttpContext http, RegistryResponse response)
+    {
+        http.Response.StatusCode = response.Status;
+        if (response.Body.Length > 0)
+        {
+            (http.Response.ContentType, http.Response.ContentLength) = (response.ContentType, response.Body.Length);
+            await http.Response.Body.WriteAsync(response.Body);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.SchemaRegistry;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Admin.RegistryHttp;
+
+/// <summary>The listeners of the schema registry. The first connection starts the web server.</summary>
+internal sealed class RegistryServer(NodeConfig config, RegistryEndpoint endpoint, ILogger logger) : IAsyncDisposable
+{
+    private readonly List<AdminListener> _listeners = [];
+    private Lazy<Task<bool>>? _started;
+    private RegistryHost? _host;
+
+    /// <exception cref="NodeConfigException">An address is invalid, or a required one cannot be bound.</exception>
+    public void Start()
+    {
+        Bind(OwnConfigs.RegistryListeners);
+        Bind(OwnConfigs.RegistryOptionalListeners);
+        _started = new Lazy<Task<bool>>(StartHostAsync);
+        foreach (AdminListener listener in _listeners)
+        {
+            listener.Start(() => _started.Value);
+            RegistryLogMessages.Listening(logger, listener.Url);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (AdminListener listener in _listeners)
+        {
+            await listener.DisposeAsync();
+        }
+
+        if (_host is not null)
+        {
+            await _host.DisposeAsync();
+        }
+    }
+
+    private void Bind(string key)
+    {
+        foreach (string url in config.GetList(key))
+        {
+            AdminEndpoint address = AdminEndpoint.Parse(url, key);
+            if (address.IsHttps)
+            {
+                endpoint.LoadCertificate(key);
+            }
+
+            try
+            {
+                _listeners.Add(AdminListener.Bind(address));
+            }
+            catch (NodeConfigException error)
+                when (key != OwnConfigs.RegistryListeners && error.InnerException is { } cause)
+            {
+                RegistryLogMessages.NotListening(logger, url, cause.Message);
+            }
+        }
+    }
+
+    private async Task<bool> StartHostAsync()
+    {
+        try
+        {
+            await (_host = new RegistryHost(_listeners, endpoint)).StartAsync();
+            return true;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            RegistryLogMessages.Failed(logger, error);
+            return false;
+        }
+    }
+}

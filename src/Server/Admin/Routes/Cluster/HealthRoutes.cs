@@ -1,0 +1,99 @@
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Live;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Routes.Cluster;
+
+/// <summary>Routes for liveness, readiness, cluster health, invariants and restart safety.</summary>
+internal sealed class HealthRoutes(AdminServices services, EventHub hub)
+{
+    private const string OwnInvariants = "/v1/node/invariants";
+
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("GET", "/healthz", AdminRole.None, "Liveness: 200 while the process runs.",
+            _ => new(AdminResponse.Ok(HealthResult.Of([]), AdminJson.Default.HealthResult)))
+        { Response = AdminJson.Default.HealthResult },
+        new("GET", "/readyz", AdminRole.None,
+            "Readiness: 200 when this node knows the quorum's leader, has read the metadata, is not fenced, and has"
+            + " loaded its coordinators. Otherwise 503 with the reasons.", Ready)
+        { Response = AdminJson.Default.HealthResult },
+        new("GET", "/v1/health", AdminRole.Reader, "The health of the cluster, with reasons.",
+            async _ => AdminResponse.Ok((await hub.TakeAsync()).Health, AdminJson.Default.HealthResult))
+        { Response = AdminJson.Default.HealthResult },
+        new("GET", "/v1/invariants", AdminRole.Reader,
+            "Checks the invariants on every node and lists the violations.",
+            async _ => AdminResponse.Ok<IReadOnlyList<NodeInvariants>>(
+                await services.Peers.CollectAsync(
+                    OwnInvariants, () => InvariantChecks.Of(services.Node), AdminJson.Default.NodeInvariants),
+                AdminJson.Default.IReadOnlyListNodeInvariants))
+        { Response = AdminJson.Default.IReadOnlyListNodeInvariants },
+        new("GET", OwnInvariants, AdminRole.Reader, "Checks this node's invariants.", _ => new(AdminResponse.Ok(
+            InvariantChecks.Of(services.Node), AdminJson.Default.NodeInvariants)))
+        { Response = AdminJson.Default.NodeInvariants },
+        new("GET", "/v1/brokers/{broker_id}/safe-to-restart", AdminRole.Reader,
+            "Checks that the cluster stays available without this broker. Red lists what would fail.",
+            SafeAsync)
+        { Response = AdminJson.Default.HealthResult },
+    ];
+
+    private ValueTask<AdminResponse> Ready(AdminCall call)
+    {
+        List<HealthReason> reasons = [];
+        if (services.Node.Quorum.Leader.LeaderId is null)
+        {
+            reasons.Add(new HealthReason(HealthStatus.Red, "no-controller", "No leader of the quorum is known", []));
+        }
+
+        MetadataImage image = services.Image;
+        if (image.Provenance.EndOffset == 0)
+        {
+            reasons.Add(new HealthReason(HealthStatus.Red, "behind", "The metadata has not been read yet", []));
+        }
+        else if (services.Node.Replicas is not null
+            && image.Cluster.Broker(services.Node.Config.NodeId) is not { IsFenced: false })
+        {
+            reasons.Add(new HealthReason(HealthStatus.Red, "fenced", "This broker is fenced or not registered", []));
+        }
+
+        if (services.Node.IsLoadingCoordinators)
+        {
+            reasons.Add(new HealthReason(HealthStatus.Red, "loading", "Coordinators are being loaded", []));
+        }
+
+        return new(AdminResponse.Of(
+            reasons.Count == 0 ? 200 : 503, HealthResult.Of(reasons), AdminJson.Default.HealthResult));
+    }
+
+    private async ValueTask<AdminResponse> SafeAsync(AdminCall call)
+    {
+        int id = call.RouteInt("broker_id");
+        if ((await services.Watch.FindOutageAsync())?.Outage is { } outage)
+        {
+            // Nothing would move the node's partitions, and the metadata cannot tell what else would fail.
+            return AdminResponse.Ok(
+                HealthResult.Of([new HealthReason(HealthStatus.Red, "quorum", outage.Message, [])]),
+                AdminJson.Default.HealthResult);
+        }
+
+        IReadOnlyList<HealthReason> quorum = [];
+        if (services.Node.Quorum.Voters.Contains(id))
+        {
+            quorum = ClusterHealth.CheckVoterRestart(
+                await QuorumCalls.TryDescribeAsync(services.Kafka), services.Image.Cluster, id,
+                services.Node.Config.GetInt("controller.quorum.fetch.timeout.ms"));
+        }
+        else if (services.Image.Cluster.Broker(id) is null)
+        {
+            throw AdminHttpException.NotFound($"Broker {id} is not registered");
+        }
+
+        return AdminResponse.Ok(
+            HealthResult.Of([.. ClusterHealth.CheckRestart(services.Image, services.Effective, id), .. quorum]),
+            AdminJson.Default.HealthResult);
+    }
+}

@@ -1,0 +1,38 @@
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Routes.Placement;
+
+/// <summary>The route that moves all replicas off a broker.</summary>
+internal sealed class DrainRoutes(AdminServices services)
+{
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("POST", "/v1/brokers/{broker_id}:drain", AdminRole.Admin,
+            "Moves all replicas off a broker, balancing racks and replica counts. /v1/reassignments shows the "
+            + "progress. A dry run returns the plan.", DrainAsync)
+        { Response = AdminJson.Default.IReadOnlyListDrainMove, Query = [AdminQuery.DryRun] },
+    ];
+
+    private async ValueTask<AdminResponse> DrainAsync(AdminCall call)
+    {
+        MetadataImage image = services.Image;
+        int broker = V3.ClusterRoutes.Broker(call, image).Id;
+        IReadOnlyList<DrainMove> plan = DrainPlan.Of(image, broker);
+        if (!call.IsDryRun && plan.Any(move => move.To is not null))
+        {
+            IReadOnlyList<PartitionOpResult> results = await services.Topics.ReassignAsync(
+                plan.Where(move => move.To is not null).Select(move => (move.Topic, move.Partition, move.To)));
+            var errors = results.Where(result => result.ErrorCode != 0)
+                .ToDictionary(result => (result.Topic, result.Partition), result => result.Message);
+            plan = [.. plan.Select(move =>
+                errors.TryGetValue((move.Topic, move.Partition), out string? error)
+                    ? move with { Error = error }
+                    : move)];
+        }
+
+        return AdminResponse.Ok(plan, AdminJson.Default.IReadOnlyListDrainMove);
+    }
+}

@@ -1,0 +1,139 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Routes.Records;
+
+/// <summary>The route that replays dead letters. It shares its progress with the tool's command.</summary>
+internal sealed class DeadLetterRoutes(AdminServices services)
+{
+    private readonly ConcurrentDictionary<string, bool> _running = new();
+
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("POST", "/v1/topics/{topic_name}/dead-letters:replay", AdminRole.Admin,
+            "Writes the dead letters that were not replayed yet to their original partitions.", ReplayAsync)
+        {
+            Response = AdminJson.Default.ReplayResult,
+            Query =
+            [
+                new("partition", "integer", "Read only this partition."),
+                new("offset", "integer", "With partition: replay only this dead letter, and store no progress."),
+                new("to", "string", "Write to this topic instead of the original one."),
+                new("max_records", "integer", "The maximum number of dead letters (default 100, maximum 1000)."),
+                new("progress_group", "string", "The group that stores the progress (default kraftsharp-replay)."),
+                AdminQuery.DryRun,
+            ],
+        },
+    ];
+
+    private async ValueTask<AdminResponse> ReplayAsync(AdminCall call)
+    {
+        TopicImage topic = Topic(call.Route("topic_name"));
+        int partition = (int)call.QueryLong("partition", -1, 0, topic.Partitions.Count - 1);
+        long offset = call.QueryLong("offset", -1);
+        if (offset >= 0 && partition < 0)
+        {
+            throw AdminHttpException.BadRequest("offset needs partition");
+        }
+
+        string? target = call.Query("to");
+        if (target is not null)
+        {
+            call.Caller.Require(AclOperation.Write, AclResourceType.Topic, target);
+            if (Topic(target).Name == topic.Name)
+            {
+                throw AdminHttpException.BadRequest("to must not be the dead letter topic itself");
+            }
+        }
+
+        DeadLetterCopier copier = new(services.Records, target, call);
+        List<ReplayedLetter> letters = [];
+        long remaining = 0;
+        if (!_running.TryAdd(topic.Name, true))
+        {
+            throw new AdminHttpException(409, 40901, $"A replay of {topic.Name} is in progress");
+        }
+
+        try
+        {
+            if (offset >= 0)
+            {
+                letters.Add(await copier.CopyAsync(partition, await copier.ReadAsync(topic.Name, partition, offset)));
+            }
+            else
+            {
+                int[] indexes = partition < 0 ? [.. Enumerable.Range(0, topic.Partitions.Count)] : [partition];
+                remaining = await ReplayNewAsync(call, [.. indexes.Select(it => (topic.Name, it))], copier, letters);
+            }
+        }
+        finally
+        {
+            _running.TryRemove(topic.Name, out _);
+        }
+
+        int replayed = letters.Count(letter => letter.Error is null);
+        return AdminResponse.Ok(
+            new ReplayResult(replayed, letters.Count - replayed, remaining, letters), AdminJson.Default.ReplayResult);
+    }
+
+    /// <returns>The number of offsets that are left.</returns>
+    private async Task<long> ReplayNewAsync(
+        AdminCall call, (string Topic, int Index)[] partitions, DeadLetterCopier copier, List<ReplayedLetter> letters)
+    {
+        string group = call.Query("progress_group") ?? "kraftsharp-replay";
+        int max = (int)call.QueryLong("max_records", 100, 1, 1000);
+        var commits = await services.Groups.CommittedAsync(group);
+        var starts = await services.Offsets.ListAsync(partitions, OffsetCalls.Earliest);
+
+        // The ends are fixed first, because records that fail again return to this topic.
+        var ends = await services.Offsets.ListAsync(partitions, OffsetCalls.Latest);
+        if (Math.Min(starts.Count, ends.Count) < partitions.Length)
+        {
+            throw AdminHttpException.Of(ErrorCode.LeaderNotAvailable, null);
+        }
+
+        var next = partitions.ToDictionary(it => it, it => Math.Max(starts[it], commits.GetValueOrDefault(it).Offset));
+        await CommitAsync(); // fails before the first copy if the group cannot store the progress
+        try
+        {
+            foreach ((string Topic, int Index) at in partitions)
+            {
+                // The position does not advance at an open transaction.
+                for (long before = -1; before < next[at] && next[at] < ends[at] && letters.Count < max;)
+                {
+                    before = next[at];
+                    RecordPage page = await services.Records.ReadAsync(
+                        at.Topic, at.Index, before, max - letters.Count, onlyCommitted: true);
+                    foreach (ReadRecord letter in page.Records.TakeWhile(letter => letter.Offset < ends[at]))
+                    {
+                        call.Aborted.ThrowIfCancellationRequested();
+                        letters.Add(await copier.CopyAsync(at.Index, letter));
+                        next[at] = letter.Offset + 1;
+                    }
+
+                    next[at] = Math.Min(page.NextOffset, ends[at]);
+                }
+            }
+        }
+        finally
+        {
+            await CommitAsync();
+        }
+
+        return partitions.Sum(it => Math.Max(0, ends[it] - next[it]));
+
+        Task CommitAsync() => call.IsDryRun
+            ? Task.CompletedTask
+            : services.Groups.CommitAsync(group, next.Select(entry => (entry.Key, entry.Value)));
+    }
+
+    private TopicImage Topic(string name) => services.Image.Topics.TryGet(name, out TopicImage? topic)
+        ? topic
+        : throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, $"Topic {name} does not exist");
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using KRaftSharp.Broker.Security.Authorization;
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Admin.V3;
+
+namespace KRaftSharp.Server.Admin.Routes.Users;
+
+/// <summary>Routes that log in and out, and show the rights of a principal.</summary>
+internal sealed class SessionRoutes(AdminServices services)
+{
+    private const string Path = "/v1/session";
+    private const int MaxLoginBytes = 8 * 1024;
+
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("GET", Path, AdminRole.None, "The caller, its rights on the cluster, and the ways to log in.",
+            async call => Describe(call, await services.Guard.AuthenticateAsync(call.Http)))
+        { Response = SecurityJson.Default.SessionData },
+        new("POST", Path, AdminRole.None, "Logs in as a SCRAM or PLAIN user and sets a session cookie.", LogInAsync)
+        { Body = SecurityJson.Default.LoginBody, Response = SecurityJson.Default.SessionData },
+        new("DELETE", Path, AdminRole.None, "Logs out.", LogOut) { Success = 204 },
+        new("GET", "/v1/acls/check", AdminRole.Reader, "The authorizer's decision for one operation.", Check)
+        {
+            Response = SecurityJson.Default.AclCheckData,
+            Query =
+            [
+                new("principal", "string", "The principal, such as User:alice (default: the caller)."),
+                new("operation", "string", "READ, WRITE and so on (default: DESCRIBE)."),
+                new("resource_type", "string", "TOPIC, GROUP and so on (default: CLUSTER)."),
+                new("resource_name", "string", "The name of the resource. Not needed for the cluster."),
+                new("host", "string", "The client's IP address (default: the caller's)."),
+            ],
+        },
+    ];
+
+    private async ValueTask<AdminResponse> LogInAsync(AdminCall call)
+    {
+        LoginBody body = JsonBody.Parse(await call.ReadBytesAsync(MaxLoginBytes), SecurityJson.Default.LoginBody);
+        string principal = await services.Logins.LogInAsync(call.Http, body.Username, body.Password);
+        return Describe(call, services.Guard.UserOf(call.Http, principal, "password"));
+    }
+
+    private ValueTask<AdminResponse> LogOut(AdminCall call)
+    {
+        services.Logins.LogOut(call.Http);
+        call.Http.Response.Cookies.Delete(AdminGuard.TokenCookie);
+        return new(AdminResponse.NoContent);
+    }
+
+    private AdminResponse Describe(AdminCall call, AdminCaller caller) => AdminResponse.Ok(
+        new SessionData(
+            caller.User?.Principal, caller.User is null ? caller.Role.ToString().ToLowerInvariant() : "user",
+            caller.Method, services.Guard.Options.IsGuarded,
+            services.Logins.Security.AcceptsPasswords(UserLogins.CertificateOf(call.Http))
+                && UserLogins.IsPrivate(call.Http),
+            services.Guard.Options.Tokens.Count > 0, services.Node.Authorizer.IsEnabled,
+            caller.OperationsOn(AclResourceType.Cluster, AdminCaller.ClusterName),
+            caller.Role == AdminRole.None ? null : services.ClusterId, services.Node.Config.NodeId),
+        SecurityJson.Default.SessionData);
+
+    private ValueTask<AdminResponse> Check(AdminCall call)
+    {
+        var operation = (AclOperation)AclNames.Operation(call.Query("operation") ?? "DESCRIBE");
+        var type = (AclResourceType)AclNames.ResourceType(call.Query("resource_type") ?? "CLUSTER");
+        string? name = type == AclResourceType.Cluster ? AdminCaller.ClusterName : call.Query("resource_name");
+        string principal = call.Query("principal") ?? call.Caller.User?.Principal ?? AdminCaller.Anonymous;
+        if (operation < AclOperation.Read || type < AclResourceType.Topic || name is null || !principal.Contains(':')
+            || !IPAddress.TryParse(call.Query("host") ?? $"{UserLogins.AddressOf(call.Http)}", out IPAddress? host))
+        {
+            throw AdminHttpException.BadRequest(
+                "Name one operation, one resource_type with its resource_name, a principal such as User:alice, and an "
+                + "IP address as the host");
+        }
+
+        Permissions permissions = services.Node.Authorizer.For(new Caller(principal, host), "GET /v1/acls/check");
+        return new(AdminResponse.Ok(
+            new AclCheckData(permissions.Silent.Allows(operation, type, name)), SecurityJson.Default.AclCheckData));
+    }
+}

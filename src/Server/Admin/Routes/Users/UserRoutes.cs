@@ -1,0 +1,106 @@
+using System.Security.Cryptography;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Routes.Users;
+
+/// <summary>Routes for SCRAM users (KIP-554).</summary>
+internal sealed class UserRoutes(AdminServices services)
+{
+    private static readonly ScramAlgorithm[] Algorithms = [ScramAlgorithm.Sha256, ScramAlgorithm.Sha512];
+
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("GET", "/v1/users", AdminRole.Reader, "The SCRAM users with their mechanisms.", List)
+        { Response = SecurityJson.Default.ListScramUserData },
+        new("PUT", "/v1/users/{name}", AdminRole.Admin,
+            "Creates a user or sets its password, by default for both SCRAM mechanisms.", SetAsync)
+        { Body = SecurityJson.Default.PasswordBody, Success = 204, Query = [AdminQuery.DryRun] },
+        new("DELETE", "/v1/users/{name}", AdminRole.Admin, "Deletes the credentials of a user. Its ACLs remain.",
+            DeleteAsync)
+        {
+            Success = 204,
+            Query = [AdminQuery.DryRun, new("mechanism", "string", "SCRAM-SHA-256 or SCRAM-SHA-512 (default: both).")],
+        },
+    ];
+
+    private ValueTask<AdminResponse> List(AdminCall call)
+    {
+        var users =
+            from entry in services.Image.Scram.Credentials
+            join algorithm in Algorithms on entry.Key.Mechanism equals algorithm.Number
+            group new CredentialData(algorithm.Name, entry.Value.Iterations) by entry.Key.User into user
+            select new ScramUserData(user.Key, [.. user]);
+        return new(AdminResponse.Ok(
+            users.OrderBy(user => user.Name, StringComparer.Ordinal).ToList(), SecurityJson.Default.ListScramUserData));
+    }
+
+    private async ValueTask<AdminResponse> SetAsync(AdminCall call)
+    {
+        PasswordBody body = await call.ReadAsync(SecurityJson.Default.PasswordBody);
+        (string user, int iterations) = (call.Route("name"), body.Iterations ?? ScramAlgorithm.MinIterations);
+        if (body.Password.Length == 0 || iterations is < ScramAlgorithm.MinIterations or > ScramAlgorithm.MaxIterations)
+        {
+            throw AdminHttpException.BadRequest(
+                "The password must not be empty, and iterations must be from 4096 to 16384");
+        }
+
+        // One request may change only one credential of a user.
+        foreach (ScramAlgorithm algorithm in Named(body.Mechanism))
+        {
+            byte[] salt = RandomNumberGenerator.GetBytes(32);
+            AlterUserScramCredentialsRequest.ScramCredentialUpsertion change = new()
+            {
+                Name = user,
+                Mechanism = algorithm.Number,
+                Iterations = iterations,
+                Salt = salt,
+                SaltedPassword = algorithm.SaltPassword(body.Password, salt, iterations),
+            };
+            await AlterAsync(call, new() { Upsertions = [change] }, algorithm);
+        }
+
+        return AdminResponse.NoContent;
+    }
+
+    private async ValueTask<AdminResponse> DeleteAsync(AdminCall call)
+    {
+        string user = call.Route("name");
+        ScramAlgorithm[] found =
+            [.. Named(call.Query("mechanism")).Where(one => Find(services.Image, one, user) is not null)];
+        foreach (ScramAlgorithm one in found)
+        {
+            await AlterAsync(call, new() { Deletions = [new() { Name = user, Mechanism = one.Number }] }, one);
+        }
+
+        return found.Length > 0
+            ? AdminResponse.NoContent
+            : throw AdminHttpException.NotFound($"User {user} has no such SCRAM credential");
+    }
+
+    private async Task AlterAsync(AdminCall call, AlterUserScramCredentialsRequest request, ScramAlgorithm algorithm)
+    {
+        if (!call.IsDryRun)
+        {
+            string user = call.Route("name");
+            ScramCredential? before = Find(services.Image, algorithm, user);
+            var (error, message) = await services.Kafka.CallAnyAsync(request, (AlterUserScramCredentialsResponse all) =>
+                (all.Results[0].ErrorCode, all.Results[0].ErrorMessage));
+            AdminHttpException.ThrowIf(error, message);
+            await services.WaitForAsync(image => Find(image, algorithm, user) == before ? null : image);
+        }
+    }
+
+    private static ScramCredential? Find(MetadataImage image, ScramAlgorithm algorithm, string user) =>
+        image.Scram.Credentials.TryGetValue((algorithm.Number, user), out ScramCredential? found) ? found : null;
+
+    private static ScramAlgorithm[] Named(string? mechanism) => mechanism is null ? Algorithms :
+    [
+        ScramAlgorithm.Find(mechanism.ToUpperInvariant()) ?? throw AdminHttpException.BadRequest(
+            $"mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512, not {mechanism}"),
+    ];
+}

@@ -1,0 +1,187 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+
+namespace KRaftSharp.Server.Admin.Search.Matching;
+
+/// <summary>A condition on a field of a JSON document, such as <c>$.items[*].price > 100</c>. Thread-safe.</summary>
+internal sealed class JsonCondition
+{
+    private const int MaxDepth = 256;
+    private const int Any = -1;
+    private static readonly string[] Operators = ["==", "!=", "<=", ">=", "=", "<", ">", "~"];
+    private static readonly SearchValues<char> NameEnds = SearchValues.Create(".[]=!<>~ \t");
+
+    private readonly List<(byte[]? Name, int Index)> _path = [];
+    private readonly string? _operator;
+    private readonly JsonTokenType _type;
+    private readonly byte[] _literal = [];
+
+    /// <exception cref="FormatException">The text is not a condition.</exception>
+    public JsonCondition(string text)
+    {
+        text = text.Trim();
+        ReadOnlySpan<char> rest = text is ['$', ..] ? text[1..] : text is ['.' or '[', ..] ? text : "." + text;
+        while (rest is ['.' or '[', ..])
+        {
+            _path.Add(ReadStep(ref rest));
+        }
+
+        string tail = rest.TrimStart().ToString();
+        if (tail.Length == 0)
+        {
+            return;
+        }
+
+        _operator = Array.Find(Operators, one => tail.StartsWith(one, StringComparison.Ordinal))
+            ?? throw new FormatException($"expected one of {string.Join(' ', Operators)} before '{tail}'");
+        rest = tail.AsSpan(_operator.Length).TrimStart();
+        if (rest is ['"' or '\'', ..])
+        {
+            (_type, _literal) = (JsonTokenType.String, ReadQuoted(ref rest));
+        }
+        else
+        {
+            _literal = ReadWord(ref rest, rest.IndexOfAny(" =<>~"), "a value");
+            _type = Encoding.UTF8.GetString(_literal) switch
+            {
+                "true" => JsonTokenType.True,
+                "false" => JsonTokenType.False,
+                "null" => JsonTokenType.Null,
+                _ => new JsonNumber(_literal).IsValid ? JsonTokenType.Number : JsonTokenType.String,
+            };
+        }
+
+        if (!rest.IsEmpty)
+        {
+            throw new FormatException($"unexpected '{rest}': quote the value, and give each condition separately");
+        }
+    }
+
+    /// <summary>Checks a document. A missing field, and bytes that are not JSON, never match.</summary>
+    public bool IsMatch(ReadOnlySpan<byte> json)
+    {
+        json = (json.StartsWith(Encoding.UTF8.Preamble) ? json[3..] : json).TrimStart(" \t\r\n"u8);
+        if (_path.Count > 0 && json is not [(byte)'{' or (byte)'[', ..])
+        {
+            return false;
+        }
+
+        try
+        {
+            Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = MaxDepth });
+            return reader.Read() && IsMatch(ref reader, 0, isOnlyCandidate: true);
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
+    /// <param name="isOnlyCandidate">True if no wildcard precedes, so that the rest need not be read.</param>
+    private bool IsMatch(ref Utf8JsonReader reader, int depth, bool isOnlyCandidate)
+    {
+        if (depth == _path.Count)
+        {
+            return _operator is null || (reader.ValueIsEscaped && reader.TokenType == JsonTokenType.String
+                ? CompareEscaped(ref reader)
+                : Compare(reader.TokenType, reader.ValueSpan));
+        }
+
+        (byte[]? name, int index) = _path[depth];
+        bool isObject = reader.TokenType == JsonTokenType.StartObject;
+        if (!(isObject || reader.TokenType == JsonTokenType.StartArray) || (index != Any && isObject == name is null))
+        {
+            return false;
+        }
+
+        isOnlyCandidate &= index != Any;
+        for (int i = 0; reader.Read() && reader.CurrentDepth > depth; i++)
+        {
+            if (index == Any || (isObject ? reader.ValueTextEquals(name) : i == index))
+            {
+                bool isMatch = (!isObject || reader.Read()) && IsMatch(ref reader, depth + 1, isOnlyCandidate);
+                if (isMatch || isOnlyCandidate)
+                {
+                    return isMatch;
+                }
+            }
+
+            reader.Skip();
+        }
+
+        return false;
+    }
+
+    private bool CompareEscaped(ref Utf8JsonReader reader)
+    {
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(reader.ValueSpan.Length);
+        bool isMatch = Compare(JsonTokenType.String, buffer.AsSpan(0, reader.CopyString(buffer)));
+        ArrayPool<byte>.Shared.Return(buffer);
+        return isMatch;
+    }
+
+    private bool Compare(JsonTokenType type, ReadOnlySpan<byte> value)
+    {
+        // A string of digits counts as a number, because Protobuf's JSON quotes 64-bit integers.
+        int? order = _type != JsonTokenType.Number ? (type == _type ? value.SequenceCompareTo(_literal) : null)
+            : new JsonNumber(value) is { IsValid: true } number ? number.CompareTo(new JsonNumber(_literal))
+            : null;
+        return _operator switch
+        {
+            "~" => type is JsonTokenType.String or JsonTokenType.Number && value.IndexOf(_literal) >= 0,
+            "!=" => order != 0,
+            "<" => order < 0,
+            "<=" => order <= 0,
+            ">" => order > 0,
+            ">=" => order >= 0,
+            _ => order == 0,
+        };
+    }
+
+    private static (byte[]? Name, int Index) ReadStep(ref ReadOnlySpan<char> rest)
+    {
+        bool isBracket = rest[0] == '[';
+        rest = rest[1..];
+        bool isQuoted = rest is ['"' or '\'', ..];
+        byte[] word = isQuoted ? ReadQuoted(ref rest) : ReadWord(ref rest, rest.IndexOfAny(NameEnds), "a field name");
+        if (isBracket)
+        {
+            rest = rest is [']', ..] ? rest[1..] : throw new FormatException("a closing ] is missing");
+        }
+
+        return !isQuoted && word is [(byte)'*'] ? (null, Any)
+            : isQuoted || !isBracket ? ((byte[]?)word, 0)
+            : int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int index) ? (null, index)
+            : throw new FormatException("brackets must hold an index, * or a quoted name");
+    }
+
+    private static byte[] ReadWord(ref ReadOnlySpan<char> rest, int end, string expected)
+    {
+        string word = (end < 0 ? rest : rest[..end]).ToString();
+        rest = rest[word.Length..];
+        return word.Length > 0 ? Encoding.UTF8.GetBytes(word) : throw new FormatException($"{expected} is missing");
+    }
+
+    /// <summary>Reads a JSON string, or a string in single quotes, which has no escapes.</summary>
+    private static byte[] ReadQuoted(ref ReadOnlySpan<char> rest)
+    {
+        int end = 1;
+        while (end < rest.Length && rest[end] != rest[0])
+        {
+            end += rest[0] == '"' && rest[end] == '\\' ? 2 : 1;
+        }
+
+        byte[] quoted = ReadWord(ref rest, end < rest.Length ? end + 1 : 0, "a closing quote");
+        try
+        {
+            Utf8JsonReader reader = new(quoted);
+            return quoted[0] == '"' && reader.Read() ? Encoding.UTF8.GetBytes(reader.GetString()!) : quoted[1..^1];
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            throw new FormatException("a string has an invalid escape; use single quotes for literal text", error);
+        }
+    }
+}

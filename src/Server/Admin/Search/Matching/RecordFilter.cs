@@ -1,0 +1,125 @@
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Registry;
+
+namespace KRaftSharp.Server.Admin.Search.Matching;
+
+/// <summary>The conditions that a record must meet. Thread-safe.</summary>
+internal sealed record RecordFilter(string Topic)
+{
+    /// <summary>Each must occur in the key, the value or a header.</summary>
+    public TextPattern[] Patterns { get; init; } = [];
+
+    public byte[]? Key { get; init; }
+
+    /// <summary>The required headers. A null value matches every value.</summary>
+    public (byte[] Name, byte[]? Value)[] Headers { get; init; } = [];
+
+    public JsonCondition[] Fields { get; init; } = [];
+
+    public long FromMs { get; init; } = long.MinValue;
+
+    public long ToMs { get; init; } = long.MaxValue;
+
+    /// <summary>If set, keys and values with a schema are matched as JSON.</summary>
+    public RecordDecoder? Decoder { get; init; }
+
+    /// <summary>Checks the bytes of a whole batch at once, which is much faster than parsing its records.</summary>
+    /// <returns>False if only records with a schema can match.</returns>
+    public bool MayMatch(ReadOnlySpan<byte> payload)
+    {
+        bool mayMatch = Key is null || payload.IndexOf(Key) >= 0;
+        foreach (TextPattern pattern in Patterns)
+        {
+            mayMatch = mayMatch && pattern.MayOccurIn(payload);
+        }
+
+        foreach ((byte[] name, byte[]? value) in Headers)
+        {
+            mayMatch = mayMatch && payload.IndexOf(value ?? name) >= 0;
+        }
+
+        return mayMatch;
+    }
+
+    /// <param name="mayMatch">The result of <see cref="MayMatch"/> for the record's batch.</param>
+    public bool IsMatch(in RecordView record, bool mayMatch)
+    {
+        if (record.Timestamp < FromMs || record.Timestamp > ToMs || !HasHeaders(record))
+        {
+            return false;
+        }
+
+        byte[]? keyJson = Key is not null || Patterns.Length > 0 ? Decode(record, isKey: true) : null;
+        ReadOnlySpan<byte> key = keyJson is null ? record.Key : keyJson;
+        if (Key is not null && !key.SequenceEqual(Key)
+            && !(keyJson is [(byte)'"', .., _] && key[1..^1].SequenceEqual(Key)))
+        {
+            return false;
+        }
+
+        byte[]? valueJson = Fields.Length + Patterns.Length > 0 ? Decode(record, isKey: false) : null;
+        ReadOnlySpan<byte> value = valueJson is null ? record.Value : valueJson;
+        bool isMatch = mayMatch || keyJson is not null || valueJson is not null;
+        foreach (TextPattern pattern in Patterns)
+        {
+            isMatch = isMatch && ((record.HasValue && pattern.IsIn(value)) || (record.HasKey && pattern.IsIn(key))
+                || IsInHeaders(pattern, record));
+        }
+
+        foreach (JsonCondition condition in Fields)
+        {
+            isMatch = isMatch && condition.IsMatch(value);
+        }
+
+        return isMatch;
+    }
+
+    private byte[]? Decode(in RecordView record, bool isKey)
+    {
+        if (Decoder is null || !(isKey ? record.HasKey : record.HasValue))
+        {
+            return null;
+        }
+
+        ReadOnlySpan<byte> id = default;
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            id = header.Key.SequenceEqual(RecordDecoder.HeaderName(isKey)) ? header.Value : id;
+        }
+
+        return Decoder.Decode(Topic, isKey, isKey ? record.Key : record.Value, id)?.Json;
+    }
+
+    private bool HasHeaders(in RecordView record)
+    {
+        foreach ((byte[] name, byte[]? value) in Headers)
+        {
+            bool isFound = false;
+            foreach (RecordHeaderView header in record.Headers)
+            {
+                isFound |= header.Key.SequenceEqual(name)
+                    && (value is null || (header.HasValue && header.Value.SequenceEqual(value)));
+            }
+
+            if (!isFound)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool IsInHeaders(TextPattern pattern, in RecordView record)
+    {
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            if (pattern.IsIn(header.Key) || (header.HasValue && pattern.IsIn(header.Value)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

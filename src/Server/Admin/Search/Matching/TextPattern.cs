@@ -1,0 +1,69 @@
+using System.Buffers;
+using System.Text;
+using System.Text.RegularExpressions;
+using KRaftSharp.Broker.Network.Requests;
+
+namespace KRaftSharp.Server.Admin.Search.Matching;
+
+/// <summary>A text or regular expression to find in UTF-8. Thread-safe.</summary>
+internal sealed class TextPattern
+{
+    private static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(10);
+
+    // A Regex allocates for each match when threads share it, so each core gets its own.
+    private readonly Regex?[] _regexes = new Regex?[Environment.ProcessorCount];
+
+    private readonly string _text;
+    private readonly byte[]? _exact;
+    private readonly RegexOptions? _options;
+
+    /// <exception cref="FormatException">The regular expression is invalid, too complex, or needs backtracking.
+    /// </exception>
+    public TextPattern(string text, bool isRegex, bool ignoresCase)
+    {
+        _text = text;
+        _exact = isRegex || ignoresCase ? null : Encoding.UTF8.GetBytes(text);
+        if (!isRegex)
+        {
+            return;
+        }
+
+        if (PatternCost.Check(text) is { } reason)
+        {
+            throw new FormatException($"the regular expression is too complex: {reason}");
+        }
+
+        _options = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant
+            | (ignoresCase ? RegexOptions.IgnoreCase : RegexOptions.None);
+        try
+        {
+            _ = RegexOfCore();
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            throw new FormatException(error.Message, error);
+        }
+    }
+
+    /// <summary>Returns false if no part of the bytes can match.</summary>
+    public bool MayOccurIn(ReadOnlySpan<byte> bytes) => _exact is not null ? IsIn(bytes)
+        : _options is not null || !Ascii.IsValid(_text) || IsIn(bytes, Encoding.Latin1);
+
+    /// <exception cref="RegexMatchTimeoutException">The regular expression is too slow.</exception>
+    public bool IsIn(ReadOnlySpan<byte> bytes) =>
+        _exact is not null ? bytes.IndexOf(_exact) >= 0 : IsIn(bytes, Encoding.UTF8);
+
+    private bool IsIn(ReadOnlySpan<byte> bytes, Encoding encoding)
+    {
+        char[] buffer = ArrayPool<char>.Shared.Rent(bytes.Length);
+        ReadOnlySpan<char> text = buffer.AsSpan(0, encoding.GetChars(bytes, buffer));
+        bool isMatch = _options is null
+            ? text.Contains(_text, StringComparison.OrdinalIgnoreCase)
+            : RegexOfCore().IsMatch(text);
+        ArrayPool<char>.Shared.Return(buffer);
+        return isMatch;
+    }
+
+    private Regex RegexOfCore() =>
+        _regexes[Thread.GetCurrentProcessorId() % _regexes.Length] ??= new Regex(_text, _options!.Value, MatchTimeout);
+}

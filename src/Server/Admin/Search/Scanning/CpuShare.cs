@@ -1,0 +1,38 @@
+namespace KRaftSharp.Server.Admin.Search.Scanning;
+
+/// <summary>Limits search threads to a share of their time while the node moves records for clients.</summary>
+/// <param name="traffic">Returns a counter that changes with client traffic.</param>
+internal sealed class CpuShare(int percent, Func<long> traffic, TimeProvider time)
+{
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan BusyPeriod = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock _lock = new();
+    private long? _sampledAt;
+    private long? _busyAt;
+    private long _traffic;
+    private bool _hadTraffic;
+
+    /// <summary>Returns the pause that must follow a period of work. Thread-safe.</summary>
+    public TimeSpan PauseAfter(TimeSpan work)
+    {
+        lock (_lock)
+        {
+            if (!IsWithin(_sampledAt, SampleInterval))
+            {
+                // Traffic since an earlier search may have ended, so it counts only until the next sample.
+                long current = traffic();
+                _hadTraffic = current != _traffic;
+                _busyAt = _hadTraffic && IsWithin(_sampledAt, BusyPeriod + work) ? time.GetTimestamp() : _busyAt;
+                (_traffic, _sampledAt) = (current, time.GetTimestamp());
+            }
+
+            TimeSpan pause = work * (100 - percent) / percent;
+            return IsWithin(_busyAt, BusyPeriod) ? pause
+                : _hadTraffic ? new TimeSpan(Math.Min(pause.Ticks, SampleInterval.Ticks))
+                : TimeSpan.Zero;
+        }
+    }
+
+    private bool IsWithin(long? since, TimeSpan period) => since is { } start && time.GetElapsedTime(start) < period;
+}

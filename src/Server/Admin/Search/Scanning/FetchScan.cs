@@ -1,0 +1,147 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Search.Scanning;
+
+/// <summary>Runs one round of a search with Fetch requests, for a leader whose admin endpoint is unreachable.</summary>
+internal sealed class FetchScan(
+    AdminServices services, ScanPool pool, TopicImage topic, ScanOptions options, int leader, Func<bool> hasTime)
+{
+    private const int FirstFetchBytes = 64 * 1024;
+    private const int MaxFetchBytes = 1024 * 1024;
+    private const int MaxInFlight = 8;
+
+    public async Task<ScanResult[]> RunAsync(ScanRange[] ranges, CancellationToken cancellation)
+    {
+        (string, int)[] keys = Array.ConvertAll(ranges, range => (topic.Name, range.Partition));
+        var ends = await ListAsync(OffsetCalls.Latest);
+        var starts = await ListAsync(options.StartMs ?? OffsetCalls.Earliest);
+        var stops = options.EndMs is { } endMs ? await ListAsync(endMs) : ends;
+        ScanResult[] results = new ScanResult[ranges.Length];
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = MaxInFlight, CancellationToken = cancellation };
+        await Parallel.ForAsync(0, ranges.Length, parallel, async (i, token) =>
+        {
+            try
+            {
+                results[i] = ends.TryGetValue(keys[i], out long end) && starts.TryGetValue(keys[i], out long start)
+                    && stops.TryGetValue(keys[i], out long stop)
+                    ? await ScanAsync(new(options, ranges[i], start < 0 ? end : start, stop < 0 ? end : stop), token)
+                    : new(ranges[i].Partition) { Error = $"Broker {leader} does not respond as the leader" };
+            }
+            catch (AdminHttpException error)
+            {
+                results[i] = new(ranges[i].Partition) { Error = error.Message };
+            }
+        });
+        return results;
+
+        Task<IReadOnlyDictionary<(string, int), long>> ListAsync(long timestamp) =>
+            services.Offsets.ListAsync(keys, timestamp, isStable: options.IsCommitted).WaitAsync(cancellation);
+    }
+
+    private async Task<ScanResult> ScanAsync(PartitionScan scan, CancellationToken cancellation)
+    {
+        ScanResult result = scan.Result;
+        long total = result.To - result.From;
+        long window = 64;
+        for (int bytes = FirstFetchBytes; !scan.IsDone && (hasTime() || result.To - result.From == total);)
+        {
+            // Fetch reads forward only. A backward scan guesses a start, and narrows it if the end is not reached.
+            long start = options.IsBackward ? Math.Max(result.From, result.To - window) : result.From;
+            Chunk chunk = await FetchAsync(result, start, bytes).WaitAsync(cancellation);
+            bytes = Math.Min(2 * bytes, MaxFetchBytes);
+            if (options.IsBackward && chunk.End < result.To)
+            {
+                window = Math.Min(result.To - chunk.End, chunk.End - start);
+                continue;
+            }
+
+            await pool.RunAsync(
+                thread =>
+                {
+                    scan.Scan(chunk.Batches, (_, offset) => chunk.Aborted.Contains(offset), thread);
+                    return false;
+                },
+                cancellation);
+            if (!scan.IsDone)
+            {
+                scan.Pass(start, chunk.End);
+            }
+
+            double offsetsPerByte = (chunk.End - start) / (chunk.Batches.Length + 1.0);
+            window = (long)Math.Clamp(0.8 * bytes * offsetsPerByte, 1, total);
+        }
+
+        long left = result.To - result.From;
+        result.RemainingBytes = (long)((double)result.ScannedBytes / Math.Max(1, total - left) * left);
+        return result;
+    }
+
+    private Task<Chunk> FetchAsync(ScanResult range, long offset, int bytes)
+    {
+        FetchRequest request = new()
+        {
+            MaxBytes = bytes,
+            IsolationLevel = (sbyte)(options.IsCommitted ? 1 : 0),
+            Topics =
+            [
+                new()
+                {
+                    Topic = topic.Name,
+                    TopicId = topic.Id,
+                    Partitions =
+                        [new() { Partition = range.Partition, FetchOffset = offset, PartitionMaxBytes = bytes }],
+                },
+            ],
+        };
+        return services.Kafka.CallAsync(leader, request, (FetchResponse response) =>
+        {
+            AdminHttpException.ThrowIf(response.ErrorCode);
+            FetchResponse.PartitionData data = response.Responses is [{ Partitions: [var only] }]
+                ? only
+                : throw AdminHttpException.Of(ErrorCode.ThrottlingQuotaExceeded, null);
+            AdminHttpException.ThrowIf(data.ErrorCode);
+            AdminHttpException.ThrowIf(data.HighWatermark < range.To ? ErrorCode.OffsetNotAvailable : ErrorCode.None);
+            return Read(data, range.To);
+        });
+    }
+
+    private static Chunk Read(FetchResponse.PartitionData data, long end)
+    {
+        Queue<FetchResponse.AbortedTransaction> pending =
+            new((data.AbortedTransactions ?? []).OrderBy(transaction => transaction.FirstOffset));
+        HashSet<long> producers = [], aborted = [];
+        ReadOnlySpan<byte> records = (data.Records ?? default).Span;
+        RecordBatchEnumerator batches = new(records);
+        while (batches.MoveNext())
+        {
+            RecordBatchView batch = batches.Current;
+            end = batch.NextOffset;
+            while (pending.TryPeek(out var transaction) && transaction.FirstOffset < end)
+            {
+                producers.Add(pending.Dequeue().ProducerId);
+            }
+
+            if (batch.IsControl)
+            {
+                producers.Remove(batch.ProducerId);
+            }
+            else if (producers.Contains(batch.ProducerId))
+            {
+                aborted.Add(batch.BaseOffset);
+            }
+        }
+
+        return batches.BytesUsed > 0 || records.IsEmpty
+            ? new Chunk(records[..batches.BytesUsed].ToArray(), end, aborted)
+            : throw AdminHttpException.Of(ErrorCode.CorruptMessage, null);
+    }
+
+    /// <param name="Aborted">The base offsets of aborted batches.</param>
+    private sealed record Chunk(byte[] Batches, long End, HashSet<long> Aborted);
+}

@@ -1,0 +1,59 @@
+using KRaftSharp.Log;
+
+namespace KRaftSharp.Server.Admin.Search.Scanning;
+
+/// <summary>Runs one round of a search on a log of this node.</summary>
+internal static class LocalScan
+{
+    // Chunks start small, because a page needs few records, and grow to a size that fits the CPU's cache.
+    private const int FirstChunkBytes = 16 * 1024;
+    private const int MaxChunkBytes = 256 * 1024;
+    private const int ChunksPerTurn = 16;
+
+    /// <param name="hasTime">Returns false when the round must end.</param>
+    /// <exception cref="IOException">The log cannot be read.</exception>
+    public static async Task<ScanResult> RunAsync(
+        PartitionLog log, ScanOptions options, ScanRange range, ScanPool pool, Func<bool> hasTime,
+        CancellationToken cancellation)
+    {
+        long end = options.IsCommitted ? log.LastStableOffset : log.HighWatermark;
+        PartitionScan scan = new(
+            options, range, OffsetAt(options.StartMs) ?? log.LogStartOffset,
+            Math.Min(OffsetAt(options.EndMs) ?? end, end));
+        ScanResult result = scan.Result;
+        if (scan.IsDone)
+        {
+            return result;
+        }
+
+        using LogScan reader = new(log, result.From, result.To, options.IsBackward);
+        Func<long, long, bool> isAborted = reader.IsAborted;
+        long total = result.To - result.From;
+        int chunkBytes = FirstChunkBytes;
+        await pool.RunAsync(Step, cancellation);
+        result.RemainingBytes = LogScan.EstimateBytes(log, result.From, result.To);
+        return result;
+
+        long? OffsetAt(long? timeMs) =>
+            range.IsFirst && timeMs is { } ms ? log.FindOffsetByTimestamp(ms)?.Offset ?? end : null;
+
+        bool Continues() => !scan.IsDone && (hasTime() || result.To - result.From == total);
+
+        bool Step(ScanThread thread)
+        {
+            for (int i = 0; i < ChunksPerTurn && Continues(); i++)
+            {
+                if (!reader.TryRead(thread.Chunk, chunkBytes))
+                {
+                    scan.Pass(result.From, result.To);
+                    break;
+                }
+
+                scan.Scan(thread.Chunk.WrittenSpan, isAborted, thread);
+                chunkBytes = Math.Min(4 * chunkBytes, MaxChunkBytes);
+            }
+
+            return Continues();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using System.Globalization;
+using KRaftSharp.Protocol.Compression;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Server.Admin.Search.Matching;
+
+namespace KRaftSharp.Server.Admin.Search.Scanning;
+
+/// <summary>The part of a search that is the same for all partitions and rounds.</summary>
+/// <param name="StartMs">Starts each range at the first record of this time or later.</param>
+/// <param name="EndMs">Ends each range before the first record of this time or later.</param>
+internal sealed record ScanOptions(
+    RecordFilter Filter, bool IsBackward, bool IsCommitted, long? StartMs = null, long? EndMs = null);
+
+/// <summary>The offsets to scan in one partition, and the limits of one round.</summary>
+/// <param name="To">The exclusive end.</param>
+/// <param name="IsFirst">True in the first round, which looks up the offsets for the times.</param>
+internal sealed record ScanRange(int Partition, long From, long To, int MaxHits, int MaxBytes, bool IsFirst)
+{
+    /// <exception cref="FormatException">The text is not from <see cref="ToString"/>.</exception>
+    public static ScanRange Parse(string text) =>
+        Array.ConvertAll(text.Split('.'), ParseNumber) is
+            [<= int.MaxValue and var partition, var from, var to, > 0 and <= int.MaxValue and var hits,
+            <= int.MaxValue and var bytes, var first]
+            ? new ScanRange((int)partition, from, to, (int)hits, (int)bytes, first > 0)
+            : throw new FormatException("a range has six numbers");
+
+    public static long ParseNumber(string text) =>
+        long.TryParse(text.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out long number)
+            ? number
+            : throw new FormatException($"'{text}' is not a number of 0 or more");
+
+    public override string ToString() => $"{Partition}.{From}.{To}.{MaxHits}.{MaxBytes}.{(IsFirst ? 1 : 0)}";
+}
+
+/// <summary>The result of one round in one partition.</summary>
+internal sealed record ScanResult(int Partition)
+{
+    /// <summary>The offset at which the round began.</summary>
+    public long Origin { get; set; }
+
+    /// <summary>The start of the range that remains.</summary>
+    public long From { get; set; }
+
+    public long To { get; set; }
+
+    /// <summary>The matching records, in scan order.</summary>
+    public List<SearchHit> Hits { get; set; } = [];
+
+    /// <summary>The timestamp that the scan has reached, or null if it read no batch.</summary>
+    public long? ReachedMs { get; set; }
+
+    /// <summary>The size of the next hit, if it exceeded the limit of the round.</summary>
+    public int NextHitBytes { get; set; }
+
+    public long ScannedBytes { get; set; }
+
+    public long ScannedRecords { get; set; }
+
+    public long RemainingBytes { get; set; }
+
+    /// <summary>The reason why records were skipped.</summary>
+    public string? Skipped { get; set; }
+
+    /// <summary>The reason why the round failed and must be retried. The other properties are then unset.</summary>
+    public string? Error { get; set; }
+}
+
+/// <summary>A copy of a matching record.</summary>
+/// <param name="Bytes">The approximate size in memory.</param>
+internal sealed record SearchHit(
+    long Offset, long TimestampMs, int Bytes, byte[]? Key, byte[]? Value, List<HitHeader> Headers, HitBatch Batch)
+{
+    public static int SizeOf(in RecordView record) =>
+        (int)Math.Min(int.MaxValue, record.SizeInBytes + (96L * (2 + record.HeaderCount)));
+
+    public static SearchHit Of(in RecordView record, RecordBatchView batch)
+    {
+        List<HitHeader> headers = [];
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            headers.Add(new HitHeader(header.KeyText, header.HasValue ? header.Value.ToArray() : null));
+        }
+
+        return new SearchHit(
+            record.Offset, record.Timestamp, SizeOf(record), record.HasKey ? record.Key.ToArray() : null,
+            record.HasValue ? record.Value.ToArray() : null, headers, new HitBatch(
+                batch.ProducerId, batch.ProducerEpoch, record.Sequence, batch.PartitionLeaderEpoch,
+                PayloadCodecs.NameOf(batch.Compression), batch.IsTransactional,
+                batch.TimestampType == TimestampType.LogAppendTime));
+    }
+}
+
+internal sealed record HitHeader(string Name, byte[]? Value);
+
+internal sealed record HitBatch(
+    long ProducerId, short ProducerEpoch, int Sequence, int LeaderEpoch, string Compression, bool IsTransactional,
+    bool IsAppendTime);

@@ -1,0 +1,89 @@
+namespace KRaftSharp.Server.Admin.Search.Scanning;
+
+/// <summary>The threads that all searches of a node share. They start on demand and end when idle.</summary>
+/// <remarks>They run at normal priority: a starved thread would delay each garbage collection, and so all clients.
+/// </remarks>
+internal sealed class ScanPool(CpuShare share, int maxThreads)
+{
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Queue<Job> _jobs = new();
+    private int _threads;
+
+    /// <summary>Repeats a step, in turns with other jobs, until it returns false.</summary>
+    public Task RunAsync(Func<ScanThread, bool> step, CancellationToken cancellation)
+    {
+        Job job = new(step, new(TaskCreationOptions.RunContinuationsAsynchronously), cancellation);
+        lock (_jobs)
+        {
+            if (_threads < maxThreads)
+            {
+                new Thread(Work) { IsBackground = true, Name = "search" }.UnsafeStart();
+                _threads++;
+            }
+
+            _jobs.Enqueue(job);
+            Monitor.Pulse(_jobs);
+        }
+
+        return job.Done.Task;
+    }
+
+    private void Work()
+    {
+        using ScanThread thread = new(share);
+        for (Job? job = Exchange(null); job is not null;)
+        {
+            job = Exchange(Step(job, thread) ? job : null);
+        }
+    }
+
+    private static bool Step(Job job, ScanThread thread)
+    {
+        try
+        {
+            using (BatchPolicy.Enter())
+            {
+                thread.Begin(job.Cancellation);
+                bool continues = job.Step(thread);
+                thread.Pause();
+                if (continues)
+                {
+                    return true;
+                }
+            }
+
+            job.Done.SetResult();
+            return false;
+        }
+        catch (Exception error)
+        {
+            job.Done.SetException(error);
+            return false;
+        }
+    }
+
+    private Job? Exchange(Job? unfinished)
+    {
+        lock (_jobs)
+        {
+            if (unfinished is not null)
+            {
+                _jobs.Enqueue(unfinished);
+            }
+
+            while (_jobs.Count == 0)
+            {
+                if (!Monitor.Wait(_jobs, IdleTimeout) && _jobs.Count == 0)
+                {
+                    _threads--;
+                    return null;
+                }
+            }
+
+            return _jobs.Dequeue();
+        }
+    }
+
+    private sealed record Job(Func<ScanThread, bool> Step, TaskCompletionSource Done, CancellationToken Cancellation);
+}

@@ -1,0 +1,165 @@
+using System.Text;
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Registry;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Search.Matching;
+using KRaftSharp.Server.Admin.Search.Scanning;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Search;
+
+/// <summary>The validated parameters of a search.</summary>
+internal sealed class SearchQuery
+{
+    private const int MaxConditions = 16;
+    private const int MaxConditionLength = 4096;
+
+    private readonly AdminCall _call;
+
+    /// <exception cref="AdminHttpException">A parameter is invalid.</exception>
+    public SearchQuery(AdminCall call, TopicImage topic)
+    {
+        (_call, Topic) = (call, topic);
+        Follows = call.Flag("follow");
+        bool isBackward = call.Query("order")?.ToLowerInvariant() switch
+        {
+            null => !Follows,
+            "oldest" => false,
+            "newest" when !Follows => true,
+            _ => throw AdminHttpException.BadRequest("order must be newest or oldest, and oldest with follow"),
+        };
+        bool ignoresCase = call.Flag("ignore_case");
+        (long? fromMs, long? atMs) = (Number("from_ms"), Number("at_ms"));
+        RecordFilter filter = new(topic.Name)
+        {
+            Patterns =
+            [
+                .. Conditions("text", text => new TextPattern(text, isRegex: false, ignoresCase)),
+                .. Conditions("regex", text => new TextPattern(text, isRegex: true, ignoresCase), max: 1),
+            ],
+            Key = Conditions("key", Encoding.UTF8.GetBytes, max: 1).FirstOrDefault(),
+            Headers = Conditions("header", ParseHeader),
+            Fields = Conditions("where", text => new JsonCondition(text)),
+            FromMs = fromMs ?? long.MinValue,
+            ToMs = Number("to_ms") ?? long.MaxValue,
+        };
+        Scan = new ScanOptions(
+            filter, isBackward, call.Query("committed") is null || call.Flag("committed"),
+            isBackward ? fromMs : atMs ?? fromMs, isBackward ? atMs + 1 : null);
+        (FromOffset, ToOffset) = (Number("from_offset"), Number("to_offset") + 1);
+        Limit = call.QueryLong("limit", Follows ? 0 : 100) is > 0 and var limit ? limit : long.MaxValue;
+        Preview = (int)call.QueryLong("preview", int.MaxValue, 1, int.MaxValue);
+        (After, Before) = (Cursor("after"), Cursor("before"));
+        Partitions = List("partitions", ',', text => ScanRange.ParseNumber(text) is var n && n < topic.Partitions.Count
+            ? (int)n
+            : throw new FormatException($"topic {topic.Name} has partitions 0 to {topic.Partitions.Count - 1}"));
+    }
+
+    /// <summary>The parameters that leaders receive.</summary>
+    public static AdminQuery[] ScanParameters { get; } =
+    [
+        new("text", "string", "Text in the key, the value or a header. Repeatable."),
+        new("regex", "string", "A regular expression for the key, the value or a header."),
+        new("ignore_case", "boolean", "Ignore case in text and regex."),
+        new("key", "string", "The exact key."),
+        new("header", "string", "A header: name, or name=value. Repeatable."),
+        new("where", "string", "A condition on the JSON value, such as $.total > 100. Repeatable."),
+        new("from_ms", "integer", "The lowest timestamp."),
+        new("to_ms", "integer", "The highest timestamp."),
+        new("at_ms", "integer", "Start at this time instead of an end of the topic."),
+        new("committed", "boolean", "Omit records of open and aborted transactions (default true)."),
+        new("raw", "boolean", "Do not decode records by their schemas."),
+        new("order", "string", "newest (default) or oldest first."),
+        new("follow", "boolean", "Wait for new records. Starts at the end, unless a start or an order is given."),
+        new("topic_id", "string", "Respond with 404 unless the topic has this id."),
+    ];
+
+    public static AdminQuery[] Parameters { get; } =
+    [
+        .. ScanParameters,
+        new("partitions", "string", "Only these partitions, separated by commas."),
+        new("from_offset", "integer", "The lowest offset."),
+        new("to_offset", "integer", "The highest offset."),
+        new("before", "string", "Only records before this cursor."),
+        new("after", "string", "Only records after this cursor."),
+        new("limit", "integer", "The maximum number of hits (default 100; 0 for all)."),
+        new("preview", "integer", "Cut keys, values and headers to this number of bytes."),
+    ];
+
+    public TopicImage Topic { get; }
+
+    public ScanOptions Scan { get; private set; }
+
+    public bool Follows { get; }
+
+    public bool StartsAtEnd => Follows && (FromOffset ?? Scan.StartMs) is null && _call.Query("order") is null;
+
+    public long? FromOffset { get; }
+
+    /// <summary>The exclusive end.</summary>
+    public long? ToOffset { get; }
+
+    public long Limit { get; }
+
+    public int Preview { get; }
+
+    public int[]? Partitions { get; }
+
+    /// <summary>A cursor: an offset for each partition, or null where none is known.</summary>
+    public long?[]? After { get; }
+
+    public long?[]? Before { get; }
+
+    /// <summary>The query string for the leaders.</summary>
+    public string Forwarded => string.Concat(
+        from parameter in ScanParameters
+        from value in _call.Http.Request.Query[parameter.Name]
+        select $"{parameter.Name}={Uri.EscapeDataString(value ?? "")}&")
+        + $"topic_id={Topic.Id}{(Scan.Filter.Decoder is null ? "&raw=true" : "")}";
+
+    /// <summary>Loads the current schemas, if there are any and the caller may read them.</summary>
+    public async Task LoadSchemasAsync(AdminServices services)
+    {
+        RecordDecoder? decoder = !_call.Flag("raw") && services.Image.Topics.ByName.ContainsKey(SchemasTopic.Name)
+            && _call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name)
+            ? await services.Registry.Api.CreateDecoderAsync()
+            : null;
+        Scan = Scan with { Filter = Scan.Filter with { Decoder = decoder } };
+    }
+
+    public T[]? List<T>(string name, char separator, Func<string, T> parse) =>
+        _call.Query(name)?.Split(separator).Select(text => Parse(name, text, parse)).ToArray();
+
+    private long?[]? Cursor(string name) =>
+        List<long?>(name, '.', text => text is "-" ? null : ScanRange.ParseNumber(text));
+
+    private long? Number(string name) =>
+        _call.Query(name) is null ? null : Math.Min(_call.QueryLong(name, 0), long.MaxValue - 1);
+
+    private T[] Conditions<T>(string name, Func<string, T> parse, int max = MaxConditions)
+    {
+        string[] texts = [.. _call.Http.Request.Query[name].OfType<string>().Where(text => text.Length > 0)];
+        return texts.Length <= max && texts.Sum(text => text.Length) <= MaxConditionLength
+            ? Array.ConvertAll(texts, text => Parse(name, text, parse))
+            : throw AdminHttpException.BadRequest(
+                $"{name} is limited to {max} per search, and to {MaxConditionLength} characters");
+    }
+
+    private static (byte[], byte[]?) ParseHeader(string text) => text.Split('=', 2) is [var name, var value]
+        ? (Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(value))
+        : (Encoding.UTF8.GetBytes(text), null);
+
+    private static T Parse<T>(string name, string text, Func<string, T> parse)
+    {
+        try
+        {
+            return parse(text);
+        }
+        catch (FormatException error)
+        {
+            throw AdminHttpException.BadRequest($"Invalid {name} '{text}': {error.Message}");
+        }
+    }
+}

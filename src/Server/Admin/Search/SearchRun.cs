@@ -1,0 +1,164 @@
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Search.Scanning;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Search;
+
+/// <summary>One search, on the node that received it: sends rounds to the leaders and streams the hits.</summary>
+internal sealed class SearchRun(
+    AdminServices services, LeaderScans leaders, AdminCall call, SearchQuery query, SearchOutput output)
+{
+    public const int MaxRoundMs = 200;
+    public const int MaxRangesPerCall = 1000;
+
+    // Longer than the default broker session, after which the partitions of a dead broker get new leaders.
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150);
+
+    private readonly long _startedAt = services.Time.GetTimestamp();
+    private readonly SortedDictionary<int, long> _failingSince = [];
+    private readonly SortedDictionary<int, string> _failed = [];
+    private readonly SortedDictionary<int, string> _skipped = [];
+    private readonly SortedSet<int> _fetchedFrom = [];
+    private TopicImage _topic = query.Topic;
+    private long?[]? _after = query.After;
+    private long _reportedAt;
+    private long _scannedBytes;
+    private long _scannedRecords;
+    private bool _isStopped;
+
+    public async Task RunAsync()
+    {
+        HitMerge merge = await RunPassAsync(query.Limit);
+        while (query.Follows && merge.HitsLeft > 0 && !_isStopped)
+        {
+            _after = CursorOf(merge, isNewer: true);
+            await Task.Delay(Interval, services.Time, call.Aborted);
+            merge = await RunPassAsync(merge.HitsLeft);
+        }
+
+        Report("end", merge);
+        await output.FlushAsync();
+    }
+
+    /// <summary>Scans up to the present ends of the partitions.</summary>
+    private async Task<HitMerge> RunPassAsync(long limit)
+    {
+        await query.LoadSchemasAsync(services);
+        long start = query.StartsAtEnd ? long.MaxValue : 0;
+        HitMerge merge = new(
+            [
+                .. (query.Partitions?.Distinct() ?? _topic.Partitions.Keys).Select(partition => (
+                    partition,
+                    Math.Max(OffsetIn(_after, partition) ?? start, query.FromOffset ?? 0),
+                    Math.Min(OffsetIn(query.Before, partition) ?? long.MaxValue, query.ToOffset ?? long.MaxValue))),
+            ],
+            query.Scan.IsBackward, limit);
+        for (int roundMs = MaxRoundMs / 8; merge is { HitsLeft: > 0, HasMore: true };)
+        {
+            bool hasFailed = await RunRoundAsync(merge, roundMs);
+            roundMs = Math.Min(2 * roundMs, MaxRoundMs);
+            foreach ((int partition, SearchHit hit) in merge.Take())
+            {
+                await output.WriteAsync(partition, hit);
+            }
+
+            if (services.Time.GetElapsedTime(_reportedAt) >= Interval)
+            {
+                Report("progress", merge);
+            }
+
+            await output.FlushAsync();
+            await Task.Delay(hasFailed ? Interval : TimeSpan.Zero, services.Time, call.Aborted);
+        }
+
+        return merge;
+    }
+
+    /// <returns>True if every scan failed.</returns>
+    private async Task<bool> RunRoundAsync(HitMerge merge, int roundMs)
+    {
+        bool isLoggedIn = await services.Guard.IsLoggedInAsync(call);
+        string? stop = !services.Image.Topics.TryGet(_topic.Id, out TopicImage? topic) ? "The topic was deleted"
+            : !isLoggedIn ? "The login has ended"
+            : !call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, _topic.Name) ? "READ was revoked"
+            : null;
+        (_topic, _isStopped) = (topic ?? _topic, stop is not null);
+        List<(int Leader, Task<ScanResult[]> Results)> calls = [];
+        foreach (var group in merge.Plan().GroupBy(range => _topic.Partitions[range.Partition].Leader))
+        {
+            if (_isStopped || group.Key < 0)
+            {
+                group.ToList().ForEach(range => Fail(merge, range.Partition, stop ?? "The partition has no leader"));
+                continue;
+            }
+
+            calls.AddRange(group.Chunk(MaxRangesPerCall).Select(ranges =>
+                (group.Key, leaders.RunAsync(group.Key, query, ranges, roundMs, call.Aborted))));
+        }
+
+        ScanResult[][] results = await Task.WhenAll(calls.Select(one => one.Results));
+        _fetchedFrom.UnionWith(calls.Where((one, i) => results[i][0].Error is null && leaders.IsFetched(one.Leader))
+            .Select(one => one.Leader));
+        List<ScanResult> all = [.. results.SelectMany(part => part)];
+        all.ForEach(result => Add(merge, result));
+        return all.Count > 0 && all.TrueForAll(result => result.Error is not null);
+    }
+
+    private void Add(HitMerge merge, ScanResult result)
+    {
+        if (result.Error is not null)
+        {
+            _failingSince.TryAdd(result.Partition, services.Time.GetTimestamp());
+            if (services.Time.GetElapsedTime(_failingSince[result.Partition]) >= LeaderTimeout)
+            {
+                Fail(merge, result.Partition, result.Error);
+            }
+
+            return;
+        }
+
+        merge.Add(result);
+        _failingSince.Remove(result.Partition);
+        _failed.Remove(result.Partition);
+        _scannedBytes += result.ScannedBytes;
+        _scannedRecords += result.ScannedRecords;
+        if (result.Skipped is not null)
+        {
+            _skipped.TryAdd(result.Partition, result.Skipped);
+        }
+    }
+
+    private void Fail(HitMerge merge, int partition, string reason)
+    {
+        merge.Abandon(partition);
+        _failed[partition] = reason;
+    }
+
+    private void Report(string type, HitMerge merge)
+    {
+        _reportedAt = services.Time.GetTimestamp();
+        TimeSpan elapsed = services.Time.GetElapsedTime(_startedAt);
+        output.Write(new SearchProgress(
+            type, query.Limit - merge.HitsLeft, _scannedRecords, _scannedBytes, _scannedBytes + merge.RemainingBytes,
+            (long)(_scannedBytes / Math.Max(elapsed.TotalSeconds, 0.001)), (long)elapsed.TotalMilliseconds,
+            Format(CursorOf(merge, isNewer: false)), Format(CursorOf(merge, isNewer: true)), merge.HasMore,
+            [.. _failingSince.Keys.Except(_failed.Keys)], [.. _fetchedFrom],
+            [.. _failed.Concat(_skipped).Select(error => new SearchError(error.Key, error.Value))]));
+
+        static string Format(long?[] cursor) => string.Join('.', cursor.Select(one => one is null ? "-" : $"{one}"));
+    }
+
+    private long?[] CursorOf(HitMerge merge, bool isNewer) =>
+    [
+        .. _topic.Partitions.Keys.Select(partition => merge.Covered(partition) is var (start, end)
+            ? (isNewer ? end : start)
+            : OffsetIn(isNewer ? _after ?? query.Before : query.Before ?? _after, partition)),
+    ];
+
+    /// <summary>Reads a cursor. A partition that was added later lies entirely after it.</summary>
+    private static long? OffsetIn(long?[]? cursor, int partition) =>
+        partition >= cursor?.Length ? 0 : cursor?[partition];
+}

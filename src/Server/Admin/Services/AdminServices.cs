@@ -1,0 +1,161 @@
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Peers;
+using KRaftSharp.Server.SchemaRegistry;
+
+namespace KRaftSharp.Server.Admin.Services;
+
+/// <summary>The services that routes use: the local node and the Kafka request helpers.</summary>
+internal sealed class AdminServices : IDisposable
+{
+    private static readonly TimeSpan ImageTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly ImageWaiter _waiter = new();
+    private readonly NodeSampler _sampler;
+
+    /// <param name="listeners">The node's Kafka listeners, used to list connections.</param>
+    public AdminServices(
+        KafkaNode node, ITransport transport, TimeProvider time, AdminOptions options,
+        IReadOnlyList<SocketListener> listeners, UserLogins logins, PeerWatch watch)
+    {
+        Watch = watch;
+        Logins = logins;
+        Guard = new AdminGuard(options, logins, node.Authorizer, time);
+        Listeners = listeners;
+        Node = node;
+        Time = time;
+        Kafka = new KafkaGateway(
+            transport, time, () => node.Image, node.Config.NodeId, node.Config.InterBrokerListener, node.UserRequests,
+            watch);
+        Effective = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId);
+        Configs = new ConfigCalls(Kafka);
+        Topics = new TopicCalls(Kafka);
+        Offsets = new OffsetCalls(Kafka, time);
+        Groups = new GroupCalls(Kafka);
+        Records = new RecordCalls(Kafka, time);
+        Peers = new PeerCalls(node, Configs, time, new PeerClient(options, logins.Security, Guard.Signatures), watch);
+        Acls = new AclCalls(Kafka);
+        Shares = new ShareOffsetCalls(Kafka);
+        Lags = new LagCalls(Groups, Offsets, Shares);
+        _sampler = new NodeSampler(node, listeners, time);
+        node.Subscribe(_waiter);
+        node.Quorum.Register(Tail);
+    }
+
+    public KafkaNode Node { get; }
+
+    public UserLogins Logins { get; }
+
+    public AdminGuard Guard { get; }
+
+    public TimeProvider Time { get; }
+
+    public KafkaGateway Kafka { get; }
+
+    /// <summary>The effective configs on this node.</summary>
+    public EffectiveConfigs Effective { get; }
+
+    public ConfigCalls Configs { get; }
+
+    public TopicCalls Topics { get; }
+
+    public OffsetCalls Offsets { get; }
+
+    public GroupCalls Groups { get; }
+
+    public LagCalls Lags { get; }
+
+    public RecordCalls Records { get; }
+
+    /// <summary>The newest metadata records.</summary>
+    public MetadataTail Tail { get; } = new();
+
+    public PeerCalls Peers { get; }
+
+    public PeerWatch Watch { get; }
+
+    public AclCalls Acls { get; }
+
+    public required LocalRegistry Registry { get; init; }
+
+    public ShareOffsetCalls Shares { get; }
+
+    public IReadOnlyList<SocketListener> Listeners { get; }
+
+    public string ClusterId => Node.ClusterId;
+
+    public string InterBrokerListener => Node.Config.InterBrokerListener;
+
+    public MetadataImage Image => Node.Image;
+
+    /// <summary>Returns the scope of a request whose path has no cluster id.</summary>
+    public V3Scope In(AdminCall call) => new(call, ClusterId);
+
+    /// <summary>Returns the scope of a request after checking the cluster id in its path.</summary>
+    /// <exception cref="AdminHttpException">The path names another cluster.</exception>
+    public V3Scope Scope(AdminCall call) => call.Route("cluster_id") == ClusterId
+        ? In(call)
+        : throw AdminHttpException.NotFound($"Cluster {call.Route("cluster_id")} cannot be found");
+
+    /// <summary>Waits until this node has applied a change of the metadata.</summary>
+    /// <param name="find">Returns null until the image contains the change.</param>
+    /// <exception cref="AdminHttpException">The wait timed out.</exception>
+    public async Task<T> WaitForAsync<T>(Func<MetadataImage, T?> find)
+        where T : class
+    {
+        long start = Time.GetTimestamp();
+        while (true)
+        {
+            Task changed = _waiter.Next;
+            if (find(Image) is { } found)
+            {
+                await Task.WhenAny(Node.ImageApplied, Task.Delay(ImageTimeout, Time));
+                await Task.Yield(); // leaves the loader's strand
+                return found;
+            }
+
+            TimeSpan left = ImageTimeout - Time.GetElapsedTime(start);
+            if (left <= TimeSpan.Zero || await Task.WhenAny(changed, Task.Delay(left, Time)) != changed)
+            {
+                throw AdminHttpException.Of(
+                    ErrorCode.RequestTimedOut, "The change was accepted, but is not yet visible on this node");
+            }
+        }
+    }
+
+    /// <summary>Returns this node's activity since the previous sample. Thread-safe.</summary>
+    public NodeSample Sample()
+    {
+        lock (_sampler)
+        {
+            return _sampler.Take();
+        }
+    }
+
+    public void Dispose()
+    {
+        Kafka.Dispose();
+        Peers.Dispose();
+    }
+
+    /// <summary>Signals each new metadata image.</summary>
+    private sealed class ImageWaiter : IMetadataSubscriber
+    {
+        private TaskCompletionSource _next = NewSource();
+
+        public Task Next => Volatile.Read(ref _next).Task;
+
+        public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image) =>
+            Interlocked.Exchange(ref _next, NewSource()).SetResult();
+
+        private static TaskCompletionSource NewSource() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

@@ -1,0 +1,36 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Usage;
+
+/// <summary>Recent figures of the topics and groups of all brokers. Thread-safe.</summary>
+internal sealed class ClusterUsage(AdminServices services)
+{
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<int, CachedSample<NodeUsage>> _brokers = new();
+
+    /// <param name="costFactor">See <see cref="CachedSample{T}.GetAsync"/>.</param>
+    public async Task<NodeUsage> OfAsync(int broker, int costFactor = 4) =>
+        await _brokers.GetOrAdd(broker, CreateSample).GetAsync(costFactor) ?? new NodeUsage(broker, null, null);
+
+    public Task<NodeUsage[]> OfAllAsync() => Task.WhenAll(services.Kafka.AliveBrokers.Select(id => OfAsync(id)));
+
+    private CachedSample<NodeUsage> CreateSample(int broker)
+    {
+        GroupSampler groups = new(services, broker);
+        if (broker == services.Node.Config.NodeId)
+        {
+            TopicSampler topics = new(services.Node, services.Time);
+            return new(async () => new NodeUsage(broker, topics.Take(), await groups.TakeAsync()), services.Time);
+        }
+
+        // Without a broker's admin endpoint, its groups are still available over the Kafka protocol.
+        return new(
+            async () => await services.Peers.TryGetAsync(
+                broker, "/v1/node/usage", UsageJson.Default.NodeUsage, PeerTimeout) is { } usage && usage.Node == broker
+                ? usage
+                : new NodeUsage(broker, null, await groups.TakeAsync()),
+            services.Time);
+    }
+}

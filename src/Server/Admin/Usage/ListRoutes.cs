@@ -1,0 +1,170 @@
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Usage;
+
+/// <summary>Routes for filtered and sorted pages of topics and groups, with size, rate and lag.</summary>
+internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
+{
+    private static readonly TimeSpan MembersTimeout = TimeSpan.FromSeconds(1);
+
+    private static readonly AdminQuery[] Paging =
+    [
+        new("filter", "string", "A part of the name, in any case."),
+        new("name", "string", "The exact name."),
+        new("sort", "string", "name (default), size, rate or lag; for topics also partitions or records."),
+        new("order", "string", "asc or desc. The default is asc for names and desc for numbers."),
+        new("offset", "integer", "The number of rows to skip."),
+        new("limit", "integer", "The number of rows (default 50, maximum 1000)."),
+    ];
+
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("GET", "/v1/lists/topics", AdminRole.Reader, "A page of topics with size, rate and lag.", TopicsAsync)
+        {
+            Response = UsageJson.Default.ListPageTopicRow,
+            Query =
+            [
+                .. Paging,
+                new("internal", "boolean", "Include internal topics."),
+                new("unhealthy", "boolean", "Only topics with an offline or under-replicated partition."),
+            ],
+        },
+        new("GET", "/v1/lists/groups", AdminRole.Reader, "A page of groups with lag, rate and time to catch up.",
+            GroupsAsync)
+        {
+            Response = UsageJson.Default.ListPageGroupRow,
+            Query =
+            [
+                .. Paging,
+                new("topic", "string", "Only groups with offsets in this topic, and only its figures."),
+                new("state", "string", "Only groups in this state."),
+            ],
+        },
+        new("GET", "/v1/node/usage", AdminRole.Reader, "This broker's part of the lists. For calls between nodes.",
+            OwnAsync)
+        { Response = UsageJson.Default.NodeUsage },
+    ];
+
+    private async ValueTask<AdminResponse> OwnAsync(AdminCall call)
+    {
+        NodeUsage all = await usage.OfAsync(services.Node.Config.NodeId);
+        NodeUsage visible = new(
+            all.Node, all.Topics?.Where(topic => call.Caller.MayDescribeTopic(topic.Name)).ToArray(),
+            all.Groups is null ? null : [.. VisibleGroups(call, [all])]);
+        return AdminResponse.Ok(visible, UsageJson.Default.NodeUsage);
+    }
+
+    private async ValueTask<AdminResponse> TopicsAsync(AdminCall call)
+    {
+        NodeUsage[] nodes = await usage.OfAllAsync();
+        MetadataImage image = services.Image;
+        var parts = nodes.SelectMany(node => node.Topics ?? []).ToLookup(topic => topic.Name);
+        var readers = VisibleGroups(call, nodes).SelectMany(one => one.Topics).ToLookup(topic => topic.Topic);
+        Func<string, bool> isWanted = NameFilter(call);
+        bool showsInternal = call.Flag("internal") || call.Query("name") is not null;
+        bool showsHealthy = !call.Flag("unhealthy");
+        (int total, int offset, TopicImage[] page) = Page(
+            call,
+            call.Caller.VisibleTopics(image)
+                .Where(topic => isWanted(topic.Name) && (showsInternal || !TopicNames.IsInternal(topic.Name)))
+                .Where(topic => showsHealthy
+                    || topic.Partitions.Values.Any(one => !one.HasLeader || one.IsUnderReplicated())),
+            new()
+            {
+                ["size"] = topic => Sizes(topic)?.Sum(part => part.SizeBytes),
+                ["rate"] = topic => parts[topic.Name].Sum(part => part.RecordsIn),
+                ["lag"] = topic => readers[topic.Name].Max(reader => reader.Lag),
+                ["partitions"] = topic => topic.Partitions.Count,
+                ["records"] = topic => parts[topic.Name].Sum(part => part.Records),
+            });
+        TopicRow[] rows =
+        [
+            .. from topic in page
+               let partitions = topic.Partitions.Values
+               let own = parts[topic.Name]
+               let sizes = Sizes(topic)
+               let minIsr = services.Effective.MinInsyncReplicas(image.Configs, topic.Name)
+               select new TopicRow(
+                   topic.Name, TopicNames.IsInternal(topic.Name), topic.Partitions.Count,
+                   partitions.FirstOrDefault()?.Replicas.Length ?? 0, partitions.Count(one => !one.HasLeader),
+                   partitions.Count(one => one.IsUnderReplicated()), partitions.Count(one => one.IsUnderMinIsr(minIsr)),
+                   sizes?.Sum(one => one.SizeBytes), sizes?.Sum(one => one.DiskBytes), own.Sum(one => one.Records),
+                   own.Sum(one => one.RecordsIn), sizes?.Sum(one => one.BytesIn), sizes?.Sum(one => one.BytesOut),
+                   readers[topic.Name].Count(), readers[topic.Name].Max(one => one.Lag)),
+        ];
+        int[] missing = [.. nodes.Where(node => node.Topics is null || node.Groups is null).Select(node => node.Node)];
+        return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageTopicRow);
+
+        IEnumerable<TopicUsage>? Sizes(TopicImage topic) =>
+            call.Caller.MaySeeSizeOf(topic.Name) ? parts[topic.Name] : null;
+    }
+
+    private async ValueTask<AdminResponse> GroupsAsync(AdminCall call)
+    {
+        NodeUsage[] nodes = await usage.OfAllAsync();
+        (string? topic, string? state) = (call.Query("topic"), call.Query("state"));
+        Func<string, bool> isWanted = NameFilter(call);
+        (int total, int offset, GroupRow[] page) = Page(
+            call,
+            VisibleGroups(call, nodes)
+                .Where(one => isWanted(one.Id) && state?.Equals(one.State, StringComparison.OrdinalIgnoreCase) != false)
+                .Select(one => GroupRow.Of(one, Array.FindAll(one.Topics, part => (topic ?? part.Topic) == part.Topic)))
+                .Where(row => topic is null || row.Topics.Length > 0)
+                .OrderBy(row => row.Id, StringComparer.Ordinal),
+            new() { ["size"] = row => row.Partitions, ["rate"] = row => row.Rate, ["lag"] = row => row.Lag });
+        GroupRow[] rows = await Task.WhenAll(page.Select(async row => row with { Members = await MembersAsync(row) }));
+        int[] missing = [.. nodes.Where(node => node.Groups is null).Select(node => node.Node)];
+        return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageGroupRow);
+    }
+
+    private async Task<int?> MembersAsync(GroupRow row)
+    {
+        try
+        {
+            ListedGroup listed = new(row.Id, row.Coordinator, "", row.State, row.Type);
+            return row.State == "Empty" ? 0
+                : (await services.Groups.DescribeAsync(listed).WaitAsync(MembersTimeout, services.Time)).Members.Count;
+        }
+        catch (Exception error) when (error is AdminHttpException or TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    // While a group moves, two coordinators can report it.
+    private static IEnumerable<GroupUsage> VisibleGroups(AdminCall call, NodeUsage[] nodes) =>
+        nodes.SelectMany(node => node.Groups ?? []).DistinctBy(one => one.Id)
+            .Where(one => call.Caller.MayDescribeGroup(one.Id)).Select(one =>
+                one with { Topics = Array.FindAll(one.Topics, part => call.Caller.MayDescribeTopic(part.Topic)) });
+
+    private static Func<string, bool> NameFilter(AdminCall call)
+    {
+        (string? exact, string part) = (call.Query("name"), call.Query("filter")?.Trim() ?? "");
+        return name => (exact ?? name) == name && name.Contains(part, StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Sorts rows, with unknown values last, and returns the requested page.</summary>
+    private static (int Total, int Offset, T[] Rows) Page<T>(
+        AdminCall call, IEnumerable<T> inNameOrder, Dictionary<string, Func<T, double?>> keys)
+    {
+        string sort = call.Query("sort")?.ToLowerInvariant() ?? "name";
+        int sign = call.Query("order")?.ToLowerInvariant() switch
+        {
+            null => sort == "name" ? 1 : -1,
+            "asc" => 1,
+            "desc" => -1,
+            _ => throw AdminHttpException.BadRequest("order must be asc or desc"),
+        };
+        List<T> rows = [.. inNameOrder];
+        IEnumerable<T> sorted = sort == "name" ? (sign > 0 ? rows : Enumerable.Reverse(rows))
+            : keys.TryGetValue(sort, out var key) ? rows.OrderBy(row => sign * key(row) ?? double.MaxValue)
+            : throw AdminHttpException.BadRequest($"sort must be one of name, {string.Join(", ", keys.Keys)}");
+        int offset = (int)call.QueryLong("offset", 0, 0, int.MaxValue / 2);
+        return (rows.Count, offset, [.. sorted.Skip(offset).Take((int)call.QueryLong("limit", 50, 1, 1000))]);
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text.Json;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Server.Admin;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Live;
+using KRaftSharp.Server.Admin.RegistryHttp;
+using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.SchemaRegistry;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>The health report of a server, and its optional admin endpoint, schema registry and OTLP export.
+/// </summary>
+internal sealed class AdminPart(
+    AdminOptions options, KafkaNode node, ITransport transport, ITransport toControllers, ILoggerFactory loggers,
+    IReadOnlyList<SocketListener> listeners, UserLogins logins) : IAsyncDisposable
+{
+    private readonly PeerWatch _watch = new(node, toControllers, transport, TimeProvider.System);
+    private LocalRegistry? _registry;
+    private RegistryServer? _registryServer;
+    private Lazy<AdminServices>? _services;
+    private AdminServer? _server;
+
+    /// <summary>The bound URLs. Empty if no endpoint is configured.</summary>
+    public IReadOnlyList<string> Addresses => _server?.Addresses ?? [];
+
+    /// <exception cref="NodeConfigException">An address cannot be bound.</exception>
+    public void Start()
+    {
+        ILogger logger = loggers.CreateLogger("kraftsharp.registry");
+        _registry = new LocalRegistry(node, transport, TimeProvider.System, logger);
+
+        // A node without an endpoint needs the services only when the tool asks for the health.
+        _services = new(() => new AdminServices(
+            node, transport, TimeProvider.System, options, listeners, logins, _watch)
+        {
+            Registry = _registry,
+        });
+        _watch.Start();
+        node.Health.Report = ReportAsync;
+        StartAdmin();
+        _registryServer = new(node.Config, new RegistryEndpoint(node, _registry, options, logins, logger), logger);
+        _registryServer.Start();
+    }
+
+    private async Task<byte[]?> ReportAsync(HealthQuery query)
+    {
+        // The census of all partitions is too slow for a socket thread.
+        HealthResult? health = query == HealthQuery.Full
+            ? (await Task.Run(() => new Overview(_services!.Value).TakeAsync())).Health
+            : (await _watch.FindOutageAsync())?.Health([], []);
+        return health is null ? null : JsonSerializer.SerializeToUtf8Bytes(health, AdminJson.Default.HealthResult);
+    }
+
+    private void StartAdmin()
+    {
+        if (options is { Endpoints.Count: 0, OtlpEndpoint: null })
+        {
+            return;
+        }
+
+        _server = new AdminServer(options, _services!.Value, loggers);
+        _server.Start();
+        ILogger logger = loggers.CreateLogger("kraftsharp.server");
+        foreach (string address in _server.Addresses)
+        {
+            AdminLogMessages.Listening(logger, address);
+        }
+    }
+
+    /// <summary>Starts the metrics export once the node serves.</summary>
+    public void OnJoined()
+    {
+        _registry?.OnJoined();
+        _server?.StartSampling();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _watch.Dispose();
+        _registry?.Dispose();
+        await (Interlocked.Exchange(ref _registryServer, null)?.DisposeAsync() ?? default);
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+        }
+
+        if (_services is { IsValueCreated: true })
+        {
+            _services.Value.Dispose();
+        }
+    }
+}

@@ -1,0 +1,25 @@
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>Measures and predicts the pauses of the garbage collector, for the silence timeout.</summary>
+internal sealed class GcPauses
+{
+    // A blocking collection of a node with 100,000 partitions takes a second, and no shorter pause announces it.
+    private const long OldBytesPerMs = 2 * 1024 * 1024;
+
+    private TimeSpan _total;
+    private long _oldBytes;
+
+    /// <summary>Returns the pauses since the last call, or the likely minimum of a full collection if that is longer.
+    /// </summary>
+    public long NextMs()
+    {
+        TimeSpan recent = GC.GetTotalPauseDuration() - _total;
+        if (recent > TimeSpan.Zero)
+        {
+            _total += recent;
+            _oldBytes = GC.GetGCMemoryInfo().GenerationInfo[GC.MaxGeneration].SizeAfterBytes;
+        }
+
+        return Math.Max((long)recent.TotalMilliseconds, _oldBytes / OldBytesPerMs);
+    }
+}

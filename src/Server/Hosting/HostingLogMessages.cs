@@ -1,0 +1,36 @@
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>Log messages about the config and the start of a server.</summary>
+internal static partial class HostingLogMessages
+{
+    [LoggerMessage(4060, LogLevel.Warning, "{Warning}")]
+    public static partial void ConfigWarning(ILogger logger, string warning);
+
+    [LoggerMessage(4296, LogLevel.Warning, "SIGQUIT is ignored: there is no thread dump, and SIGTERM stops the node")]
+    public static partial void QuitIgnored(ILogger logger);
+
+    [LoggerMessage(4297, LogLevel.Information, "node {Node}: Transitioning from RECOVERY to RUNNING")]
+    public static partial void BrokerRunning(ILogger logger, int node);
+
+    [LoggerMessage(4298, LogLevel.Information, "node {Node}: serving at {Addresses}")]
+    public static partial void Serving(ILogger logger, int node, string addresses);
+
+    [LoggerMessage(4299, LogLevel.Warning, "cannot notify the service manager at NOTIFY_SOCKET={Address}: {Cause}")]
+    public static partial void NotificationFailed(ILogger logger, string address, string cause);
+
+    [LoggerMessage(4280, LogLevel.Warning, "node {Node} has not joined the cluster yet: {Cause}")]
+    public static partial void NotJoinedYet(ILogger logger, int node, string cause);
+
+    [LoggerMessage(4281, LogLevel.Warning, "dynamic configuration {Key} has no effect: {Reason}")]
+    public static partial void DynamicKeyIgnored(ILogger logger, string key, string reason);
+
+    [LoggerMessage(4289, LogLevel.Debug, "socket threads handle requests themselves: {IsInline}")]
+    public static partial void SocketThreads(ILogger logger, bool isInline);
+
+    [LoggerMessage(4282, LogLevel.Warning,
+        "max.connections.per.ip.overrides: host {Host} does not resolve; its limit applies only to addresses "
+        + "that were resolved earlier")]
+    public static partial void OverrideNotResolved(ILogger logger, string host);
+}

@@ -1,0 +1,216 @@
+using System.Net;
+using System.Net.Sockets;
+using KRaftSharp.Broker;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Admission;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Scheduling;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Peers.Sockets;
+using KRaftSharp.Broker.Security;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Server.Admin.Http;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>A node with real files, sockets and time.</summary>
+public sealed class KafkaServer : IAsyncDisposable
+{
+    private readonly List<SocketListener> _listeners = [];
+    private readonly ListenerSockets _sockets = new();
+    private readonly StartMonitor _monitor;
+    private readonly ILogger _logger;
+    private readonly AdminPart _admin;
+    private readonly ServerServices _services;
+
+    /// <param name="onFatalError">Called at most once, with a fatal error.</param>
+    /// <param name="levels">The run-time levels of <paramref name="loggers"/>, if they can be changed.</param>
+    /// <exception cref="NodeConfigException">An address cannot be bound, or the storage does not match the
+    /// config.</exception>
+    public KafkaServer(
+        NodeConfig config, ILoggerFactory loggers, Action<Exception> onFatalError, LogLevels? levels = null)
+        : this(config, loggers, onFatalError, levels, ServerServices.None)
+    {
+    }
+
+    internal KafkaServer(
+        NodeConfig config, ILoggerFactory loggers, Action<Exception> onFatalError, LogLevels? levels,
+        ServerServices services)
+    {
+        _services = services;
+        TimeProvider time = services.Time;
+        _logger = loggers.CreateLogger("kraftsharp.server");
+        Security = new NodeSecurity(
+            config, () => Node!.Authorizer.LoginImage, Environment.GetEnvironmentVariable("KAFKA_OPTS"), time, _logger);
+        foreach (string warning in ConfigWarnings.Of(config).Concat(Security.Warnings()))
+        {
+            HostingLogMessages.ConfigWarning(_logger, warning);
+        }
+
+        AdminOptions admin = AdminOptions.From(config);
+        ITransport transport = NewTransport(Security.ToBrokers);
+        _monitor = new StartMonitor(config, NewTransport(Security.ToControllers), _logger)
+        {
+            Image = () => Node!.Image,
+        };
+        Prng random = new((ulong)Random.Shared.NextInt64());
+        byte[] secret = Guid.NewGuid().ToByteArray(); // as secure as RandomNumberGenerator, which would load OpenSSL
+        NodeEnvironment environment = new(services.Storage, transport, time, random, loggers)
+        {
+            ControllerTransport = _monitor,
+            PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
+            GcPauseMs = new GcPauses().NextMs,
+            HashSecret = new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long))),
+            CheckStores = Security.Renewal.Check,
+            NewConfigSources = static () => new LimitedSources(),
+            OnFatalError = onFatalError,
+            LogLevels = levels ?? new LogLevels(),
+            ForEach = new Workers(config.GetInt("num.recovery.threads.per.data.dir")).ForEach,
+            Offload = NodeScheduler.RunInPool,
+        };
+        try
+        {
+            Ports = _sockets.Bind(config.Listeners);
+            ListenerSockets.CheckHttpAddresses(config);
+            Node = new KafkaNode(environment, config.WithBoundPorts(Ports));
+        }
+        catch
+        {
+            _sockets.Dispose();
+            throw;
+        }
+
+        Logins = new UserLogins(Node, Security, time, _logger);
+        _admin = new AdminPart(admin, Node, transport, _monitor, loggers, _listeners, Logins);
+
+        ITransport NewTransport(IPeerSecurity? security) => services.Transport(
+            new SocketTransport($"node-{config.NodeId}", time, loggers.CreateLogger("kraftsharp.transport"))
+            {
+                Security = security,
+                SetupTimeouts = new(
+                    config.GetLong("socket.connection.setup.timeout.ms"),
+                    config.GetLong("socket.connection.setup.timeout.max.ms")),
+            });
+    }
+
+    public KafkaNode Node { get; }
+
+    /// <summary>True if listeners on 127.0.0.1 also serve ::1, which some clients choose for localhost.</summary>
+    internal bool UsesBothLoopbacks { get; init; }
+
+    internal NodeSecurity Security { get; }
+
+    internal UserLogins Logins { get; }
+
+    /// <summary>The bound port of each listener. Useful when the config has port 0.</summary>
+    public IReadOnlyDictionary<string, int> Ports { get; }
+
+    /// <summary>The URLs of the admin HTTP endpoint. Empty if it is not configured.</summary>
+    public IReadOnlyList<string> AdminAddresses => _admin.Addresses;
+
+    /// <summary>Opens the listeners and joins the cluster. Completes when the node serves.</summary>
+    /// <exception cref="NodeConfigException">An address cannot be bound, or the node cannot join.</exception>
+    public async Task StartAsync()
+    {
+        // Controllers and brokers have limits of their own, as if they were two processes.
+        Dictionary<ListenerKind, ListenerServices> services = Node.Listeners.Select(static listener => listener.Kind)
+            .Distinct().ToDictionary(static kind => kind, ServicesOf);
+        DynamicLimits dynamic = new(Node.Config, [.. services.Values.Select(static one => one.Quota)], _logger);
+        await dynamic.ApplyFileAsync();
+        await Security.StartAsync();
+        await _monitor.CheckVoterIsAbsentAsync();
+        foreach (NodeListener listener in Node.Listeners)
+        {
+            SocketListener socket = Listen(listener, services[listener.Kind]);
+            _listeners.Add(socket);
+            listener.Processor.Intercept = _services.Intercept;
+            socket.Start();
+        }
+
+        Node.Subscribe(dynamic);
+        Node.Subscribe(Security.Renewal);
+        Node.Subscribe(new DynamicConfigWarnings(Node.Config, _logger));
+        _admin.Start();
+        await _monitor.WaitAsync(Node.StartAsync(), _services.Time);
+        _admin.OnJoined();
+    }
+
+    /// <summary>Controlled shutdown; the listeners serve until leadership has been handed over.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _monitor.Stop();
+        await Node.ShutdownAsync();
+        await CloseSocketsAsync();
+    }
+
+    /// <summary>Closes all sockets as a process exit would. Does not stop the node.</summary>
+    internal async Task CloseSocketsAsync()
+    {
+        Security.Dispose();
+        foreach (SocketListener listener in _listeners)
+        {
+            await listener.DisposeAsync();
+        }
+
+        _sockets.Dispose();
+        await _admin.DisposeAsync();
+    }
+
+    private SocketListener Listen(NodeListener listener, ListenerServices services)
+    {
+        Socket socket = _sockets.Listen(listener.Name, services.Limits.Backlog);
+        IPEndPoint local = (IPEndPoint)socket.LocalEndPoint!;
+        BrokerLogMessages.Listening(_logger, listener.Name, local.Address, local.Port);
+        return new SocketListener(listener, socket, services, Security.Of(listener.Name))
+        {
+            SecondSocket = UsesBothLoopbacks ? _sockets.TryListenOnIpv6Loopback(local, services.Limits.Backlog) : null,
+        };
+    }
+
+    private ListenerServices ServicesOf(ListenerKind kind)
+    {
+        NodeConfig config = Node.Config;
+        bool isAlone = Node.Listeners.Count(listener => listener.Kind == kind) < 2;
+        string? brokers = kind == ListenerKind.Broker && !isAlone ? config.InterBrokerListener : null;
+        ListenerLimits limits = LimitsOf(config);
+        return new ListenerServices(
+            limits, new RequestMemory(kind, _services.Time, limits.QueuedMaxRequestBytes),
+            new ConnectionQuota(new ConnectionRates(NodeOptionsFactory.Windows(config, "quota"), brokers), brokers)
+            {
+                // Clients must not shut out the connections of the quorum.
+                Disk = kind == ListenerKind.Broker ? _services.Storage as DiskStorage : null,
+            },
+            _services.Time, _logger)
+        {
+            WrapStream = _services.Connection,
+            Scheduler = NodeScheduler.Create(
+                _services.Time, () => Node.Image.Topics.ById.Values.Sum(static topic => 1 + topic.Partitions.Count)),
+        };
+    }
+
+    private static ListenerLimits LimitsOf(NodeConfig config) => new()
+    {
+        RequestMaxBytes = config.GetInt("socket.request.max.bytes"),
+        IdleMs = config.GetLong("connections.max.idle.ms"),
+        QueuedMaxRequests = config.GetInt("queued.max.requests"),
+        QueuedMaxRequestBytes = config.GetLong("queued.max.request.bytes"),
+        Backlog = config.GetInt("socket.listen.backlog.size"),
+
+        // Kafka's default of 100 KiB keeps the data in the CPU caches until the receiver copies it. An auto-tuned
+        // buffer takes whole responses at once and costs a fifth of the fetch throughput.
+        SendBufferBytes = BufferBytes(config, "socket.send.buffer.bytes"),
+
+        // Applied only if set: an auto-tuned buffer receives large requests in fewer calls.
+        ReceiveBufferBytes = config.IsSet("socket.receive.buffer.bytes")
+            ? BufferBytes(config, "socket.receive.buffer.bytes")
+            : null,
+    };
+
+    private static int? BufferBytes(NodeConfig config, string key) =>
+        config.GetInt(key) is > 0 and int bytes ? bytes : null;
+}

@@ -1,0 +1,26 @@
+using KRaftSharp.Protocol.Properties;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>The sources for one resolution of dynamic configs, in which a client has chosen the paths.</summary>
+internal sealed class LimitedSources : IConfigSources
+{
+    public const int MaxBytes = 4 * 1024 * 1024;
+
+    private long _bytes;
+
+    public string? Variable(string name) => ProcessSources.Instance.Variable(name);
+
+    public bool IsFile(string path) => ProcessSources.Instance.IsFile(path);
+
+    public string? RealPath(string path) => ProcessSources.Instance.RealPath(path);
+
+    public string ReadText(string path)
+    {
+        // Pipes and devices have no length. Reading one could block for ever.
+        long length = new FileInfo(RealPath(path) ?? path).Length;
+        _bytes += length;
+        return _bytes > MaxBytes ? throw new IOException($"dynamic configs may read at most {MaxBytes} bytes")
+            : length == 0 ? "" : ProcessSources.Instance.ReadText(path);
+    }
+}

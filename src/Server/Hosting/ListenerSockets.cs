@@ -1,0 +1,124 @@
+using System.Net;
+using System.Net.Sockets;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Server.Admin.Http;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>
+/// The sockets of a node's listeners. They are bound before any log is opened, so a second start with the same config
+/// changes no file. They listen only afterwards, so peers see a node that is still recovering as down.
+/// </summary>
+internal sealed class ListenerSockets : IDisposable
+{
+    private readonly Dictionary<string, (ListenerAddress Listener, Socket Socket)> _sockets = [];
+
+    /// <summary>Tests the addresses that the admin endpoint and the schema registry will need.</summary>
+    /// <exception cref="NodeConfigException">An address cannot be bound.</exception>
+    public static void CheckHttpAddresses(NodeConfig config)
+    {
+        foreach (string key in new[] { OwnConfigs.AdminListeners, OwnConfigs.RegistryListeners })
+        {
+            foreach (string url in config.GetList(key))
+            {
+                AdminEndpoint endpoint = AdminEndpoint.Parse(url, key);
+                Explain(key, url, () =>
+                {
+                    using Socket socket = new(endpoint.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+                    socket.Bind(new IPEndPoint(endpoint.Address, endpoint.Port));
+                });
+            }
+        }
+    }
+
+    /// <summary>Binds all listeners and returns their ports by name.</summary>
+    /// <exception cref="NodeConfigException">An address cannot be bound.</exception>
+    public Dictionary<string, int> Bind(IReadOnlyList<ListenerAddress> listeners)
+    {
+        foreach (ListenerAddress listener in listeners)
+        {
+            Explain(listener, () =>
+            {
+                IPAddress address = HostAddresses.ToBind(listener.Host);
+                Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+                _sockets[listener.Name] = (listener, socket);
+                if (address.Equals(IPAddress.IPv6Any))
+                {
+                    // An IPv4 listener may have the same port (KIP-797).
+                    socket.DualMode = listener.Port == 0 || listeners.Count(other => other.Port == listener.Port) == 1;
+                }
+
+                socket.Bind(new IPEndPoint(address, listener.Port));
+            });
+        }
+
+        return _sockets.ToDictionary(one => one.Key, one => ((IPEndPoint)one.Value.Socket.LocalEndPoint!).Port);
+    }
+
+    /// <exception cref="NodeConfigException">Another process has begun to listen on the port since the bind.
+    /// </exception>
+    public Socket Listen(string name, int backlog)
+    {
+        (ListenerAddress listener, Socket socket) = _sockets[name];
+        Explain(listener, () => socket.Listen(backlog));
+        return socket;
+    }
+
+    /// <summary>Listens on ::1 at the port of a listener on 127.0.0.1. Returns null for other listeners, and if that
+    /// address is missing or in use. The caller disposes the socket.</summary>
+    public Socket? TryListenOnIpv6Loopback(IPEndPoint bound, int backlog)
+    {
+        if (!Socket.OSSupportsIPv6 || !bound.Address.Equals(IPAddress.Loopback)
+            || _sockets.Values.Count(other => other.Listener.Port == bound.Port) > 1)
+        {
+            return null;
+        }
+
+        Socket socket = new(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(new IPEndPoint(IPAddress.IPv6Loopback, bound.Port));
+            socket.Listen(backlog);
+            return socket;
+        }
+        catch (SocketException)
+        {
+            socket.Dispose();
+            return null;
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach ((_, Socket socket) in _sockets.Values)
+        {
+            socket.Dispose();
+        }
+    }
+
+    private static void Explain(ListenerAddress listener, Action action) =>
+        Explain("listeners", $"{listener.Name}://{listener.Host}:{listener.Port}", action);
+
+    private static void Explain(string key, string value, Action action)
+    {
+        try
+        {
+            action();
+        }
+        catch (Exception error) when (error is SocketException or ArgumentException)
+        {
+            SocketError code = (error as SocketException)?.SocketErrorCode ?? SocketError.HostNotFound;
+            string advice = code switch
+            {
+                SocketError.AddressAlreadyInUse => "The port is in use by another process, possibly a node that is "
+                    + "still shutting down. Stop that process or choose another port",
+                SocketError.AccessDenied => "Ports below 1024 need privileges",
+                _ => "The host must resolve to an address of this machine"
+                    + (key == "listeners" ? ". Put other names in advertised.listeners" : ""),
+            };
+            throw new NodeConfigException(
+                $"Invalid value {value} for configuration {key}: it cannot be bound ({code}). {advice}.", error);
+        }
+    }
+}

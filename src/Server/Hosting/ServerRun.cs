@@ -1,0 +1,129 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using KRaftSharp.Broker;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Network.Scheduling;
+using KRaftSharp.Protocol.Connections;
+using KRaftSharp.Protocol.Primitives;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>Runs a server as a process, from startup to a termination signal.</summary>
+public static class ServerRun
+{
+    private const int Failed = 1;
+    private const int Faulted = 70;
+    private const int MinThreads = 16;
+
+    // The default encoding of a StreamWriter throws on a lone surrogate.
+    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
+
+    /// <summary>Returns the process's exit code.</summary>
+    public static async Task<int> RunAsync(NodeConfig config, LogLevel level, bool usesBothLoopbacks = false)
+    {
+        // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
+        RaiseMinThreads(MinThreads);
+        using ThreadWatch threads = new();
+        TextWriter output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Utf8));
+        LogLevels levels = new(level);
+        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System);
+        ILogger logger = loggers.CreateLogger("kraftsharp.server");
+        HostingLogMessages.SocketThreads(logger, threads.IsInline);
+        ServiceNotifier service = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
+        TaskCompletionSource<string> stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
+        using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
+        using PosixSignalRegistration quit = IgnoreQuit(logger);
+        try
+        {
+            KafkaServer server = new(config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels)
+            {
+                UsesBothLoopbacks = usesBothLoopbacks,
+            };
+            Task start = server.StartAsync();
+            if (await Task.WhenAny(start, stop.Task) == start)
+            {
+                if (start.Exception?.InnerException is NodeConfigException refused)
+                {
+                    await CloseAfterFailedStartAsync(server);
+                    BrokerLogMessages.StartFailed(logger, refused.Message);
+                    return Failed;
+                }
+
+                await start;
+                LogStarted(logger, server);
+                service.Ready();
+            }
+
+            BrokerLogMessages.ServerStopping(logger, config.NodeId, await stop.Task);
+            service.Stopping();
+            await server.DisposeAsync();
+            BrokerLogMessages.ServerStopped(logger, config.NodeId);
+            return 0;
+        }
+        catch (Exception error) when (error is NodeConfigException or Log.Storage.StorageException)
+        {
+            BrokerLogMessages.StartFailed(logger, error.Message);
+            return Failed;
+        }
+
+        void OnSignal(PosixSignalContext context)
+        {
+            context.Cancel = true;
+            stop.TrySetResult(context.Signal.ToString());
+        }
+    }
+
+    /// <summary>Never lowers the minimum: its default is the number of processors, which can be higher.</summary>
+    internal static void RaiseMinThreads(int count)
+    {
+        ThreadPool.GetMinThreads(out int workers, out int completions);
+        ThreadPool.SetMinThreads(Math.Max(workers, count), Math.Max(completions, count));
+    }
+
+    // Operators send SIGQUIT to Kafka for a thread dump. By default it would kill this process.
+    private static PosixSignalRegistration IgnoreQuit(ILogger logger) =>
+        PosixSignalRegistration.Create(PosixSignal.SIGQUIT, context =>
+        {
+            context.Cancel = true;
+            HostingLogMessages.QuitIgnored(logger);
+        });
+
+    private static void LogStarted(ILogger logger, KafkaServer server)
+    {
+        NodeConfig config = server.Node.Config;
+        if (config.IsBroker)
+        {
+            // Testcontainers waits for this text.
+            HostingLogMessages.BrokerRunning(logger, config.NodeId);
+        }
+
+        string addresses = string.Join(", ", (config.IsBroker ? config.AdvertisedListeners : config.Listeners)
+            .Where(listener => config.IsControllerListener(listener.Name) != config.IsBroker)
+            .Select(static listener => $"{HostText.Bracket(listener.Host)}:{listener.Port} ({listener.Name})")
+            .Concat(server.AdminAddresses.Select(static url => $"{url} (console)")));
+        BrokerLogMessages.ServerStarted(logger, config.NodeId);
+        HostingLogMessages.Serving(logger, config.NodeId, addresses);
+    }
+
+    // Closed logs need no recovery at the next start. The process must end even if closing fails or hangs.
+    private static async Task CloseAfterFailedStartAsync(KafkaServer server) =>
+        await Task.WhenAny(server.DisposeAsync().AsTask(), Task.Delay(TimeSpan.FromSeconds(30)));
+
+    /// <summary>Exits immediately after a fatal error, so that the node serves no wrong data.</summary>
+    private static void ExitOnFatalError(ILogger logger, int nodeId, Exception error)
+    {
+        if (error is NodeConfigException)
+        {
+            BrokerLogMessages.ServerExiting(logger, nodeId, error.Message);
+            Environment.Exit(Failed);
+        }
+
+        BrokerLogMessages.FatalError(logger, nodeId, error.GetType().Name, error);
+        BrokerLogMessages.ServerExiting(
+            logger, nodeId, error is InvariantViolationException ? error.Message : error.ToString());
+        Environment.Exit(Faulted);
+    }
+}

@@ -1,0 +1,77 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Quorum.Raft.Recovery;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>Runs a <see cref="QuorumRecovery"/> on the directories of a stopped node.</summary>
+public static class StorageRecovery
+{
+    /// <param name="from">The folder of another node's metadata log, or null for this node's.</param>
+    /// <param name="executes">False to only read the logs.</param>
+    /// <exception cref="NodeConfigException">The node runs or cannot lead, or the log does not fit it.</exception>
+    public static async Task<RecoveryPlan> RunAsync(IStorage storage, NodeConfig config, string? from, bool executes)
+    {
+        StorageLayout layout = new(storage, config);
+        layout.Check();
+        MetaProperties properties = layout.Metadata.Properties
+            ?? throw new NodeConfigException(layout.UnformattedError(layout.Metadata));
+        using NodeStorage held = NodeStorage.Lock(storage, config);
+        try
+        {
+            CheckSource(storage, from, properties);
+            QuorumRecovery recovery = new(
+                NodeOptionsFactory.Raft(config, properties), storage, held.MetadataDirectory, TimeProvider.System);
+            RecoveryPlan plan = await recovery.PlanAsync(from);
+            if (executes)
+            {
+                CheckNode(config, plan);
+                await recovery.ExecuteAsync(plan);
+            }
+
+            return plan;
+        }
+        catch (Exception error) when (error is InvalidDataException or FormatException)
+        {
+            throw new NodeConfigException(error.Message, error);
+        }
+    }
+
+    private static void CheckSource(IStorage storage, string? from, MetaProperties own)
+    {
+        if (from is null)
+        {
+            return;
+        }
+
+        if (!storage.FileExists($"{from}/quorum-state"))
+        {
+            throw new NodeConfigException($"{from} is no metadata log. --from takes a folder __cluster_metadata-0.");
+        }
+
+        // The log does not name its cluster. Only the directory around it does, if that was copied too.
+        if (Path.GetDirectoryName(from) is { } parent && MetaProperties.Read(storage, parent) is { } other
+            && other.ClusterId != own.ClusterId)
+        {
+            throw new NodeConfigException($"{from} belongs to cluster {other.ClusterId}, but this node to cluster "
+                + $"{own.ClusterId}. Format this node with the id of the cluster that you recover.");
+        }
+    }
+
+    private static void CheckNode(NodeConfig config, RecoveryPlan plan)
+    {
+        if (!config.IsController)
+        {
+            throw new NodeConfigException($"Node {config.NodeId} is no controller. Copy {plan.Source} to a "
+                + "controller, and run the command there with --from.");
+        }
+
+        if (!plan.IsDynamic && config.Voters.Count == 0)
+        {
+            throw new NodeConfigException(
+                $"{plan.Source} belongs to a quorum with static voters. Set controller.quorum.voters.");
+        }
+    }
+}

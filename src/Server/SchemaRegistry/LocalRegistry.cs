@@ -1,0 +1,53 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Registry;
+using KRaftSharp.Registry.Rules;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.SchemaRegistry;
+
+/// <summary>The schema registry of this node. Nothing is loaded before its first use.</summary>
+internal sealed class LocalRegistry(KafkaNode node, ITransport transport, TimeProvider time, ILogger logger)
+    : IDisposable
+{
+    private readonly Lock _lock = new();
+    private IDisposable? _log;
+    private bool _hasWarned;
+    private volatile bool _hasJoined;
+
+    public RegistryNode Api
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return field ??= Create();
+            }
+        }
+    }
+
+    public void OnJoined() => _hasJoined = true;
+
+    public void Dispose() => _log?.Dispose();
+
+    private RegistryNode Create()
+    {
+        SchemaTopicLog log = new(node, transport, () => _hasJoined);
+        _log = log;
+        RegistryOptions options = new(node.ClusterId)
+        {
+            DefaultLevel = node.Config.GetString(OwnConfigs.RegistryLevel)!.ToUpperInvariant(),
+            KeepsRuleSets = node.Config.GetBool(OwnConfigs.RegistryRuleSets),
+            OnRuleSetDropped = () =>
+            {
+                if (!Interlocked.Exchange(ref _hasWarned, true))
+                {
+                    RegistryLogMessages.RuleSetDropped(logger);
+                }
+            },
+        };
+        return new RegistryNode(
+            log, options, time, (offset, reason) => RegistryLogMessages.Skipped(logger, offset, reason));
+    }
+}

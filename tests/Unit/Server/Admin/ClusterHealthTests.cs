@@ -1,0 +1,123 @@
+using System.Text;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Metrics;
+using KRaftSharp.Tests.Unit.Broker;
+
+namespace KRaftSharp.Tests.Unit.Server.Admin;
+
+/// <summary>Health and its metrics on a cluster with min.insync.replicas=2.</summary>
+public sealed class ClusterHealthTests
+{
+    private readonly ManualCluster _cluster = new("min.insync.replicas=2", "log.dirs=/a,/b");
+
+    private MetadataImage Image => _cluster.Nodes[1].Image;
+
+    private EffectiveConfigs Configs => new(_cluster.Nodes[1].Config.Properties, 1);
+
+    [Fact]
+    public void Health_TopicWithOneReplica_IsGreen()
+    {
+        _cluster.WithOrders(replicas: 1);
+
+        Assert.Empty(Reasons());
+        Assert.Contains("kafka_server_replicamanager_underminisrpartitioncount 0", Metrics());
+        Assert.Contains("""kafka_cluster_partition_atminisr{topic="orders",partition="0"} 1""", Metrics());
+    }
+
+    [Fact]
+    public void Health_OneOfTwoReplicasIsFenced_IsUnderMinIsr()
+    {
+        _cluster.WithOrders(replicas: 2).Fence(2);
+
+        Assert.Contains(Reasons(), reason => reason is { Code: "under-min-isr", Status: HealthStatus.Red });
+        Assert.Contains("kafka_server_replicamanager_underminisrpartitioncount 1", Metrics());
+        Assert.Contains("kafka_server_replicamanager_underreplicatedpartitions 1", Metrics());
+        Assert.Contains("""kafka_cluster_partition_underminisr{topic="orders",partition="0"} 1""", Metrics());
+    }
+
+    [Fact]
+    public void Metrics_ReassignmentAddsAReplica_IsNotUnderReplicated()
+    {
+        _cluster.WithOrders(replicas: 2).Connect().Produce();
+        _cluster.PauseReplication(3);
+        _cluster.Call<AlterPartitionReassignmentsResponse>(new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = Orders.Name, Partitions = [new() { Replicas = [1, 2, 3] }] }],
+        });
+        _cluster.AdvanceUntil(() => Image.Topics.Partition(Orders.Name, 0)!.IsReassigning);
+
+        Assert.Contains("kafka_server_replicamanager_underreplicatedpartitions 0", Metrics());
+    }
+
+    [Fact]
+    public void FailedDisk_ItsReplicas_AreOfflineInMetricsHealthAndMetadata()
+    {
+        _cluster.WithOrders(partitions: 2);
+        int lost = _cluster.Log(1).Directory.StartsWith("/b", StringComparison.Ordinal) ? 0 : 1;
+        _cluster.Connect().Produce(partition: lost);
+        _cluster.Disks[1].DeleteDirectory("/b"); // The next checkpoint fails.
+        _cluster.AdvanceUntil(() => Reasons().Count > 0);
+
+        Assert.Contains("kafka_server_replicamanager_offlinereplicacount 1", Metrics());
+        Assert.Contains("kafka_server_replicamanager_partitioncount 2", Metrics());
+        Assert.Contains("kafka_log_logmanager_offlinelogdirectorycount 1", Metrics());
+        Assert.Equal([$"orders-{lost} on broker 1"], Reasons().Single(one => one.Code == "offline-replicas").Examples);
+        var partitions = _cluster.Call<MetadataResponse>(new MetadataRequest { Topics = null }).Topics[0].Partitions;
+        Assert.Equal([1], partitions[lost].OfflineReplicas);
+        Assert.Empty(partitions[1 - lost].OfflineReplicas);
+    }
+
+    [Fact]
+    public void FailedDisk_IdleAndLeavingAnEmptyMountPoint_IsDetected()
+    {
+        _cluster.WithOrders(partitions: 2).Advance(6000);
+
+        _cluster.Disks[1].DeleteDirectory("/b");
+        _cluster.Disks[1].CreateDirectory("/b");
+        _cluster.Advance(6000);
+
+        Assert.Contains("kafka_log_logmanager_offlinelogdirectorycount 1", Metrics());
+        Assert.Contains("kafka_server_replicamanager_offlinereplicacount 1", Metrics());
+    }
+
+    [Theory]
+    [InlineData(1, "leaderless orders-0")]
+    [InlineData(2, "under-min-isr orders-0")]
+    [InlineData(3, null)]
+    public void SafeToRestart_ByReplicationFactor_NamesWhatWouldFail(int replicas, string? expected)
+    {
+        _cluster.WithOrders(replicas: replicas);
+
+        var reasons = ClusterHealth.CheckRestart(Image, Configs, broker: 1);
+
+        Assert.Equal(expected, reasons.Select(reason => $"{reason.Code} {reason.Examples[0]}").SingleOrDefault());
+        Assert.All(reasons, reason => Assert.StartsWith("1 partition would ", reason.Message));
+    }
+
+    [Theory]
+    [InlineData(true, 0, 100, 100)]
+    [InlineData(true, 5000, 0, 100)]
+    [InlineData(false, 0, 100, 5000)]
+    [InlineData(false, 0)]
+    public void SafeToRestart_FirstVoter_NeedsAMajorityOfLiveOthers(bool isSafe, params int[] lagsMs)
+    {
+        QuorumData quorum = new(
+            0, 1, 0, [.. lagsMs.Select((lag, id) => new QuorumReplicaData(id, "", 0, 0, 9000 - lag, 9000 - lag))], []);
+
+        Assert.Equal(isSafe, ClusterHealth.CheckVoterRestart(quorum, ClusterImage.Empty, 0, 2000).Count == 0);
+    }
+
+    private IReadOnlyList<HealthReason> Reasons() =>
+        ClusterHealth.Reasons(Image, PartitionCensus.Of(Image, Configs));
+
+    private string[] Metrics()
+    {
+        PrometheusText text = new();
+        new PartitionMetrics(_cluster.Nodes[1], Configs).Write(text);
+        return Encoding.UTF8.GetString(text.Bytes.Span).Split('\n');
+    }
+}

@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text;
+using KRaftSharp.Server.Admin.Search.Matching;
+
+namespace KRaftSharp.Tests.Unit.Server.Admin.Search;
+
+public sealed class JsonConditionTests
+{
+    private const string Order = """
+        {"skip":{"id":5,"a":[{}]},"id":9007199254740993,"total":100.50,"customer":{"id":17,"name":"Zo\u00eb A"},
+         "items":[{"sku":"a","n":{"x":1}},7,[1],{"sku":"b"}],"a.b":true,"long":"42","none":null}
+        """;
+
+    [Theory]
+    [InlineData(true, "$.customer.id = 17", "customer.id==17.0", "$.total > 100", "$.total = 1.005e2", "$.long < 100")]
+    [InlineData(true, "$.id > 9007199254740992", "$.items[*].sku = b", "$.items[1] >= 7", "$['a.b'] = true", "$.none")]
+    [InlineData(true, "$.customer.name = \"Zoë A\"", "$.customer.name ~ ë", "$.*.id = 17", "$.none != 1")]
+    [InlineData(false, "$.id = 9007199254740992", "$.id = 5", "$.items[0].sku = b", "$.missing != 1", "$.items.sku")]
+    [InlineData(false, "$.customer.id = '17'", "$.customer > 1", "$.items[*].n = 1", "$.total <= 100", "$[0]")]
+    public void IsMatch_Conditions_FollowTheDocument(bool expected, params string[] conditions) => Assert.All(
+        conditions, text => Assert.Equal(expected, new JsonCondition(text).IsMatch(Encoding.UTF8.GetBytes(Order))));
+
+    [Theory]
+    [InlineData("$.a =", "a value is missing")]
+    [InlineData("$..a", "a field name is missing")]
+    [InlineData("$.a[1", "closing ]")]
+    [InlineData("$.a = 'x", "closing quote")]
+    [InlineData("$.a = 1 and $.b = 2", "each condition separately")]
+    [InlineData("$.a is 1", "expected one of")]
+    public void Parse_Malformed_NamesTheCause(string text, string cause) =>
+        Assert.Contains(cause, Assert.Throws<FormatException>(() => new JsonCondition(text)).Message);
+
+    [Fact]
+    public void ParseAndMatch_RandomInput_ThrowOnlyFormatErrorsWhileParsing()
+    {
+        Random random = new(1);
+        string[] parts =
+            ["$", ".", "[", "]", "*", "\"", "'", "\\", "\\ud800", "=", ">", " ", "1", "e", "-", ".*", "id"];
+        for (int i = 0; i < 5000; i++)
+        {
+            JsonCondition condition = new("$.*.* ~ q");
+            string text = string.Concat(random.GetItems(parts, random.Next(7)));
+            Assert.True(Record.Exception(() => condition = new(text)) is null or FormatException, text);
+            byte[] json = Encoding.UTF8.GetBytes(Order);
+            json[random.Next(json.Length)] = (byte)random.Next(256);
+            condition.IsMatch(json);
+        }
+    }
+
+    [Fact]
+    public void JsonNumber_RandomPairs_CompareAsDecimals()
+    {
+        Random random = new(2);
+        for (int i = 0; i < 20_000; i++)
+        {
+            (string a, string b) = (Next(), Next());
+            int order = new JsonNumber(Encoding.UTF8.GetBytes(a)).CompareTo(new(Encoding.UTF8.GetBytes(b)));
+            Assert.True(Math.Sign(order) == Parse(a).CompareTo(Parse(b)), $"{a} {b}");
+        }
+
+        string Next() =>
+            Pick("", "-") + Pick("0", "1", "10", "101") + Pick("", ".0", ".01", ".10") + Pick("", "e1", "E-2");
+        string Pick(params string[] choices) => choices[random.Next(choices.Length)];
+        static decimal Parse(string text) => decimal.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture);
+    }
+}

@@ -58,7 +58,7 @@ internal static class AdminRoutes
             .. ConsoleRoutes.Routes,
         ];
         Lazy<byte[]> document = new(() => OpenApiDocument.Of(routes.Where(route => !IsUnlisted(route))));
-        routes.Add(new AdminRoute("GET", "/openapi/v1.json", AdminRole.None, "This document.", async call =>
+        routes.Add(new AdminRoute("GET", "/openapi/v1.json", Right.Open, "This document.", async call =>
         {
             call.Http.Response.ContentType = "application/json";
             await call.Http.Response.Body.WriteAsync(document.Value, call.Aborted);

@@ -28,7 +28,7 @@ internal sealed class ConsoleRoutes
             _ => "application/octet-stream",
         };
         Lazy<(byte[] Content, string Tag)> file = new(() => Read(resource));
-        return new AdminRoute("GET", path, AdminRole.None, "A file of the console.", call =>
+        return new AdminRoute("GET", path, Right.Open, "A file of the console.", call =>
             WriteAsync(call.Http, file.Value.Content, file.Value.Tag, type))
         { Media = type };
     }

@@ -51,7 +51,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logg
 
             CheckNode(http.Request);
             AdminCall call = new(http, caller, guard.Options.MaxBodyBytes, _bodies);
-            RouteRights.Check(route, call);
+            route.Right.Check(call);
             using IDisposable scope = caller.Enter();
             http.Response.Headers.CacheControl = "no-store";
             AdminResponse response = await route.Handle(call);

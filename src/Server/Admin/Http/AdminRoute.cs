@@ -6,12 +6,10 @@ namespace KRaftSharp.Server.Admin.Http;
 /// <exception cref="AdminHttpException">The request is rejected.</exception>
 internal delegate ValueTask<AdminResponse> AdminHandler(AdminCall call);
 
-/// <summary>One HTTP route with its handler, required role and OpenAPI description.</summary>
+/// <summary>One HTTP route with its handler, required right and OpenAPI description.</summary>
 /// <param name="Path">The path template, with parameters in braces.</param>
-/// <param name="Role">The minimum role of the caller.</param>
 /// <param name="Summary">A one-line description.</param>
-internal sealed record AdminRoute(
-    string Method, string Path, AdminRole Role, string Summary, AdminHandler Handle)
+internal sealed record AdminRoute(string Method, string Path, Right Right, string Summary, AdminHandler Handle)
 {
     /// <summary>The query parameters.</summary>
     public IReadOnlyList<AdminQuery> Query { get; init; } = [];
@@ -35,8 +33,10 @@ internal sealed record AdminRoute(
     public string[] Methods => Method == "GET" && Media != "text/event-stream" ? ["GET", "HEAD"] : [Method];
 
     /// <summary>The OpenAPI tag that groups the route.</summary>
-    public string Tag => Path.StartsWith("/v3", StringComparison.Ordinal) ? "v3"
-        : Path.StartsWith("/v1", StringComparison.Ordinal) ? "v1" : "node";
+    public string Tag => Path is ['/', 'v', '1' or '3', ..] ? Path[1..3] : "node";
+
+    /// <summary>The minimum role of the caller.</summary>
+    public AdminRole Role => Right.FixedRole ?? (IsChange ? AdminRole.Admin : AdminRole.Reader);
 
     /// <summary>True when the route changes state.</summary>
     public bool IsChange => Method is not "GET";

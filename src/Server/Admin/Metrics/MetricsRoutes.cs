@@ -11,7 +11,7 @@ internal sealed class MetricsRoutes(IReadOnlyList<IMetricsSource> sources)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/metrics", AdminRole.Reader, "This node's metrics in the Prometheus text format.", WriteAsync)
+        new("GET", "/metrics", Right.DescribeCluster, "This node's metrics in the Prometheus text format.", WriteAsync)
         { Media = TextFormat },
     ];
 

@@ -19,7 +19,7 @@ internal static class RegistryExchange
     /// <summary>The registry's API as routes of the admin endpoint, for the console.</summary>
     public static IEnumerable<AdminRoute> Routes(LocalRegistry registry) =>
         from method in (string[])["GET", "POST", "PUT", "DELETE"]
-        select new AdminRoute(method, AdminPattern, AdminRole.Reader, "The schema registry's API.", async call =>
+        select new AdminRoute(method, AdminPattern, Right.OfRegistry, "The schema registry's API.", async call =>
         {
             await RunAsync(call, registry, 2);
             return AdminResponse.Written;

@@ -18,10 +18,10 @@ internal sealed class SearchRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/topics/{topic_name}/search", AdminRole.Reader,
+        new("GET", "/v1/topics/{topic_name}/search", Right.ReadTopic,
             "The matching records of all partitions in time order, with progress, as lines of JSON.",
             Limited(SearchAsync)) { Media = Lines, Query = SearchQuery.Parameters },
-        new("GET", "/v1/topics/{topic_name}/search/round", AdminRole.Reader,
+        new("GET", "/v1/topics/{topic_name}/search/round", Right.ReadTopic,
             "One round of a search in this broker's logs. For calls between nodes.", Limited(RoundAsync))
         {
             Response = SearchJson.Default.ScanResultArray,

@@ -24,7 +24,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/lists/topics", AdminRole.Reader, "A page of topics with size, rate and lag.", TopicsAsync)
+        new("GET", "/v1/lists/topics", Right.PerItem, "A page of topics with size, rate and lag.", TopicsAsync)
         {
             Response = UsageJson.Default.ListPageTopicRow,
             Query =
@@ -34,7 +34,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                 new("unhealthy", "boolean", "Only topics with an offline or under-replicated partition."),
             ],
         },
-        new("GET", "/v1/lists/groups", AdminRole.Reader, "A page of groups with lag, rate and time to catch up.",
+        new("GET", "/v1/lists/groups", Right.PerItem, "A page of groups with lag, rate and time to catch up.",
             GroupsAsync)
         {
             Response = UsageJson.Default.ListPageGroupRow,
@@ -45,7 +45,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                 new("state", "string", "Only groups in this state."),
             ],
         },
-        new("GET", "/v1/node/usage", AdminRole.Reader, "This broker's part of the lists. For calls between nodes.",
+        new("GET", "/v1/node/usage", Right.DescribeCluster, "This broker's part of the lists. For calls between nodes.",
             OwnAsync)
         { Response = UsageJson.Default.NodeUsage },
     ];

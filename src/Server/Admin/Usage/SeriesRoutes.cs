@@ -21,19 +21,19 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/history", AdminRole.Reader, "Each broker's throughput, latency, lag and disks over time.",
+        new("GET", "/v1/history", Right.DescribeCluster, "Each broker's throughput, latency, lag and disks over time.",
             call => CollectAsync(
                 call, "/v1", UsageJson.Default.NodeHistoryDataArray, (end, minutes) => [history.OfNode(end, minutes)],
                 (parts, _) => [.. parts.SelectMany(part => part).OrderBy(node => node.Node)]))
         { Response = UsageJson.Default.NodeHistoryDataArray, Query = Period },
-        new("GET", "/v1/topics/{topic_name}/history", AdminRole.Reader, "A topic's throughput and size over time.",
+        new("GET", "/v1/topics/{topic_name}/history", Right.DescribeTopic, "A topic's throughput and size over time.",
             call => CollectAsync(
                 call, $"/v1/topics/{services.In(call).Topic(services.Image).Name}", UsageJson.Default.HistoryData,
                 (end, minutes) => history.OfTopic(call.Route("topic_name"), end, minutes),
                 (parts, missing) => Combine(parts, missing, (left, right) => left + right, series =>
                     series == "records_in" || call.Caller.MaySeeSizeOf(call.Route("topic_name")))))
         { Response = UsageJson.Default.HistoryData, Query = Period },
-        new("GET", "/v1/groups/{group_id}/history", AdminRole.Reader, "A group's lag and rate over time.",
+        new("GET", "/v1/groups/{group_id}/history", Right.DescribeGroup, "A group's lag and rate over time.",
             GroupAsync)
         { Response = UsageJson.Default.HistoryData, Query = Period },
     ];

@@ -13,9 +13,10 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
 {
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/topics/{topic_name}/sizes", AdminRole.Reader, "The size of each live replica.", SizesAsync)
+        new("GET", "/v1/topics/{topic_name}/sizes", Right.DescribeTopic, "The size of each live replica.", SizesAsync)
         { Response = UsageJson.Default.ReplicaSizeArray },
-        new("DELETE", "/v1/topics/{topic_name}/records", AdminRole.Admin, "Deletes all records of a topic.", EmptyAsync)
+        new("DELETE", "/v1/topics/{topic_name}/records", Right.DeleteRecords, "Deletes all records of a topic.",
+            EmptyAsync)
         { Response = UsageJson.Default.DeletedRecords, Query = [AdminQuery.DryRun] },
     ];
 

@@ -24,24 +24,24 @@ internal sealed class AclRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", Acls, AdminRole.Reader, "The access control entries that match the query.", ListAsync)
+        new("GET", Acls, Right.DescribeCluster, "The access control entries that match the query.", ListAsync)
         {
             Response = AdminJson.Default.V3ListAclData,
             Query = [.. Filter, AdminQuery.PageSize, AdminQuery.PageToken],
         },
-        new("POST", Acls, AdminRole.Admin, "Creates an access control entry.", async call =>
+        new("POST", Acls, Right.AlterCluster, "Creates an access control entry.", async call =>
         {
             AclBody body = await call.ReadAsync(AdminJson.Default.AclBody);
             return await CreateAsync(call, [body]);
         })
         { Body = AdminJson.Default.AclBody, Success = 201, Query = [AdminQuery.DryRun] },
-        new("POST", Acls + ":batch", AdminRole.Admin, "Creates several access control entries.", async call =>
+        new("POST", Acls + ":batch", Right.AlterCluster, "Creates several access control entries.", async call =>
         {
             AclBatchBody body = await call.ReadAsync(AdminJson.Default.AclBatchBody);
             return await CreateAsync(call, body.Data);
         })
         { Body = AdminJson.Default.AclBatchBody, Success = 201, Query = [AdminQuery.DryRun] },
-        new("DELETE", Acls, AdminRole.Admin,
+        new("DELETE", Acls, Right.AlterCluster,
             "Deletes the access control entries that match the query. resource_type, pattern_type, operation and "
             + "permission are required.", DeleteAsync)
         { Response = AdminJson.Default.AclDeletedData, Query = [.. Filter, AdminQuery.DryRun] },

@@ -10,18 +10,18 @@ internal sealed class ClusterRoutes(AdminServices services)
 {
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v3/clusters", AdminRole.Reader, "The cluster, as a list of one.", call => new(
+        new("GET", "/v3/clusters", Right.PerItem, "The cluster, as a list of one.", call => new(
             services.In(call).List("KafkaClusterList", [services.ClusterId], id => id,
                 _ => Cluster(services.In(call)), AdminJson.Default.V3ListClusterData)))
         { Response = AdminJson.Default.V3ListClusterData, Query = [AdminQuery.PageSize, AdminQuery.PageToken] },
-        new("GET", V3Scope.Root, AdminRole.Reader, "The cluster.", call => new(
+        new("GET", V3Scope.Root, Right.PerItem, "The cluster.", call => new(
             AdminResponse.Ok(Cluster(services.Scope(call)), AdminJson.Default.ClusterData)))
         { Response = AdminJson.Default.ClusterData },
-        new("GET", V3Scope.Root + "/brokers", AdminRole.Reader, "The brokers that are registered.", List)
+        new("GET", V3Scope.Root + "/brokers", Right.PerItem, "The brokers that are registered.", List)
         { Response = AdminJson.Default.V3ListBrokerData, Query = [AdminQuery.PageSize, AdminQuery.PageToken] },
-        new("GET", V3Scope.Root + "/brokers/{broker_id}", AdminRole.Reader, "A broker.", Get)
+        new("GET", V3Scope.Root + "/brokers/{broker_id}", Right.PerItem, "A broker.", Get)
         { Response = AdminJson.Default.BrokerData },
-        new("GET", V3Scope.Root + "/brokers/{broker_id}/partition-replicas", AdminRole.Reader,
+        new("GET", V3Scope.Root + "/brokers/{broker_id}/partition-replicas", Right.PerItem,
             "The replicas on a broker.", Replicas)
         { Response = AdminJson.Default.V3ListReplicaData, Query = [AdminQuery.PageSize, AdminQuery.PageToken] },
     ];

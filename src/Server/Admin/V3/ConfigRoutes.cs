@@ -15,30 +15,35 @@ internal sealed class ConfigRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        .. Family("/topics/{topic_name}/configs", "a topic", Topic),
-        .. Family("/brokers/{broker_id}/configs", "a broker", Broker),
-        .. Family("/broker-configs", "all brokers", AllBrokers),
-        new("GET", V3Scope.Root + "/topics/-/configs", AdminRole.Reader, "The configs of all topics.", OfAllTopics)
+        .. Family("/topics/{topic_name}/configs", "a topic", Topic, Right.DescribeTopicConfigs,
+            Right.AlterTopicConfigs),
+        .. Family("/brokers/{broker_id}/configs", "a broker", Broker, Right.DescribeClusterConfigs,
+            Right.AlterClusterConfigs),
+        .. Family("/broker-configs", "all brokers", AllBrokers, Right.DescribeClusterConfigs,
+            Right.AlterClusterConfigs),
+        new("GET", V3Scope.Root + "/topics/-/configs", Right.PerItem, "The configs of all topics.", OfAllTopics)
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
-        new("GET", V3Scope.Root + "/brokers/-/configs", AdminRole.Reader, "The configs of each broker.", OfEachBroker)
+        new("GET", V3Scope.Root + "/brokers/-/configs", Right.DescribeClusterConfigs, "The configs of each broker.",
+            OfEachBroker)
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
     ];
 
-    private AdminRoute[] Family(string path, string owner, Func<AdminCall, Resource> resource) =>
+    private AdminRoute[] Family(
+        string path, string owner, Func<AdminCall, Resource> resource, Right read, Right change) =>
     [
-        new("GET", V3Scope.Root + path, AdminRole.Reader, $"The configs of {owner}.", call => ListAsync(call, resource))
+        new("GET", V3Scope.Root + path, read, $"The configs of {owner}.", call => ListAsync(call, resource))
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
-        new("POST", V3Scope.Root + path + ":alter", AdminRole.Admin, $"Changes configs of {owner} atomically.",
+        new("POST", V3Scope.Root + path + ":alter", change, $"Changes configs of {owner} atomically.",
             call => AlterAsync(call, resource))
         { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [AdminQuery.DryRun] },
-        new("GET", V3Scope.Root + path + "/{name}", AdminRole.Reader, $"A config of {owner}.",
+        new("GET", V3Scope.Root + path + "/{name}", read, $"A config of {owner}.",
             call => GetAsync(call, resource))
         { Response = AdminJson.Default.ConfigData },
-        new("PUT", V3Scope.Root + path + "/{name}", AdminRole.Admin, $"Sets a config of {owner}.",
+        new("PUT", V3Scope.Root + path + "/{name}", change, $"Sets a config of {owner}.",
             async call => await SetAsync(
                 call, resource, (await call.ReadAsync(AdminJson.Default.UpdateConfigBody)).Value))
         { Body = AdminJson.Default.UpdateConfigBody, Success = 204, Query = [AdminQuery.DryRun] },
-        new("DELETE", V3Scope.Root + path + "/{name}", AdminRole.Admin,
+        new("DELETE", V3Scope.Root + path + "/{name}", change,
             $"Resets a config of {owner} to its default.", call => SetAsync(call, resource, null))
         { Success = 204, Query = [AdminQuery.DryRun] },
     ];

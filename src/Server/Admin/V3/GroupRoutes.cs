@@ -16,26 +16,26 @@ internal sealed class GroupRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", Groups, AdminRole.Reader, "All consumer groups.", ListAsync)
+        new("GET", Groups, Right.PerItem, "All consumer groups.", ListAsync)
         { Response = AdminJson.Default.V3ListConsumerGroupData, Query = Paging },
-        new("GET", One, AdminRole.Reader, "A consumer group.", GetAsync)
+        new("GET", One, Right.DescribeGroup, "A consumer group.", GetAsync)
         { Response = AdminJson.Default.ConsumerGroupData },
-        new("DELETE", One, AdminRole.Admin, "Deletes a group that has no members.", DeleteAsync)
+        new("DELETE", One, Right.DeleteGroup, "Deletes a group that has no members.", DeleteAsync)
         { Success = 204, Query = [AdminQuery.DryRun] },
-        new("GET", One + "/consumers", AdminRole.Reader, "The members of a group.", ConsumersAsync)
+        new("GET", One + "/consumers", Right.DescribeGroup, "The members of a group.", ConsumersAsync)
         { Response = AdminJson.Default.V3ListConsumerData, Query = Paging },
-        new("GET", Consumer, AdminRole.Reader, "A member of a group.", ConsumerAsync)
+        new("GET", Consumer, Right.DescribeGroup, "A member of a group.", ConsumerAsync)
         { Response = AdminJson.Default.ConsumerData },
-        new("GET", Consumer + "/assignments", AdminRole.Reader, "The assignment of a member.", AssignmentsAsync)
+        new("GET", Consumer + "/assignments", Right.DescribeGroup, "The assignment of a member.", AssignmentsAsync)
         { Response = AdminJson.Default.V3ListConsumerAssignmentData, Query = Paging },
-        new("GET", Consumer + "/assignments/{topic_name}/partitions/{partition_id}", AdminRole.Reader,
+        new("GET", Consumer + "/assignments/{topic_name}/partitions/{partition_id}", Right.DescribeGroup,
             "One partition that a member reads.", AssignmentAsync)
         { Response = AdminJson.Default.ConsumerAssignmentData },
-        new("GET", One + "/lag-summary", AdminRole.Reader, "The total and maximum lag of a group.", LagSummaryAsync)
+        new("GET", One + "/lag-summary", Right.DescribeGroup, "The total and maximum lag of a group.", LagSummaryAsync)
         { Response = AdminJson.Default.ConsumerGroupLagSummaryData },
-        new("GET", One + "/lags", AdminRole.Reader, "The lag of a group in each partition.", LagsAsync)
+        new("GET", One + "/lags", Right.DescribeGroup, "The lag of a group in each partition.", LagsAsync)
         { Response = AdminJson.Default.V3ListConsumerLagData, Query = Paging },
-        new("GET", One + "/lags/{topic_name}/partitions/{partition_id}", AdminRole.Reader,
+        new("GET", One + "/lags/{topic_name}/partitions/{partition_id}", Right.DescribeGroup,
             "The lag of a group in one partition.", LagAsync)
         { Response = AdminJson.Default.ConsumerLagData },
     ];

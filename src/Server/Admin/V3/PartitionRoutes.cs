@@ -15,18 +15,19 @@ internal sealed class PartitionRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", Partitions, AdminRole.Reader, "The partitions of a topic.", List)
+        new("GET", Partitions, Right.DescribeTopic, "The partitions of a topic.", List)
         { Response = AdminJson.Default.V3ListPartitionData, Query = Paging },
-        new("GET", One, AdminRole.Reader, "A partition.", Get) { Response = AdminJson.Default.PartitionData },
-        new("GET", One + "/replicas", AdminRole.Reader, "The replicas of a partition.", Replicas)
+        new("GET", One, Right.DescribeTopic, "A partition.", Get) { Response = AdminJson.Default.PartitionData },
+        new("GET", One + "/replicas", Right.DescribeTopic, "The replicas of a partition.", Replicas)
         { Response = AdminJson.Default.V3ListReplicaData, Query = Paging },
-        new("GET", One + "/replicas/{broker_id}", AdminRole.Reader, "A replica.", OneReplica)
+        new("GET", One + "/replicas/{broker_id}", Right.DescribeTopic, "A replica.", OneReplica)
         { Response = AdminJson.Default.ReplicaData },
-        new("GET", One + "/reassignment", AdminRole.Reader, "The reassignment of a partition.", Reassignment)
+        new("GET", One + "/reassignment", Right.DescribeCluster, "The reassignment of a partition.", Reassignment)
         { Response = AdminJson.Default.ReassignmentData },
-        new("GET", Partitions + "/-/reassignment", AdminRole.Reader, "A topic's reassignments.", ReassignmentsOfTopic)
+        new("GET", Partitions + "/-/reassignment", Right.DescribeCluster, "A topic's reassignments.",
+            ReassignmentsOfTopic)
         { Response = AdminJson.Default.V3ListReassignmentData, Query = Paging },
-        new("GET", V3Scope.Root + "/topics/-/partitions/-/reassignment", AdminRole.Reader, "All reassignments.",
+        new("GET", V3Scope.Root + "/topics/-/partitions/-/reassignment", Right.DescribeCluster, "All reassignments.",
             Reassignments)
         { Response = AdminJson.Default.V3ListReassignmentData, Query = Paging },
     ];

@@ -21,14 +21,14 @@ internal sealed class RecordRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("POST", Records, AdminRole.Admin,
+        new("POST", Records, Right.WriteTopic,
             "Produces one record, or a stream of concatenated JSON objects. Returns one result each, in order.",
             StreamAsync)
         {
             Body = AdminJson.Default.ProduceBody, Response = AdminJson.Default.RecordResult,
             Query = [AdminQuery.DryRun],
         },
-        new("POST", Records + ":batch", AdminRole.Admin, "Produces several records, with a separate result for each.",
+        new("POST", Records + ":batch", Right.WriteTopic, "Produces several records, with a separate result for each.",
             BatchAsync)
         {
             Body = AdminJson.Default.ProduceBatchBody, Response = AdminJson.Default.ProduceBatchResult, Success = 207,

@@ -20,21 +20,21 @@ internal sealed class TopicAdminRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", Topics, AdminRole.Reader, "All topics.", List)
+        new("GET", Topics, Right.PerItem, "All topics.", List)
         { Response = AdminJson.Default.V3ListTopicData, Query = [AdminQuery.PageSize, AdminQuery.PageToken] },
-        new("POST", Topics, AdminRole.Admin, "Creates a topic.", Create)
+        new("POST", Topics, Right.PerItem, "Creates a topic.", Create)
         {
             Body = AdminJson.Default.CreateTopicBody, Response = AdminJson.Default.TopicData, Success = 201,
             Query = [AdminQuery.DryRun],
         },
-        new("GET", One, AdminRole.Reader, "A topic.", Get)
+        new("GET", One, Right.DescribeTopic, "A topic.", Get)
         { Response = AdminJson.Default.TopicData, Query = [Operations] },
-        new("PATCH", One, AdminRole.Admin, "Increases the partition count of a topic.", Update)
+        new("PATCH", One, Right.AlterTopic, "Increases the partition count of a topic.", Update)
         {
             Body = AdminJson.Default.UpdateTopicBody, Response = AdminJson.Default.TopicData,
             Query = [AdminQuery.DryRun],
         },
-        new("DELETE", One, AdminRole.Admin, "Deletes a topic.", Delete)
+        new("DELETE", One, Right.DeleteTopic, "Deletes a topic.", Delete)
         { Success = 204, Query = [AdminQuery.DryRun] },
     ];
 

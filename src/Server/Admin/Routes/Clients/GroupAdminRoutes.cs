@@ -13,13 +13,13 @@ internal sealed class GroupAdminRoutes(AdminServices services)
 {
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/groups", AdminRole.Reader, "All groups: classic, consumer, share and streams.", ListAsync)
+        new("GET", "/v1/groups", Right.PerItem, "All groups: classic, consumer, share and streams.", ListAsync)
         { Response = AdminJson.Default.IReadOnlyListGroupSummary },
-        new("GET", "/v1/groups/{group_id}", AdminRole.Reader, "A group: members, assignments, lag.", GetAsync)
+        new("GET", "/v1/groups/{group_id}", Right.DescribeGroup, "A group: members, assignments, lag.", GetAsync)
         { Response = AdminJson.Default.GroupData },
-        new("DELETE", "/v1/groups/{group_id}", AdminRole.Admin, "Deletes a group without members.", DeleteAsync)
+        new("DELETE", "/v1/groups/{group_id}", Right.DeleteGroup, "Deletes a group without members.", DeleteAsync)
         { Success = 204, Query = [AdminQuery.DryRun] },
-        new("POST", "/v1/groups/{group_id}/offsets:reset", AdminRole.Admin,
+        new("POST", "/v1/groups/{group_id}/offsets:reset", Right.ReadGroup,
             "Resets the offsets of a group without members. Returns the old and new offsets.", ResetAsync)
         {
             Body = AdminJson.Default.ResetOffsetsBody, Response = AdminJson.Default.IReadOnlyListOffsetChange,

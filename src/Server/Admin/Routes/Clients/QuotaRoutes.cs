@@ -10,9 +10,10 @@ internal sealed class QuotaRoutes(AdminServices services)
 {
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/quotas", AdminRole.Reader, "The quotas of users, client ids and IP addresses.", ListAsync)
+        new("GET", "/v1/quotas", Right.DescribeClusterConfigs, "The quotas of users, client ids and IP addresses.",
+            ListAsync)
         { Response = SecurityJson.Default.ListQuotaData },
-        new("POST", "/v1/quotas:alter", AdminRole.Admin,
+        new("POST", "/v1/quotas:alter", Right.AlterClusterConfigs,
             "Sets the quotas of an entity. A null name is the default entity; a null value removes the quota.",
             AlterAsync)
         { Body = SecurityJson.Default.QuotaData, Success = 204, Query = [AdminQuery.DryRun] },

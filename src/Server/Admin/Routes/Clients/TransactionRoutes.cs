@@ -14,15 +14,16 @@ internal sealed class TransactionRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/transactions", AdminRole.Reader, "All transactional ids with their states.", ListAsync)
+        new("GET", "/v1/transactions", Right.PerItem, "All transactional ids with their states.", ListAsync)
         { Response = AdminJson.Default.IReadOnlyListTransactionSummary },
-        new("GET", "/v1/transactions/{transactional_id}", AdminRole.Reader, "A transactional id.", async call =>
+        new("GET", "/v1/transactions/{transactional_id}", Right.DescribeTransaction, "A transactional id.",
+            async call =>
             AdminResponse.Ok(await DescribeAsync(call.Route("transactional_id")), AdminJson.Default.TransactionData))
         { Response = AdminJson.Default.TransactionData },
-        new("POST", "/v1/transactions/{transactional_id}:abort", AdminRole.Admin,
+        new("POST", "/v1/transactions/{transactional_id}:abort", Right.WriteTransaction,
             "Fences the producer and aborts its open transaction.", AbortAsync)
         { Success = 204, Query = [AdminQuery.DryRun] },
-        new("GET", "/v1/topics/{topic_name}/partitions/{partition_id}/producers", AdminRole.Reader,
+        new("GET", "/v1/topics/{topic_name}/partitions/{partition_id}/producers", Right.ReadTopic,
             "The active producers of a partition.", ProducersAsync)
         { Response = AdminJson.Default.IReadOnlyListProducerData },
     ];

@@ -11,12 +11,12 @@ internal sealed class ConnectionRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/connections", AdminRole.Reader, "The connections of clients and nodes to every broker.",
+        new("GET", "/v1/connections", Right.DescribeCluster, "The connections of clients and nodes to every broker.",
             async _ => AdminResponse.Ok<IReadOnlyList<NodeConnections>>(
                 await services.Peers.CollectAsync(Own, Local, AdminJson.Default.NodeConnections),
                 AdminJson.Default.IReadOnlyListNodeConnections))
         { Response = AdminJson.Default.IReadOnlyListNodeConnections },
-        new("GET", Own, AdminRole.Reader, "The connections to this node's listeners.",
+        new("GET", Own, Right.DescribeCluster, "The connections to this node's listeners.",
             _ => new(AdminResponse.Ok(Local(), AdminJson.Default.NodeConnections)))
         { Response = AdminJson.Default.NodeConnections },
     ];

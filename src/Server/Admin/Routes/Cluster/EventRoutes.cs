@@ -18,13 +18,13 @@ internal sealed class EventRoutes(AdminServices services, EventHub hub)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/overview", AdminRole.Reader, "An overview of the cluster.", async _ =>
+        new("GET", "/v1/overview", Right.DescribeCluster, "An overview of the cluster.", async _ =>
             AdminResponse.Ok(await hub.TakeAsync(), AdminJson.Default.OverviewData))
         { Response = AdminJson.Default.OverviewData },
-        new("GET", "/v1/node", AdminRole.Reader, "This node's rates and latencies for the last second.", _ =>
+        new("GET", "/v1/node", Right.DescribeCluster, "This node's rates and latencies for the last second.", _ =>
             new(AdminResponse.Ok(services.Sample(), AdminJson.Default.NodeSample)))
         { Response = AdminJson.Default.NodeSample },
-        new("GET", "/v1/events", AdminRole.Reader,
+        new("GET", "/v1/events", Right.DescribeCluster,
             "Server-sent events: sample (the overview, once a second), metadata (records as they are committed), "
             + "leader (the quorum's leader or epoch changed).", StreamAsync)
         { Media = "text/event-stream" },

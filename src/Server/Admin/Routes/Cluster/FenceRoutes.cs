@@ -18,11 +18,11 @@ internal sealed class FenceRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("POST", One + ":fence", AdminRole.Admin,
+        new("POST", One + ":fence", Right.AlterCluster,
             "Fences a live broker until it is unfenced or restarted. Leadership moves; replication continues. "
             + "Rejected if partitions would become unavailable.", FenceAsync)
         { Response = AdminJson.Default.HealthResult, Query = [AdminQuery.DryRun, Force] },
-        new("POST", One + ":unfence", AdminRole.Admin, "Unfences a broker that was fenced by request.",
+        new("POST", One + ":unfence", Right.AlterCluster, "Unfences a broker that was fenced by request.",
             UnfenceAsync)
         { Response = AdminJson.Default.HealthResult, Query = [AdminQuery.DryRun] },
     ];

@@ -15,27 +15,27 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/healthz", AdminRole.None, "Liveness: 200 while the process runs.",
+        new("GET", "/healthz", Right.Open, "Liveness: 200 while the process runs.",
             _ => new(AdminResponse.Ok(HealthResult.Of([]), AdminJson.Default.HealthResult)))
         { Response = AdminJson.Default.HealthResult },
-        new("GET", "/readyz", AdminRole.None,
+        new("GET", "/readyz", Right.Open,
             "Readiness: 200 when this node knows the quorum's leader, has read the metadata, is not fenced, and has"
             + " loaded its coordinators. Otherwise 503 with the reasons.", Ready)
         { Response = AdminJson.Default.HealthResult },
-        new("GET", "/v1/health", AdminRole.Reader, "The health of the cluster, with reasons.",
+        new("GET", "/v1/health", Right.DescribeCluster, "The health of the cluster, with reasons.",
             async _ => AdminResponse.Ok((await hub.TakeAsync()).Health, AdminJson.Default.HealthResult))
         { Response = AdminJson.Default.HealthResult },
-        new("GET", "/v1/invariants", AdminRole.Reader,
+        new("GET", "/v1/invariants", Right.DescribeCluster,
             "Checks the invariants on every node and lists the violations.",
             async _ => AdminResponse.Ok<IReadOnlyList<NodeInvariants>>(
                 await services.Peers.CollectAsync(
                     OwnInvariants, () => InvariantChecks.Of(services.Node), AdminJson.Default.NodeInvariants),
                 AdminJson.Default.IReadOnlyListNodeInvariants))
         { Response = AdminJson.Default.IReadOnlyListNodeInvariants },
-        new("GET", OwnInvariants, AdminRole.Reader, "Checks this node's invariants.", _ => new(AdminResponse.Ok(
+        new("GET", OwnInvariants, Right.DescribeCluster, "Checks this node's invariants.", _ => new(AdminResponse.Ok(
             InvariantChecks.Of(services.Node), AdminJson.Default.NodeInvariants)))
         { Response = AdminJson.Default.NodeInvariants },
-        new("GET", "/v1/brokers/{broker_id}/safe-to-restart", AdminRole.Reader,
+        new("GET", "/v1/brokers/{broker_id}/safe-to-restart", Right.DescribeCluster,
             "Checks that the cluster stays available without this broker. Red lists what would fail.",
             SafeAsync)
         { Response = AdminJson.Default.HealthResult },

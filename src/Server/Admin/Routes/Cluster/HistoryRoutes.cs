@@ -14,7 +14,7 @@ internal sealed class HistoryRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/metadata/records", AdminRole.Reader,
+        new("GET", "/v1/metadata/records", Right.DescribeCluster,
             "Committed metadata records from an offset, or the newest ones. A node keeps the last 20,000 changes in"
             + " memory.",
             Records)
@@ -28,11 +28,11 @@ internal sealed class HistoryRoutes(AdminServices services)
                 new AdminQuery("type", "string", "Only these record types, separated by commas."),
             ],
         },
-        new("GET", "/v1/topics/{topic_name}/story", AdminRole.Reader,
+        new("GET", "/v1/topics/{topic_name}/story", Right.DescribeReplicas,
             "The last 5000 metadata records of a topic: its creation, configs and partitions.", call => new(Respond(
                 call, services.Tail.HistoryOf(services.In(call).Topic(services.Image), MaxRecords))))
         { Response = AdminJson.Default.IReadOnlyListMetadataRecordData },
-        new("GET", "/v1/topics/{topic_name}/partitions/{partition_id}/story", AdminRole.Reader,
+        new("GET", "/v1/topics/{topic_name}/partitions/{partition_id}/story", Right.DescribeReplicas,
             "The history of a partition: creation, elections, ISR and ELR changes, reassignments.", Story)
         { Response = AdminJson.Default.IReadOnlyListMetadataRecordData },
     ];

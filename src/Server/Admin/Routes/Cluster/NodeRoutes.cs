@@ -13,15 +13,17 @@ internal sealed class NodeRoutes(AdminServices services)
 {
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/log-dirs", AdminRole.Reader, "The log directories of every broker with their sizes.", DirsAsync)
+        new("GET", "/v1/log-dirs", Right.DescribeCluster, "The log directories of every broker with their sizes.",
+            DirsAsync)
         { Response = AdminJson.Default.IReadOnlyListLogDirData },
-        new("GET", "/v1/brokers/{broker_id}/loggers", AdminRole.Reader, "The log levels of a broker.", LoggersAsync)
+        new("GET", "/v1/brokers/{broker_id}/loggers", Right.DescribeClusterConfigs, "The log levels of a broker.",
+            LoggersAsync)
         { Response = AdminJson.Default.IReadOnlyListLoggerData },
-        new("PUT", "/v1/brokers/{broker_id}/loggers/{name}", AdminRole.Admin,
+        new("PUT", "/v1/brokers/{broker_id}/loggers/{name}", Right.AlterClusterConfigs,
             "Sets a log level at run time. With a null level, the logger inherits its parent's.",
             SetLoggerAsync)
         { Body = AdminJson.Default.LoggerBody, Success = 204, Query = [AdminQuery.DryRun] },
-        new("GET", "/v1/config-schema", AdminRole.Reader,
+        new("GET", "/v1/config-schema", Right.PerItem,
             "Every config of brokers, topics and groups: type, default, meaning.", _ => new(AdminResponse.Ok(
                 Schema, AdminJson.Default.IReadOnlyListConfigSchemaData)))
         { Response = AdminJson.Default.IReadOnlyListConfigSchemaData },

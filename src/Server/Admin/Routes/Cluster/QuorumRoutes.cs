@@ -14,13 +14,13 @@ internal sealed class QuorumRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/quorum", AdminRole.Reader,
+        new("GET", "/v1/quorum", Right.DescribeCluster,
             "The quorum as its leader sees it: epoch, high watermark, each voter's and observer's lag.",
             async _ => AdminResponse.Ok(await QuorumCalls.DescribeAsync(services.Kafka), AdminJson.Default.QuorumData))
         { Response = AdminJson.Default.QuorumData },
-        new("POST", "/v1/quorum/voters", AdminRole.Admin, "Adds a voter (KIP-853).", AddAsync)
+        new("POST", "/v1/quorum/voters", Right.AlterCluster, "Adds a voter (KIP-853).", AddAsync)
         { Body = AdminJson.Default.AddVoterBody, Success = 204, Query = [AdminQuery.DryRun] },
-        new("DELETE", "/v1/quorum/voters/{voter_id}", AdminRole.Admin, "Removes a voter (KIP-853).", RemoveAsync)
+        new("DELETE", "/v1/quorum/voters/{voter_id}", Right.AlterCluster, "Removes a voter (KIP-853).", RemoveAsync)
         {
             Success = 204,
             Query = [AdminQuery.DryRun, new AdminQuery("directory_id", "string", "The voter's directory id.")],

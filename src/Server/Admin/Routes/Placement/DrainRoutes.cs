@@ -10,7 +10,7 @@ internal sealed class DrainRoutes(AdminServices services)
 {
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("POST", "/v1/brokers/{broker_id}:drain", AdminRole.Admin,
+        new("POST", "/v1/brokers/{broker_id}:drain", Right.AlterCluster,
             "Moves all replicas off a broker, balancing racks and replica counts. /v1/reassignments shows the "
             + "progress. A dry run returns the plan.", DrainAsync)
         { Response = AdminJson.Default.IReadOnlyListDrainMove, Query = [AdminQuery.DryRun] },

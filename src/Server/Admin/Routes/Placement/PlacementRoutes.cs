@@ -15,21 +15,21 @@ internal sealed class PlacementRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("POST", "/v1/elections", AdminRole.Admin,
+        new("POST", "/v1/elections", Right.AlterCluster,
             "Elects leaders: preferred ones, or unclean ones where no in-sync replica is alive.", ElectAsync)
         {
             Body = AdminJson.Default.ElectBody, Response = AdminJson.Default.IReadOnlyListPartitionOpResult,
             Query = DryRun,
         },
-        new("GET", "/v1/reassignments", AdminRole.Reader, "The reassignments in progress.", List)
+        new("GET", "/v1/reassignments", Right.DescribeCluster, "The reassignments in progress.", List)
         { Response = AdminJson.Default.IReadOnlyListReassignmentState },
-        new("POST", "/v1/reassignments", AdminRole.Admin,
+        new("POST", "/v1/reassignments", Right.AlterCluster,
             "Starts reassignments. An entry without replicas cancels the partition's reassignment.", ReassignAsync)
         {
             Body = AdminJson.Default.ReassignBody, Response = AdminJson.Default.IReadOnlyListPartitionOpResult,
             Query = DryRun,
         },
-        new("DELETE", "/v1/brokers/{broker_id}", AdminRole.Admin, "Unregisters a decommissioned broker.",
+        new("DELETE", "/v1/brokers/{broker_id}", Right.AlterCluster, "Unregisters a decommissioned broker.",
             UnregisterAsync)
         { Success = 204, Query = DryRun },
     ];

@@ -14,11 +14,11 @@ internal sealed class ReplicaRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", $"/v1/{Tail}/replicas", AdminRole.Reader,
+        new("GET", $"/v1/{Tail}/replicas", Right.DescribeReplicas,
             "Each replica's log start, high watermark, log end, epochs, role changes and truncations.",
             AllAsync)
         { Response = AdminJson.Default.IReadOnlyListReplicaState },
-        new("GET", $"/v1/node/{Tail}", AdminRole.Reader, "This node's replica of a partition.", call => new(
+        new("GET", $"/v1/node/{Tail}", Right.DescribeReplicas, "This node's replica of a partition.", call => new(
             AdminResponse.Ok(
                 Local(call.Route("topic_name"), call.RouteInt("partition_id"))
                     ?? throw AdminHttpException.NotFound("This node has no replica of this partition"),

@@ -20,15 +20,16 @@ internal sealed class ThrottleRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", Path, AdminRole.Reader, "The reassignment throttles.", Get)
+        new("GET", Path, Right.DescribeClusterConfigs, "The reassignment throttles.", Get)
         { Response = AdminJson.Default.ThrottleData },
-        new("PUT", Path, AdminRole.Admin, "Throttles the reassignments in progress on every broker.", SetAsync)
+        new("PUT", Path, Right.AlterClusterConfigs, "Throttles the reassignments in progress on every broker.",
+            SetAsync)
         {
             Body = AdminJson.Default.ThrottleBody,
             Response = AdminJson.Default.ThrottleData,
             Query = [AdminQuery.DryRun],
         },
-        new("DELETE", Path, AdminRole.Admin, "Removes all reassignment throttles.", ClearAsync)
+        new("DELETE", Path, Right.AlterClusterConfigs, "Removes all reassignment throttles.", ClearAsync)
         { Response = AdminJson.Default.ThrottleData, Query = [AdminQuery.DryRun] },
     ];
 

@@ -21,9 +21,9 @@ internal sealed class BrowseRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/topics", AdminRole.Reader, "All topics, with counts of unhealthy partitions.", Topics)
+        new("GET", "/v1/topics", Right.PerItem, "All topics, with counts of unhealthy partitions.", Topics)
         { Response = AdminJson.Default.IReadOnlyListTopicSummary },
-        new("GET", "/v1/topics/{topic_name}/partitions", AdminRole.Reader,
+        new("GET", "/v1/topics/{topic_name}/partitions", Right.DescribeTopic,
             "Partitions of a topic: leader, epochs, replicas, ISR, ELR, and start and end offsets.",
             PartitionsAsync)
         {
@@ -34,7 +34,7 @@ internal sealed class BrowseRoutes(AdminServices services)
                 new AdminQuery("count", "integer", "The number of partitions (default 100, maximum 1000)."),
             ],
         },
-        new("GET", OnePartition + "/records", AdminRole.Reader, "Records of a partition.", RecordsAsync)
+        new("GET", OnePartition + "/records", Right.ReadTopic, "Records of a partition.", RecordsAsync)
         {
             Response = AdminJson.Default.RecordsData,
             Query =

@@ -16,7 +16,7 @@ internal sealed class DeadLetterRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("POST", "/v1/topics/{topic_name}/dead-letters:replay", AdminRole.Admin,
+        new("POST", "/v1/topics/{topic_name}/dead-letters:replay", Right.ReadTopic,
             "Writes the dead letters that were not replayed yet to their original partitions.", ReplayAsync)
         {
             Response = AdminJson.Default.ReplayResult,

@@ -16,13 +16,13 @@ internal sealed class SessionRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", Path, AdminRole.None, "The caller, its rights on the cluster, and the ways to log in.",
+        new("GET", Path, Right.Open, "The caller, its rights on the cluster, and the ways to log in.",
             async call => Describe(call, await services.Guard.AuthenticateAsync(call.Http)))
         { Response = SecurityJson.Default.SessionData },
-        new("POST", Path, AdminRole.None, "Logs in as a SCRAM or PLAIN user and sets a session cookie.", LogInAsync)
+        new("POST", Path, Right.Open, "Logs in as a SCRAM or PLAIN user and sets a session cookie.", LogInAsync)
         { Body = SecurityJson.Default.LoginBody, Response = SecurityJson.Default.SessionData },
-        new("DELETE", Path, AdminRole.None, "Logs out.", LogOut) { Success = 204 },
-        new("GET", "/v1/acls/check", AdminRole.Reader, "The authorizer's decision for one operation.", Check)
+        new("DELETE", Path, Right.Open, "Logs out.", LogOut) { Success = 204 },
+        new("GET", "/v1/acls/check", Right.DescribeCluster, "The authorizer's decision for one operation.", Check)
         {
             Response = SecurityJson.Default.AclCheckData,
             Query =

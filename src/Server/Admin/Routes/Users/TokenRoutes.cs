@@ -16,20 +16,20 @@ internal sealed class TokenRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/tokens", AdminRole.Reader, "The delegation tokens that the user may see, without secrets.",
+        new("GET", "/v1/tokens", Right.PerItem, "The delegation tokens that the user may see, without secrets.",
             async call => AdminResponse.Ok(await ListAsync(call), SecurityJson.Default.ListTokenData))
         { Response = SecurityJson.Default.ListTokenData },
-        new("POST", "/v1/tokens", AdminRole.Admin, "Creates a delegation token and returns its secret.", CreateAsync)
+        new("POST", "/v1/tokens", Right.PerItem, "Creates a delegation token and returns its secret.", CreateAsync)
         {
             Body = SecurityJson.Default.TokenBody, Response = SecurityJson.Default.TokenData, Success = 201,
             IsBodyOptional = true, Query = [AdminQuery.DryRun],
         },
-        new("POST", One + ":renew", AdminRole.Admin, "Extends the expiry time of a token.", RenewAsync)
+        new("POST", One + ":renew", Right.PerItem, "Extends the expiry time of a token.", RenewAsync)
         {
             Response = SecurityJson.Default.TokenData,
             Query = [AdminQuery.DryRun, new("period_ms", "integer", "The time until expiry (default: the broker's).")],
         },
-        new("DELETE", One, AdminRole.Admin, "Expires a token immediately.", ExpireAsync)
+        new("DELETE", One, Right.PerItem, "Expires a token immediately.", ExpireAsync)
         { Success = 204, Query = [AdminQuery.DryRun] },
     ];
 

@@ -15,12 +15,12 @@ internal sealed class UserRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/users", AdminRole.Reader, "The SCRAM users with their mechanisms.", List)
+        new("GET", "/v1/users", Right.DescribeCluster, "The SCRAM users with their mechanisms.", List)
         { Response = SecurityJson.Default.ListScramUserData },
-        new("PUT", "/v1/users/{name}", AdminRole.Admin,
+        new("PUT", "/v1/users/{name}", Right.AlterCluster,
             "Creates a user or sets its password, by default for both SCRAM mechanisms.", SetAsync)
         { Body = SecurityJson.Default.PasswordBody, Success = 204, Query = [AdminQuery.DryRun] },
-        new("DELETE", "/v1/users/{name}", AdminRole.Admin, "Deletes the credentials of a user. Its ACLs remain.",
+        new("DELETE", "/v1/users/{name}", Right.AlterCluster, "Deletes the credentials of a user. Its ACLs remain.",
             DeleteAsync)
         {
             Success = 204,

@@ -11,7 +11,7 @@ internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response)
     public IReadOnlyList<FollowerStep> Steps => _steps;
 
     /// <summary>The local consumer fetches to wake for new high watermarks.</summary>
-    public WakeList Wakes { get; } = new();
+    public WakeScope Wakes { get; } = WakeList.Open();
 
     /// <summary>Adds a step. Must be called before <see cref="Run"/>.</summary>
     public void Add(FollowerStep step)
@@ -38,7 +38,7 @@ internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response)
     {
         if (Interlocked.Decrement(ref _open) == 0)
         {
-            Wakes.Exit();
+            Wakes.Dispose();
             ended(this);
         }
     }

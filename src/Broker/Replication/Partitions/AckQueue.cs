@@ -23,7 +23,7 @@ internal sealed class AckQueue
     }
 
     /// <summary>Completes all appends up to <paramref name="highWatermark"/>.</summary>
-    public void Release(long highWatermark, ErrorCode result, WakeList wakes)
+    public void Release(long highWatermark, ErrorCode result, WakeScope wakes)
     {
         while (_head < _waiting.Count && _waiting[_head].RequiredOffset <= highWatermark)
         {
@@ -35,7 +35,7 @@ internal sealed class AckQueue
         Compact();
     }
 
-    public void FailAll(ErrorCode error, WakeList wakes) => Release(long.MaxValue, error, wakes);
+    public void FailAll(ErrorCode error, WakeScope wakes) => Release(long.MaxValue, error, wakes);
 
     /// <summary>Removes the appends that have timed out.</summary>
     public void RemoveCompleted()

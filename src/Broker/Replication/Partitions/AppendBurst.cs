@@ -11,26 +11,28 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 /// <remarks>Any thread may enqueue. Collect, write and finish run on the partition's strand.</remarks>
 internal sealed class AppendBurst
 {
-    private readonly List<PartitionAppend> _appends = [];
-    private ConcurrentQueue<PartitionAppend>? _queued; // created lazily: most partitions get no appends
+    private readonly List<Entry> _appends = [];
+    private ConcurrentQueue<Entry>? _queued; // created lazily: most partitions get no appends
     private LogAppendResult[] _results = [];
     private LeaderAppend[] _writes = [];
 
     public bool HasQueued => Volatile.Read(ref _queued) is { IsEmpty: false };
 
-    public void Enqueue(PartitionAppend append)
+    /// <param name="wakes">Disposed when the append is written or rejected.</param>
+    public void Enqueue(PartitionAppend append, WakeScope wakes)
     {
-        ConcurrentQueue<PartitionAppend> queued = Volatile.Read(ref _queued)
-            ?? Interlocked.CompareExchange(ref _queued, new ConcurrentQueue<PartitionAppend>(), null) ?? _queued;
-        queued.Enqueue(append);
+        ConcurrentQueue<Entry> queued = Volatile.Read(ref _queued)
+            ?? Interlocked.CompareExchange(ref _queued, new ConcurrentQueue<Entry>(), null) ?? _queued;
+        queued.Enqueue(new Entry(append, wakes));
     }
 
     /// <summary>Dequeues appends and rejects those that cannot be written. Returns false if none remain.</summary>
     public bool Collect(ReplicationState state, long logEndOffset, PartitionServices services)
     {
         bool mayBeReplaced = services.Lease.MayBeReplaced(state, services.NowMs);
-        while (_queued!.TryDequeue(out PartitionAppend? append))
+        while (_queued!.TryDequeue(out Entry entry))
         {
+            PartitionAppend append = entry.Append;
             ErrorCode error = mayBeReplaced
                 ? ErrorCode.NotLeaderOrFollower
                 : CheckAppend(state, append.Operation.RequiredAcks);
@@ -42,19 +44,19 @@ internal sealed class AppendBurst
 
             if (error == ErrorCode.None && !append.IsCompleted)
             {
-                _appends.Add(append);
+                _appends.Add(entry);
                 continue;
             }
 
-            append.Operation.CompleteAppend(append, error, append.Operation.Wakes);
-            append.Operation.Wakes.Exit();
+            using WakeScope wakes = entry.Wakes;
+            append.Operation.CompleteAppend(append, error, wakes);
         }
 
         return _appends.Count > 0;
     }
 
-    /// <summary>Writes the collected appends. Returns a wake list that the caller must exit.</summary>
-    public WakeList Write(PartitionLog log, int leaderEpoch)
+    /// <summary>Writes the collected appends. Returns a scope that outlasts <see cref="Finish"/>.</summary>
+    public WakeScope Write(PartitionLog log, int leaderEpoch)
     {
         int count = _appends.Count;
         if (_writes.Length < count)
@@ -65,14 +67,12 @@ internal sealed class AppendBurst
 
         for (int i = 0; i < count; i++)
         {
-            _writes[i] = _appends[i].ToLeaderAppend();
+            _writes[i] = _appends[i].Append.ToLeaderAppend();
         }
 
         log.AppendAsLeader(_writes.AsSpan(0, count), leaderEpoch, _results.AsSpan(0, count));
         Array.Clear(_writes, 0, count);
-        WakeList wakes = _appends[^1].Operation.Wakes;
-        wakes.Enter();
-        return wakes;
+        return _appends[^1].Wakes.Share();
     }
 
     /// <summary>Completes the appends, or queues them for the high watermark or for the leader's flush.</summary>
@@ -80,14 +80,15 @@ internal sealed class AppendBurst
     {
         for (int i = 0; i < _appends.Count; i++)
         {
-            PartitionAppend append = _appends[i];
+            using WakeScope wakes = _appends[i].Wakes;
+            PartitionAppend append = _appends[i].Append;
             ProduceOperation operation = append.Operation;
             int bytes = append.ToLeaderAppend().Records.Length;
             append.Appended(_results[i]);
             if (!_results[i].IsSuccess)
             {
                 append.Partition.Traffic.ProduceFailed();
-                operation.CompleteAppend(append, _results[i].Error, operation.Wakes);
+                operation.CompleteAppend(append, _results[i].Error, wakes);
             }
             else if (operation.RequiredAcks == 1 && append.RequiredOffset > state.FlushLimit)
             {
@@ -95,11 +96,11 @@ internal sealed class AppendBurst
             }
             else if (operation.RequiredAcks != -1)
             {
-                operation.CompleteAppend(append, ErrorCode.None, operation.Wakes);
+                operation.CompleteAppend(append, ErrorCode.None, wakes);
             }
             else if (append.RequiredOffset <= state.AcknowledgedEnd)
             {
-                operation.CompleteAppend(append, state.Acknowledgement, operation.Wakes);
+                operation.CompleteAppend(append, state.Acknowledgement, wakes);
             }
             else
             {
@@ -110,8 +111,6 @@ internal sealed class AppendBurst
             {
                 append.Partition.Traffic.Produced(bytes, _results[i].LastOffset - _results[i].BaseOffset + 1);
             }
-
-            operation.Wakes.Exit();
         }
 
         Array.Clear(_results, 0, _appends.Count);
@@ -129,4 +128,6 @@ internal sealed class AppendBurst
 
         return requiredAcks == -1 && state.IsUnderMinIsr ? ErrorCode.NotEnoughReplicas : ErrorCode.None;
     }
+
+    private readonly record struct Entry(PartitionAppend Append, WakeScope Wakes);
 }

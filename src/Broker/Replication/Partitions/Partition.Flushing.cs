@@ -72,11 +72,11 @@ public sealed partial class Partition
 
     private void OnFlushed()
     {
-        var wakes = new WakeList();
         Action<bool>? done = _afterFlush;
         (_isFlushing, _afterFlush) = (false, null);
         if (CanFlush)
         {
+            using WakeScope wakes = WakeList.Open();
             FlushIfDue();
             _leaderAcks?.Release(_state.FlushLimit, ErrorCode.None, wakes);
             if (_state.AdvanceHighWatermark(_services.NowMs))
@@ -86,11 +86,11 @@ public sealed partial class Partition
         }
         else
         {
+            using WakeScope wakes = WakeList.Open();
             FailAppends(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower, wakes);
             OnWritten();
         }
 
-        wakes.Exit();
         done?.Invoke(CanFlush);
         MarkIfFlushed();
     }
@@ -103,7 +103,7 @@ public sealed partial class Partition
         }
     }
 
-    private void FailAppends(ErrorCode error, WakeList wakes)
+    private void FailAppends(ErrorCode error, WakeScope wakes)
     {
         _acks.FailAll(error, wakes);
         _leaderAcks?.FailAll(error, wakes);

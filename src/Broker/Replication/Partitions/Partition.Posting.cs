@@ -14,13 +14,12 @@ public sealed partial class Partition
     /// <summary>Records the progress of a validated follower fetch.</summary>
     internal void Fetched(FollowerUpdate update)
     {
-        Action<object?, object?> run = static (partition, update) =>
-            ((Partition)partition!).OnFetched((FollowerUpdate)update!);
-        if (!_strand.TryRun(run, this, update))
+        if (!_strand.TryRun(
+            static (partition, update) => ((Partition)partition!).OnFetched((FollowerUpdate)update!), this, update))
         {
-            // The strand may be in a write that hangs. The other partitions of the fetch must not wait for it.
-            _strand.Post(run, this, update with { Wakes = new WakeList() });
-            update.Wakes.Exit();
+            _strand.Post(
+                static (partition, update) => ((Partition)partition!).OnFetchedLate((FollowerUpdate)update!),
+                this, update);
         }
     }
 
@@ -36,6 +35,13 @@ public sealed partial class Partition
             _strand.Post(
                 static (partition, step) => ((IFollowerStep)step!).Run(((Partition)partition!)._state), this, step);
         }
+    }
+
+    // The strand was busy, maybe in a write that hangs. The other partitions of the fetch have not waited for it.
+    private void OnFetchedLate(FollowerUpdate update)
+    {
+        using WakeScope wakes = WakeList.Open();
+        OnFetched(update with { Wakes = wakes });
     }
 
     // A method of its own, so that appends do not allocate its closure.

@@ -82,7 +82,7 @@ public sealed partial class Partition
     });
 
     /// <summary>Queues an append; <see cref="WriteQueued"/> writes it.</summary>
-    internal void Enqueue(PartitionAppend append) => _burst.Enqueue(append);
+    internal void Enqueue(PartitionAppend append, WakeScope wakes) => _burst.Enqueue(append, wakes);
 
     /// <summary>Writes everything that is queued, in one write.</summary>
     internal void WriteQueued()
@@ -215,7 +215,7 @@ public sealed partial class Partition
         }
 
         long endBefore = Log.LogEndOffset;
-        WakeList wakes = _burst.Write(Log, _state.LeaderEpoch);
+        using WakeScope wakes = _burst.Write(Log, _state.LeaderEpoch);
         if (Log.LogEndOffset > endBefore)
         {
             OnGrown(wakes);
@@ -223,7 +223,6 @@ public sealed partial class Partition
 
         OnWritten();
         _burst.Finish(_state, _acks, ref _leaderAcks);
-        wakes.Exit();
     }
 
     private void OnAppend(LeaderAppend append, int leaderEpoch, Action<LogAppendResult> appended)
@@ -239,15 +238,14 @@ public sealed partial class Partition
         appended(result);
         if (result.IsSuccess)
         {
-            var wakes = new WakeList();
+            using WakeScope wakes = WakeList.Open();
             OnGrown(wakes);
-            wakes.Exit();
         }
 
         OnWritten();
     }
 
-    private void OnGrown(WakeList wakes)
+    private void OnGrown(WakeScope wakes)
     {
         FlushIfDue();
         if (_state.Appended(Log.LogEndOffset, _services.NowMs))
@@ -266,10 +264,9 @@ public sealed partial class Partition
             return; // As in Kafka, the timeout does not limit the leader's flush.
         }
 
-        var wakes = new WakeList();
+        using WakeScope wakes = WakeList.Open();
         append.Operation.CompleteAppend(append, ErrorCode.RequestTimedOut, wakes);
         _acks.RemoveCompleted();
-        wakes.Exit();
     }
 
     private void OnFetched(FollowerUpdate update)
@@ -285,8 +282,6 @@ public sealed partial class Partition
             SubmitProposal(_state.ProposeExpansion(update.Fetch.ReplicaId));
             CheckLowWatermark();
         }
-
-        update.Wakes.Exit();
     }
 
     private void OnIsrResponse(IsrProposal proposal, IsrChangeResponse response)
@@ -342,12 +337,11 @@ public sealed partial class Partition
 
     private void MoveHighWatermark()
     {
-        var wakes = new WakeList();
+        using WakeScope wakes = WakeList.Open();
         MoveHighWatermark(wakes);
-        wakes.Exit();
     }
 
-    private void MoveHighWatermark(WakeList wakes)
+    private void MoveHighWatermark(WakeScope wakes)
     {
         Log.SetHighWatermark(_state.HighWatermark);
         _followerGates.AddChange(Log);
@@ -372,12 +366,11 @@ public sealed partial class Partition
     /// <summary>Fails or wakes all parked requests after this replica has lost the leadership.</summary>
     private void FailWaiters()
     {
-        var wakes = new WakeList();
+        using WakeScope wakes = WakeList.Open();
         FailAppends(ErrorCode.NotLeaderOrFollower, wakes);
         _deletions.FailAll(ErrorCode.NotLeaderOrFollower);
         HighWatermarkGate.Signal(wakes);
         _followerGates.Signal(wakes);
-        wakes.Exit();
     }
 
     private void Publish()

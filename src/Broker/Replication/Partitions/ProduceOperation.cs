@@ -9,6 +9,7 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
 {
     private readonly TaskCompletionSource _completion = new();
     private readonly List<PartitionAppend> _appends = [];
+    private readonly WakeScope _wakes = WakeList.Open();
     private int _pendingCount = 1;
     private int _done;
 
@@ -16,9 +17,6 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
     public short RequiredAcks => requiredAcks;
 
     public IReadOnlyList<PartitionAppend> Appends => _appends;
-
-    /// <summary>The waiters to wake after all appends are written.</summary>
-    public WakeList Wakes { get; } = new();
 
     public bool IsDone => Volatile.Read(ref _done) != 0;
 
@@ -48,24 +46,22 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
             if (append.Partition is { IsStalled: true, View.IsLeader: false })
             {
                 // The strand would reject it too, but only when the disk is back.
-                CompleteAppend(append, ErrorCode.NotLeaderOrFollower, Wakes);
+                CompleteAppend(append, ErrorCode.NotLeaderOrFollower, _wakes);
                 continue;
             }
 
-            Wakes.Enter();
-            append.Partition.Enqueue(append);
+            append.Partition.Enqueue(append, _wakes.Share());
         }
     }
 
     /// <summary>Writes the queued appends, together with those of other operations.</summary>
     public void Run()
     {
-        foreach (PartitionAppend append in _appends)
+        using (_wakes)
         {
-            append.Partition.WriteQueued();
+            _appends.ForEach(static append => append.Partition.WriteQueued());
         }
 
-        Wakes.Exit();
         if (Interlocked.Decrement(ref _pendingCount) == 0)
         {
             Wake();
@@ -73,7 +69,7 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
     }
 
     /// <summary>Completes one append. After the last one, adds this operation to <paramref name="wakes"/>.</summary>
-    public void CompleteAppend(PartitionAppend append, ErrorCode error, WakeList wakes)
+    public void CompleteAppend(PartitionAppend append, ErrorCode error, WakeScope wakes)
     {
         if (error == ErrorCode.None && requiredAcks != -1 && append.Partition.HasResigned)
         {

@@ -20,7 +20,7 @@ internal static class FollowerReports
         }
 
         long lagTimeMaxMs = services.Options.ReplicaLagTimeMaxMs;
-        var wakes = new WakeList();
+        using WakeScope wakes = WakeList.Open();
         foreach (FetchEntry entry in entries)
         {
             if (entry.Partition is not { View: var view } partition)
@@ -44,14 +44,11 @@ internal static class FollowerReports
             entry.LastReport = (view, nowMs);
             if (PartitionReader.Check(entry, fetch, view, out var diverging) == ErrorCode.None && diverging is null)
             {
-                wakes.Enter();
                 var progress = new FollowerFetch(
                     fetch.ReplicaId, fetch.ReplicaEpoch, entry.FetchOffset, entry.LogStartOffset, nowMs);
                 partition.Fetched(new FollowerUpdate(view.LeaderEpoch, progress, wakes));
             }
         }
-
-        wakes.Exit();
     }
 
     private static ReplicaProgress? FollowerOf(ReplicaView view, int id) =>

@@ -13,7 +13,7 @@ internal static class FollowerGates
         }
     }
 
-    public static void Signal(this FollowerGate[] gates, WakeList wakes)
+    public static void Signal(this FollowerGate[] gates, WakeScope wakes)
     {
         foreach (FollowerGate gate in gates)
         {

@@ -36,7 +36,7 @@ internal class WaitGate
     }
 
     /// <summary>Moves all parked waiters to the wake list after the offset has advanced.</summary>
-    public void Signal(WakeList wakes)
+    public void Signal(WakeScope wakes)
     {
         Interlocked.Increment(ref _version);
         if (IsEmpty)

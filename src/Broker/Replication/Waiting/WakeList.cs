@@ -2,15 +2,19 @@ namespace KRaftSharp.Broker.Replication.Waiting;
 
 /// <summary>Defers wake-ups until an operation on several partitions is complete. A woken fetch then returns all of
 /// those partitions instead of only the first.</summary>
-/// <remarks>Reference-counted: the count starts at one, <see cref="Enter"/> adds one and <see cref="Exit"/> removes
-/// one. Thread-safe.</remarks>
+/// <remarks>Only a <see cref="WakeScope"/> refers to a list. Thread-safe.</remarks>
 internal sealed class WakeList
 {
     private Entry? _top;
-    private int _open = 1;
+    private int _scopes = 1;
 
-    /// <summary>Begins another part of the operation. The count must still be positive.</summary>
-    public void Enter() => Interlocked.Increment(ref _open);
+    public static WakeScope Open() => new(new WakeList());
+
+    public WakeScope OpenAnother()
+    {
+        Interlocked.Increment(ref _scopes);
+        return new WakeScope(this);
+    }
 
     public void Add(IWaiter waiter)
     {
@@ -24,10 +28,10 @@ internal sealed class WakeList
         while (Interlocked.CompareExchange(ref _top, entry, top) != top);
     }
 
-    /// <summary>Ends one part. The last call wakes all waiters in the order in which they were added.</summary>
-    public void Exit()
+    /// <summary>Ends one scope. The last call wakes all waiters in the order in which they were added.</summary>
+    public void Close()
     {
-        if (Interlocked.Decrement(ref _open) != 0)
+        if (Interlocked.Decrement(ref _scopes) != 0)
         {
             return;
         }

@@ -11,8 +11,8 @@ public sealed class KafkaResponsesTests(OneNode node) : IClassFixture<OneNode>
     private const int CasesAtATime = 32;
 
     /// <summary>The conversations recorded by record.py.</summary>
-    private static readonly IReadOnlyList<RecordedCase> Recorded =
-        RecordedCase.ReadAll(Repository.PathOf("tests", "Interop", "Answers", "kafka-4.4.0.gz"));
+    private static readonly IReadOnlyList<KafkaCase> Recorded =
+        KafkaCase.ReadAll(Repository.PathOf("tests", "Interop", "Answers", "kafka-4.4.0.gz"));
 
     [Fact]
     public async Task Recorded_EveryResponse_IsKafkas()

@@ -7,7 +7,6 @@ using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
-using KRaftSharp.Tests.Unit.Architecture;
 
 namespace KRaftSharp.Tests.Interop;
 

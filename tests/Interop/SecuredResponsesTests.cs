@@ -21,8 +21,8 @@ public sealed class SecuredResponsesTests(SecuredResponsesTests.SecuredNode node
     private static readonly string Stores = Repository.PathOf("tests", "Interop", "Answers", "Stores");
 
     /// <summary>The conversations recorded by record_secure.py.</summary>
-    private static readonly IReadOnlyList<RecordedCase> Recorded =
-        RecordedCase.ReadAll(Repository.PathOf("tests", "Interop", "Answers", "kafka-4.4.0-secure.gz"));
+    private static readonly IReadOnlyList<KafkaCase> Recorded =
+        KafkaCase.ReadAll(Repository.PathOf("tests", "Interop", "Answers", "kafka-4.4.0-secure.gz"));
 
     private static readonly byte[][] Passwords =
     [
@@ -39,8 +39,8 @@ public sealed class SecuredResponsesTests(SecuredResponsesTests.SecuredNode node
         Identities ids = await ReplayStart.WaitAsync(node.Listener('3'), "admin");
 
         // The right to be idempotent follows from WRITE on any topic, which other cases give to all users.
-        RecordedCase[] alone = [Recorded[0], Recorded.Single(recorded => recorded.Name == "produce-idempotent")];
-        foreach (RecordedCase recorded in alone)
+        KafkaCase[] alone = [Recorded[0], Recorded.Single(recorded => recorded.Name == "produce-idempotent")];
+        foreach (KafkaCase recorded in alone)
         {
             Assert.Null(await ReplayAsync(recorded, ids));
         }
@@ -67,7 +67,7 @@ public sealed class SecuredResponsesTests(SecuredResponsesTests.SecuredNode node
     }
 
     // A busy machine can miss the end of a session of four seconds. These cases change nothing, so they can repeat.
-    private static bool HasShortSessions(RecordedCase recorded) =>
+    private static bool HasShortSessions(KafkaCase recorded) =>
         recorded.Name.StartsWith("login-again", StringComparison.Ordinal);
 
     private static X509Certificate2 Load(string store) =>
@@ -83,7 +83,7 @@ public sealed class SecuredResponsesTests(SecuredResponsesTests.SecuredNode node
             words is [_, _, var store] ? SslStreamCertificateContext.Create(Load(store), null, offline: true) : null,
     };
 
-    private async Task<string?> ReplayAsync(RecordedCase recorded, Identities ids)
+    private async Task<string?> ReplayAsync(KafkaCase recorded, Identities ids)
     {
         using ReplayConnection admin = await ReplayStart.OpenAsync(node.Listener('3'), "admin");
         byte[] sent = [.. recorded.Events.Where(one => one.Kind == RecordedEvent.Request).SelectMany(one => one.Frame)];

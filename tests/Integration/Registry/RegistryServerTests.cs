@@ -8,7 +8,6 @@ using KRaftSharp.Client.Security;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
-using KRaftSharp.Tests.Unit.Registry;
 using static KRaftSharp.Tests.Integration.Registry.RegistryFixture;
 
 namespace KRaftSharp.Tests.Integration.Registry;

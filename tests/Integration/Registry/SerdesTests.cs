@@ -10,7 +10,6 @@ using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Testing;
-using KRaftSharp.Tests.Unit.Registry;
 using static KRaftSharp.Tests.Integration.Registry.RegistryFixture;
 
 namespace KRaftSharp.Tests.Integration.Registry;

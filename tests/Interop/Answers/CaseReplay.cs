@@ -9,7 +9,7 @@ namespace KRaftSharp.Tests.Interop.Answers;
 
 /// <summary>Replays a recorded conversation against a KRaftSharp broker.</summary>
 /// <param name="ids">The initial id mapping.</param>
-internal sealed class CaseReplay(RecordedCase recorded, IPEndPoint broker, Identities ids) : IDisposable
+internal sealed class CaseReplay(KafkaCase recorded, IPEndPoint broker, Identities ids) : IDisposable
 {
     private const int LongestPauseMs = 3000;
     private const sbyte BrokerResource = 4;

@@ -1,5 +1,4 @@
 using KRaftSharp.Tests.Interop.Cluster;
-using KRaftSharp.Tests.Unit.Architecture;
 
 namespace KRaftSharp.Tests.Interop.Docs;
 

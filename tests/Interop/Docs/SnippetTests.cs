@@ -1,7 +1,5 @@
 using System.Reflection;
 using KRaftSharp.Testing;
-using KRaftSharp.Tests.Interop.Cluster;
-using KRaftSharp.Tests.Unit.Architecture;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using KRaftSharp.Tests.Interop.Cluster;
 
 namespace KRaftSharp.Tests.Interop.Monitoring;
 

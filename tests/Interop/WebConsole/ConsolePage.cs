@@ -1,5 +1,4 @@
 using Deque.AxeCore.Commons;
-using KRaftSharp.Tests.Interop.Cluster;
 using Microsoft.Playwright;
 
 namespace KRaftSharp.Tests.Interop.WebConsole;

@@ -5,7 +5,6 @@ using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
-using KRaftSharp.Tests.Unit.Quorum.Controller;
 
 namespace KRaftSharp.Tests.Property.Controller;
 

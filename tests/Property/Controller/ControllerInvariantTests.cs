@@ -1,7 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
 using FsCheck.Xunit;
-using KRaftSharp.Tests.Unit.Quorum.Controller;
 
 namespace KRaftSharp.Tests.Property.Controller;
 

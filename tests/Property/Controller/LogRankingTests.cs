@@ -1,7 +1,6 @@
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
-using KRaftSharp.Tests.Property.Generation;
 
 namespace KRaftSharp.Tests.Property.Controller;
 

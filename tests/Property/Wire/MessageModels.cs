@@ -22,14 +22,5 @@ internal static class MessageModels
     public static IMessage New(MessageModel model) => (IMessage)Activator.CreateInstance(
         typeof(ProduceRequest).Assembly.GetType($"{typeof(ProduceRequest).Namespace}.{model.Name}", true)!)!;
 
-    private static string SchemaFolder()
-    {
-        string root = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(root, "KRaftSharp.sln")))
-        {
-            root = Path.GetDirectoryName(root) ?? throw new FileNotFoundException("KRaftSharp.sln");
-        }
-
-        return Path.Combine(root, "src", "Protocol", "Schema");
-    }
+    private static string SchemaFolder() => Repository.PathOf("src", "Protocol", "Schema");
 }

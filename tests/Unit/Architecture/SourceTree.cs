@@ -10,7 +10,7 @@ internal static class SourceTree
     private static readonly string[] Folders = ["src", "tests", "benchmarks"];
     private static readonly ConcurrentDictionary<string, CompilationUnitSyntax> Parsed = [];
 
-    public static string Root { get; } = FindRoot();
+    public static string Root => Repository.Root;
 
     /// <summary>Paths relative to the root, with forward slashes, sorted; build outputs left out.</summary>
     public static IReadOnlyList<string> CSharpFiles { get; } =
@@ -28,15 +28,4 @@ internal static class SourceTree
     /// <summary>Each file is parsed once for all tests.</summary>
     public static CompilationUnitSyntax Parse(string relativePath) => Parsed.GetOrAdd(relativePath, static path =>
         CSharpSyntaxTree.ParseText(File.ReadAllText(Path.Combine(Root, path)), path: path).GetCompilationUnitRoot());
-
-    private static string FindRoot()
-    {
-        string? folder = AppContext.BaseDirectory;
-        while (folder is not null && !File.Exists(Path.Combine(folder, "KRaftSharp.sln")))
-        {
-            folder = Path.GetDirectoryName(folder);
-        }
-
-        return folder ?? throw new DirectoryNotFoundException("KRaftSharp.sln is not above the test's binary");
-    }
 }

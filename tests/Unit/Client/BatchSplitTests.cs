@@ -4,7 +4,6 @@ using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Tests.Property.Generation;
 
 namespace KRaftSharp.Tests.Unit.Client;
 

@@ -3,7 +3,6 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Testing;
-using KRaftSharp.Tests.Property.Generation;
 
 namespace KRaftSharp.Tests.Unit.Client;
 

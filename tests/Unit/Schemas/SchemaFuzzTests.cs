@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
-using KRaftSharp.Tests.Property.Generation;
 using KRaftSharp.Tests.Unit.Registry;
 
 namespace KRaftSharp.Tests.Unit.Schemas;

@@ -1,7 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Tests.Property.Generation;
 using KRaftSharp.Tests.Property.Simulation.Faults;
 using KRaftSharp.Tests.Property.Simulation.Runs;
 

@@ -4,7 +4,6 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Tests.Unit.Quorum.Controller;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Quorum.Metadata;

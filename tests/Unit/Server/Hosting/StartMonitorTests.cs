@@ -7,7 +7,6 @@ using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Tests.Unit.Broker.Config;
 using KRaftSharp.Tests.Unit.Client;
-using KRaftSharp.Tests.Unit.Quorum.Controller;
 
 namespace KRaftSharp.Tests.Unit.Server.Hosting;
 

@@ -1,7 +1,7 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Transport;
 
-namespace KRaftSharp.Tests.Unit.Quorum.Controller;
+namespace KRaftSharp.Tests;
 
 /// <summary>Records requests, which the test then completes.</summary>
 internal sealed class FakeTransport : ITransport

@@ -1,6 +1,6 @@
 using KRaftSharp.Quorum.Metadata;
 
-namespace KRaftSharp.Tests.Unit.Quorum.Controller;
+namespace KRaftSharp.Tests;
 
 /// <summary>Records the published images, and checks that each delta leads from one image to the next.</summary>
 internal sealed class ImageRecorder : IMetadataSubscriber

@@ -1,7 +1,7 @@
 using System.Globalization;
 using FsCheck;
 
-namespace KRaftSharp.Tests.Property.Generation;
+namespace KRaftSharp.Tests;
 
 /// <summary>
 /// The seed of all generated values. It is fixed by default, so test runs are repeatable. <c>KRAFTSHARP_SEED=fresh</c>

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using KRaftSharp.Registry.Api;
 
-namespace KRaftSharp.Tests.Unit.Registry;
+namespace KRaftSharp.Tests;
 
 /// <summary>Replays one case whose responses were recorded from Confluent's registry.</summary>
 /// <remarks>In a recording, ~ is a prefix that makes names unique, $id1 is a value that the first response

@@ -6,7 +6,7 @@ using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace KRaftSharp.Tests.Unit.Quorum.Controller;
+namespace KRaftSharp.Tests;
 
 /// <summary>A controller with fake dependencies, and a metadata loader that follows it.</summary>
 internal sealed class ControllerBench

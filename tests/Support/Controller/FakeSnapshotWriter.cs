@@ -2,7 +2,7 @@ using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Raft;
 
-namespace KRaftSharp.Tests.Unit.Quorum.Controller;
+namespace KRaftSharp.Tests;
 
 /// <summary>A snapshot in memory.</summary>
 internal sealed class FakeSnapshotWriter(LogPoint id) : ISnapshotWriter

@@ -3,7 +3,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
 
-namespace KRaftSharp.Tests.Unit.Quorum.Controller;
+namespace KRaftSharp.Tests;
 
 /// <summary>An in-memory quorum of one. The test controls commits and the loss of leadership.</summary>
 internal sealed class FakeQuorum(int nodeId) : IQuorum

@@ -4,13 +4,13 @@ namespace KRaftSharp.Tests.Interop.Answers;
 
 /// <summary>A conversation with Apache Kafka, recorded by record.py.</summary>
 /// <param name="RecordedAtMs">The recording time in Unix milliseconds, the base of its timestamps.</param>
-internal sealed record RecordedCase(string Name, long RecordedAtMs, IReadOnlyList<RecordedEvent> Events)
+internal sealed record KafkaCase(string Name, long RecordedAtMs, IReadOnlyList<RecordedEvent> Events)
 {
-    public static IReadOnlyList<RecordedCase> ReadAll(string path)
+    public static IReadOnlyList<KafkaCase> ReadAll(string path)
     {
         using GZipStream stream = new(File.OpenRead(path), CompressionMode.Decompress);
         using StreamReader reader = new(stream);
-        List<RecordedCase> cases = [];
+        List<KafkaCase> cases = [];
         List<RecordedEvent> events = [];
         while (reader.ReadLine() is { } line)
         {
@@ -18,7 +18,7 @@ internal sealed record RecordedCase(string Name, long RecordedAtMs, IReadOnlyLis
             if (fields[0] == "case")
             {
                 events = [];
-                cases.Add(new RecordedCase(fields[1], long.Parse(fields[2], null), events));
+                cases.Add(new KafkaCase(fields[1], long.Parse(fields[2], null), events));
             }
             else if (events.Count > 0 || fields[0][0] != RecordedEvent.Pause)
             {

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace KRaftSharp.Tests.Unit.Architecture;
+namespace KRaftSharp.Tests;
 
 /// <summary>A page of the docs, with its path from the root of the repository.</summary>
 internal sealed partial record MarkdownPage(string Name, string Text)

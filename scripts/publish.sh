@@ -3,12 +3,14 @@
 # publish.sh COMMAND works on that binary. Each command has a --help.
 #   image   a container image that replaces apache/kafka, in artifacts/image
 #   deb     a Debian package with a systemd unit, in artifacts/deb
-#   order   renews the list of the methods that a node runs, for the layout of the binary
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
-case ${1:-} in [!-]*) dispatch publish "$@" ;; esac
+case ${1:-} in
+  order) echo "publish.sh order is no longer needed: the binary is built without a method order"; exit 0 ;;
+  [!-]*) dispatch publish "$@" ;;
+esac
 rid=
 while [ $# -gt 0 ]; do
   case $1 in
@@ -33,11 +35,8 @@ source_list >"$artifacts/native.new/.sources"
 find_version
 echo "$version $rid" >"$artifacts/native.new/.version"
 cd "$root"
-mkdir -p "$artifacts/aot"
-gzip -dc src/Cli/methods.order.gz >"$artifacts/aot/methods.order"
 retrying "publish" dotnet publish src/Cli/KRaftSharp.Cli.csproj -c Release "${rid_option[@]}" \
   --artifacts-path "$artifacts/aot" -p:NuGetLockFilePath=obj/native.lock.json -p:RunAnalyzers=false "-p:Version=$version" \
-  "-p:IlcOrderFile=$artifacts/aot/methods.order" \
   -p:Native=true -p:StripSymbols=true "${linker[@]}" -o "$artifacts/native.new" || fail "the native build failed"
 [ -x "$artifacts/native.new/kraftsharp" ] || fail "the native build made no binary"
 rm -f "$artifacts/native.new"/*.dbg "$artifacts/native.new"/*.pdb "$artifacts/native.new"/*.xml

@@ -1,0 +1,61 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  linux:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # The tests install their clients by the names of Debian's packages.
+    container:
+      image: debian:12
+      options: --init
+    steps:
+      - name: Install the tools that the image lacks
+        run: apt-get -q update && apt-get -q -y install --no-install-recommends ca-certificates curl git libicu72 procps
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the version of a package counts the commits
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: .ci/run
+        env:
+          CI: 'true'
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: linux
+          path: |
+            artifacts/tests
+            artifacts/console
+
+  desktop:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: dotnet test tests/Unit -c Release
+      - run: dotnet test tests/Integration -c Release
+        if: ${{ !cancelled() }}

@@ -9,8 +9,8 @@ namespace KRaftSharp.Broker.Network.Requests;
 /// may overlap each other; any other request waits for all earlier ones.</summary>
 /// <remarks>
 /// Thread-safe and independent of sockets, so the simulator uses it too. A frame is decoded only when it can start, and
-/// nothing starts while the sink is congested. When a request or the turn so far costs too much for the current thread,
-/// the <see cref="NodeScheduler"/> continues the pipeline in a lane.
+/// nothing starts while the sink is congested. When <see cref="LanePolicy"/> names a lane for a request, the
+/// <see cref="NodeScheduler"/> continues the pipeline there.
 /// </remarks>
 public sealed class RequestPipeline
 {
@@ -25,8 +25,7 @@ public sealed class RequestPipeline
     private ReceivedFrame? _next;
     private volatile PendingRequest? _oldest;
     private Lane? _scheduledLane;
-    private long _turnCost;
-    private bool _lastResponseWasLarge;
+    private Turn _turn;
     private bool _hasInputEnded;
     private int _running;
     private bool _onlyOverlappingRun;
@@ -113,13 +112,14 @@ public sealed class RequestPipeline
             this, request);
     }
 
-    private void Pump() => Pump(Scheduler is null ? Lane.Paced : NodeScheduler.CurrentLane);
+    private void Pump() => Pump(NodeScheduler.CurrentLane);
 
     private void Pump(Lane current)
     {
+        _turn = _turn with { Lane = current };
         SendCompleted();
         _batch.Open();
-        Lane? needed = _scheduledLane is null ? StartRequests(current) : null;
+        Lane? needed = _scheduledLane is null ? StartRequests() : null;
         _batch.Complete();
         if (!_inFlight.TryPeek(out PendingRequest? next) || next.IsDone || next.Context.IsCompleting?.Invoke() != true)
         {
@@ -156,7 +156,7 @@ public sealed class RequestPipeline
     private void OnTurn()
     {
         Lane lane = _scheduledLane!.Value;
-        (_scheduledLane, _turnCost) = (null, 0);
+        (_scheduledLane, _turn) = (null, _turn with { Cost = 0 });
         Pump(lane);
     }
 
@@ -164,7 +164,7 @@ public sealed class RequestPipeline
     private ReceivedFrame? Peek() => _next ??= _incoming.TryDequeue(out ReceivedFrame frame) ? frame : null;
 
     /// <summary>Returns the lane in which the next request has to start; null when none can start now.</summary>
-    private Lane? StartRequests(Lane current)
+    private Lane? StartRequests()
     {
         while (Peek() is { } frame)
         {
@@ -174,19 +174,9 @@ public sealed class RequestPipeline
                 return null;
             }
 
-            if (Scheduler is not null && _turnCost >= RequestCost.TurnBytes)
-            {
-                return key == ApiKey.Produce ? Lane.Pool : Lane.Shared;
-            }
-
-            if (_lastResponseWasLarge && current < Lane.Shared && !RequestCost.CarriesRecords(key))
-            {
-                return Lane.Shared;
-            }
-
             try
             {
-                if (Start(frame, current) is { } needed)
+                if (Start(frame) is { } needed)
                 {
                     return needed;
                 }
@@ -198,7 +188,7 @@ public sealed class RequestPipeline
             }
         }
 
-        _turnCost = 0;
+        _turn = _turn with { Cost = 0 };
         return null;
     }
 
@@ -207,29 +197,22 @@ public sealed class RequestPipeline
 
     /// <summary>Starts a request, or returns the lane that it needs. It is decoded again there, so that a waiting
     /// request holds only its frame.</summary>
-    private Lane? Start(in ReceivedFrame frame, Lane current)
+    private Lane? Start(in ReceivedFrame frame)
     {
-        DecodedRequest decoded = Decode(frame.Bytes, current);
-        if (decoded.IsHeavy)
-        {
-            return current < Lane.Heavy ? Lane.Heavy : Lane.Paced;
-        }
-
-        if (decoded.Body is not { } body)
+        long limit = Scheduler is null ? long.MaxValue : LanePolicy.MaxElementBytes(_turn, Scheduler.CountElements);
+        DecodedRequest decoded = _processor.Decode(Connection, frame.Bytes, limit);
+        if (decoded.Entry is null)
         {
             CloseConnection();
             return null;
         }
 
-        if (current < Lane.Paced && decoded.Bytes > RequestCost.TurnBytes && decoded.Bytes > PacedBytes(frame.Bytes))
+        (Lane? lane, long cost) = Scheduler is null
+            ? default
+            : LanePolicy.For(decoded.Body, decoded.Bytes, decoded.ElementBytes, _turn, Scheduler.CountElements);
+        if (lane is not null)
         {
-            return Lane.Paced;
-        }
-
-        RequestCost cost = RequestCost.Of(body, decoded.Bytes);
-        if (cost.Lane > current)
-        {
-            return cost.Lane;
+            return lane;
         }
 
         RequestContext context = new(
@@ -241,7 +224,7 @@ public sealed class RequestPipeline
             return null;
         }
 
-        PendingRequest request = new(this, context, body, decoded.Entry)
+        PendingRequest request = new(this, context, decoded.Body!, decoded.Entry)
         {
             FrameBytes = frame.Bytes.Length,
             ReceivedAt = frame.ReceivedAt,
@@ -250,10 +233,10 @@ public sealed class RequestPipeline
         _oldest ??= request;
         context.Hold(frame.Owner);
         _next = null;
-        _turnCost += cost.Bytes;
+        _turn = _turn with { Cost = _turn.Cost + cost };
         _onlyOverlappingRun = decoded.Entry.MayOverlap;
         _running++;
-        Scheduler?.OnRequest(current);
+        Scheduler?.OnRequest(_turn.Lane);
         if (request.Start())
         {
             Finish(request);
@@ -262,19 +245,6 @@ public sealed class RequestPipeline
 
         return null;
     }
-
-    private DecodedRequest Decode(ReadOnlyMemory<byte> frame, Lane current)
-    {
-        DecodedRequest decoded = _processor.Decode(
-            Connection, frame, current == Lane.Paced ? long.MaxValue : RequestCost.HeavyBytes);
-        return decoded.IsHeavy && current == Lane.Heavy
-            ? _processor.Decode(Connection, frame, PacedBytes(frame))
-            : decoded;
-    }
-
-    // Copies of the frame are a few large objects, which lengthen no garbage collection.
-    private long PacedBytes(ReadOnlyMemory<byte> frame) => RequestCost.PacedBytes(Scheduler!.CountElements())
-        + RequestProcessor.CopiedBytes(RequestProcessor.KeyOf(frame), frame.Length);
 
     private void Flush()
     {
@@ -315,10 +285,7 @@ public sealed class RequestPipeline
             CloseConnection();
         }
 
-        bool hasRecords = RequestCost.CarriesRecords(request.Entry.Key);
-        long cost = (response?.Frame.Length ?? 0L) * (hasRecords ? 1 : RequestCost.ResponseFactor);
-        _turnCost += cost;
-        _lastResponseWasLarge = !hasRecords && cost >= RequestCost.TurnBytes;
+        _turn = LanePolicy.AfterResponse(_turn, request.Entry.Key, response?.Frame.Length ?? 0);
         _throttle.Extend(request.ThrottleMs);
         context.ReleaseRequest();
         if (response is null)

@@ -41,8 +41,8 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
     internal static long CopiedBytes(short key, int frameBytes) =>
         key is < 0 or (short)ApiKey.Produce ? 0 : (long)frameBytes * CopiesOfFrame;
 
-    /// <param name="laneBytes">The decoded size at which to stop with <see cref="DecodedRequest.IsHeavy"/>.</param>
-    internal DecodedRequest Decode(ConnectionContext connection, ReadOnlyMemory<byte> frame, long laneBytes)
+    /// <param name="maxElementBytes">The memory for elements at which to stop without a body.</param>
+    internal DecodedRequest Decode(ConnectionContext connection, ReadOnlyMemory<byte> frame, long maxElementBytes)
     {
         if (frame.Length < FixedHeaderBytes)
         {
@@ -64,26 +64,26 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         }
 
         long limit = connection.MaxRequestBytes;
-        WireReader reader = new(frame) { MaxDecodedBytes = Math.Min(limit, laneBytes) };
-        reader.TryCount(CopiedBytes(key, frame.Length));
-        if (RequestFrame.TryDecode(ref reader, frame, out RequestHeader header, out IApiMessage? body, out var error))
-        {
-            connection.ClientId = header.ClientId;
-            return new DecodedRequest(entry, header, body, version, reader.DecodedBytes);
-        }
-
-        if (error.Fault != WireErrorKind.TooLarge)
+        long copied = CopiedBytes(key, frame.Length);
+        WireReader reader = new(frame) { MaxDecodedBytes = copied + Math.Min(limit - copied, maxElementBytes) };
+        reader.TryCount(copied);
+        if (!RequestFrame.TryDecode(ref reader, frame, out RequestHeader header, out IApiMessage? body, out var error)
+            && error.Fault != WireErrorKind.TooLarge)
         {
             BrokerLogMessages.FrameMalformed(
                 logger, connection.ClientHost, connection.ListenerName, entry.Key, version, error);
+            return default;
         }
-        else if (reader.DecodedBytes > limit)
+
+        if (reader.DecodedBytes > limit)
         {
             LogOutOfMemory(
                 connection, $"a {entry.Key} request of {frame.Length} bytes needs more than {limit} bytes of memory");
+            return default;
         }
 
-        return new DecodedRequest { IsHeavy = error.Fault == WireErrorKind.TooLarge && reader.DecodedBytes <= limit };
+        connection.ClientId = header.ClientId;
+        return new DecodedRequest(entry, header, body, version, reader.DecodedBytes, reader.DecodedBytes - copied);
     }
 
     internal void LogOutOfMemory(ConnectionContext connection, string reason) => BrokerLogMessages.ClosedForMemory(
@@ -151,7 +151,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
             CorrelationId = BinaryPrimitives.ReadInt32BigEndian(frame.Span[4..]),
         };
         HandlerEntry error = entry with { Handler = new UnsupportedApiVersionsHandler(entry) };
-        return new DecodedRequest(error, header, new ApiVersionsRequest(), Version: 0, Bytes: 0);
+        return new DecodedRequest(error, header, new ApiVersionsRequest(), Version: 0, Bytes: 0, ElementBytes: 0);
     }
 
     private sealed class UnsupportedApiVersionsHandler(HandlerEntry entry) : IRequestHandler

@@ -2,7 +2,7 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>Chooses the threads on which a node works; see docs/internals/threads.md. Thread-safe.</summary>
+/// <summary>Gives threads to the lanes of a node; see docs/internals/threads.md. Thread-safe.</summary>
 /// <param name="start">Runs a callback on another thread.</param>
 /// <param name="pauses">Null for a paced lane that never rests.</param>
 internal sealed class NodeScheduler(
@@ -11,10 +11,13 @@ internal sealed class NodeScheduler(
     private const int MaxLaneThreads = 4;
     private const long HeapBytesPerHeavyThread = 1024 * 1024 * 1024;
 
-    private readonly FairQueue _shared = new(time, start, sharedThreads);
-    private readonly FairQueue _heavy = new(time, start, heavyThreads);
-    private readonly FairQueue _paced = new(time, start, maxThreads: 1, pauses);
     private readonly FairQueue _logins = new(time, start, LoginThreads);
+    private readonly Dictionary<Lane, FairQueue> _queues = new()
+    {
+        [Lane.Shared] = new(time, start, sharedThreads),
+        [Lane.Heavy] = new(time, start, heavyThreads),
+        [Lane.Paced] = new(time, start, maxThreads: 1, pauses),
+    };
 
     /// <summary>Returns the number of topics and partitions in the cluster.</summary>
     public Func<int> CountElements { get; init; } = static () => 0;
@@ -66,7 +69,7 @@ internal sealed class NodeScheduler(
         }
         else
         {
-            (lane == Lane.Shared ? _shared : lane == Lane.Heavy ? _heavy : _paced).Enqueue(connection);
+            _queues[lane].Enqueue(connection);
         }
     }
 }

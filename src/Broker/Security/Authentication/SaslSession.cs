@@ -66,7 +66,7 @@ internal sealed class SaslSession(
 
         DecodedRequest request = key is ApiKey.SaslAuthenticate or ApiKey.SaslHandshake or ApiKey.ApiVersions
             || frame.Length <= MaxOtherRequestBytes
-            ? processor.Decode(connection, frame, RequestCost.HeavyBytes)
+            ? processor.Decode(connection, frame, LanePolicy.HeavyBytes)
             : default;
         if (request.Body is null && _server is not null && frame.Length <= MaxOtherRequestBytes
             && RequestFrame.TryDecode(frame, out var header, out IApiMessage? other, out short version, out _))

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -12,11 +13,11 @@ public sealed class LargeRequestTests
     [InlineData(ApiKey.Fetch)]
     [InlineData(ApiKey.ListOffsets)]
     [InlineData(ApiKey.Metadata)]
-    public void Decode_FrameThatIsHeavyByItsSizeAlone_SucceedsInTheHeavyLane(ApiKey key)
+    public void Decode_FrameThatIsHeavyByItsSizeAlone_IsDecodedAtTheFirstAttempt(ApiKey key)
     {
         NodeListener listener = new ManualCluster().Nodes[1].Listeners[0];
         ConnectionContext connection = new(1, listener.Name, listener.Kind, "127.0.0.1");
-        TaggedFields padding = new() { { 99, new byte[RequestCost.HeavyBytes] } };
+        TaggedFields padding = new() { { 99, new byte[LanePolicy.HeavyBytes] } };
         IApiMessage request = key switch
         {
             ApiKey.Fetch => new FetchRequest { UnknownTags = padding },
@@ -26,7 +27,9 @@ public sealed class LargeRequestTests
         using EncodedFrame encoded = RequestFrame.Encode(request, request.HighestVersion, 1, "test");
         byte[] frame = encoded.ToArray()[sizeof(int)..];
 
-        Assert.True(listener.Processor.Decode(connection, frame, RequestCost.HeavyBytes).IsHeavy);
-        Assert.Equal(key, listener.Processor.Decode(connection, frame, long.MaxValue).Body?.Key);
+        DecodedRequest decoded = listener.Processor.Decode(connection, frame, LanePolicy.HeavyBytes);
+
+        Assert.Equal(key, decoded.Body?.Key);
+        Assert.True(decoded is { Bytes: > LanePolicy.HeavyBytes, ElementBytes: < 1000 });
     }
 }

@@ -97,23 +97,20 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
     [Theory]
     [InlineData("all topics")]
     [InlineData("many names")]
-    [InlineData("wide fetch")]
+    [InlineData("long names")]
     [InlineData("expanding batch")]
-    public void ExpensiveRequest_Received_DoesNotRunOnTheReceivingThread(string kind)
+    public void ExpensiveRequest_Received_MovesToItsLaneInOneStep(string kind)
     {
         Receive(kind switch
         {
             "all topics" => new MetadataRequest { Topics = null },
-            "wide fetch" => new FetchRequest
-            {
-                Topics = [new() { Partitions = [.. Enumerable.Repeat(new FetchRequest.FetchPartition(), 200)] }],
-            },
             "many names" => MetadataOf(names: 30_000),
+            "long names" => MetadataOf(names: 40, length: 30_000),
             _ => ProduceOf(ExpandingBatches.ZstdZeros(200 << 20)),
         });
         Assert.Equal(0, _started);
 
-        RunThreads();
+        Assert.Single(_threads)();
         Assert.Equal(1, _sent);
     }
 
@@ -241,8 +238,10 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
 
     void IResponseSink.CloseConnection() => _isClosed = true;
 
-    private static MetadataRequest MetadataOf(int names) =>
-        new() { Topics = [.. Enumerable.Repeat(new MetadataRequest.MetadataRequestTopic { Name = "t" }, names)] };
+    private static MetadataRequest MetadataOf(int names, int length = 1) => new()
+    {
+        Topics = [.. Enumerable.Repeat(new MetadataRequest.MetadataRequestTopic { Name = new('t', length) }, names)],
+    };
 
     private static ProduceRequest ProduceOf(byte[] batch) =>
         new() { TopicData = [new() { Name = "t", PartitionData = [new() { Records = batch }] }] };

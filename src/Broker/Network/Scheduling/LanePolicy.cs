@@ -1,0 +1,126 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
+
+namespace KRaftSharp.Broker.Network.Scheduling;
+
+/// <summary>Chooses the lane in which a request starts; see docs/internals/threads.md.</summary>
+/// <remarks>Cost is counted in bytes made, not in time: on a busy machine a clock would make a heartbeat look heavy.
+/// </remarks>
+internal static class LanePolicy
+{
+    /// <summary>The cost after which a connection gives up its thread: about a millisecond of work.</summary>
+    public const long TurnBytes = 1024 * 1024;
+
+    /// <summary>The decoded size above which a request belongs in the heavy lane.</summary>
+    public const long HeavyBytes = 4 * TurnBytes;
+
+    private const long NamedElementBytes = WireReader.ElementBytes + 64;
+    private const int BaseBytes = 8 * 1024;
+    private const int HeavyListingBytes = 32 * 1024;
+    private const int WideFetchBytes = 32 * 1024;
+    private const int CostPerResponseByte = 16;
+    private const int OrdinaryCompressionRatio = 32;
+    private const int DecompressedBytesPerCostByte = 16;
+
+    /// <summary>Returns the lane in which a request needs a new turn, or null if it starts now, and its cost.</summary>
+    /// <param name="request">Null if decoding stopped at <see cref="MaxElementBytes"/>.</param>
+    /// <param name="bytes">The decoded size.</param>
+    /// <param name="elementBytes">The part of that size which is small objects.</param>
+    /// <param name="countElements">Counts the topics and partitions, which followers and tools name at once.</param>
+    public static (Lane? Lane, long Cost) For(
+        IApiMessage? request, long bytes, long elementBytes, in Turn turn, Func<int> countElements)
+    {
+        (Lane lane, long cost) = Estimate(request, bytes);
+        if (elementBytes > TurnBytes && elementBytes > countElements() * NamedElementBytes)
+        {
+            lane = Lane.Paced;
+        }
+        else if (request is null || bytes > HeavyBytes)
+        {
+            lane = Lane.Heavy;
+        }
+        else if (lane < Lane.Shared && (turn.IsOver || (turn.HadLargeResponse && !CarriesRecords(request.Key))))
+        {
+            lane = request is ProduceRequest ? Lane.Pool : Lane.Shared;
+        }
+
+        return (lane > turn.Lane || turn.IsOver || request is null ? lane : null, cost);
+    }
+
+    /// <summary>Returns the memory for elements at which decoding stops, because the request must move.</summary>
+    public static long MaxElementBytes(in Turn turn, Func<int> countElements) => turn switch
+    {
+        { Lane: Lane.Paced, IsOver: false } => long.MaxValue,
+        { Lane: Lane.Heavy, IsOver: false } => Math.Max(HeavyBytes, countElements() * NamedElementBytes),
+        _ => HeavyBytes,
+    };
+
+    /// <summary>Adds a response to the turn. Records are only passed on; all other bytes are built.</summary>
+    public static Turn AfterResponse(in Turn turn, ApiKey key, long bytes)
+    {
+        bool hasRecords = CarriesRecords(key);
+        long cost = hasRecords ? bytes : bytes * CostPerResponseByte;
+        return new Turn(turn.Lane, turn.Cost + cost, HadLargeResponse: !hasRecords && cost >= TurnBytes);
+    }
+
+    private static bool CarriesRecords(ApiKey key) => key is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch;
+
+    private static (Lane, long) Estimate(IApiMessage? request, long bytes) => request switch
+    {
+        ProduceRequest produce => ExpandedBytes(produce) switch
+        {
+            > TurnBytes * DecompressedBytesPerCostByte => (Lane.Heavy, TurnBytes),
+            long expanded => (
+                bytes + expanded > TurnBytes ? Lane.Pool : Lane.Inline,
+                bytes + (expanded / DecompressedBytesPerCostByte)),
+        },
+
+        // A lookup by time decompresses stored batches of any size.
+        ListOffsetsRequest list when list.Topics.Exists(static topic => topic.Partitions.Exists(
+            static partition => partition.Timestamp is >= 0 or -3)) => (Lane.Heavy, TurnBytes),
+
+        ListTransactionsRequest { TransactionalIdPattern.Length: > 0 } => (Lane.Heavy, TurnBytes),
+
+        // Each partition can cost a read and a send. Followers never wait behind clients.
+        FetchRequest { ReplicaId: < 0, ReplicaState.ReplicaId: < 0 } when bytes > WideFetchBytes =>
+            (Lane.Shared, BaseBytes + bytes),
+        { } when IsListing(request) => (bytes > HeavyListingBytes ? Lane.Heavy : Lane.Shared, TurnBytes),
+        _ => (bytes > TurnBytes ? Lane.Shared : Lane.Inline, BaseBytes + bytes),
+    };
+
+    /// <summary>True for a request whose cost grows with the state of the node rather than with its own size.</summary>
+    private static bool IsListing(IApiMessage request) => request switch
+    {
+        MetadataRequest metadata => metadata.Topics is null,
+        OffsetFetchRequest offsets => offsets.Topics is null
+            || offsets.Groups.Exists(static group => group.Topics is null),
+        _ => request.Key is ApiKey.DescribeConfigs or ApiKey.ListConfigResources or ApiKey.DescribeLogDirs
+            or ApiKey.DescribeTopicPartitions or ApiKey.ListGroups or ApiKey.DescribeGroups
+            or ApiKey.ConsumerGroupDescribe or ApiKey.ShareGroupDescribe or ApiKey.StreamsGroupDescribe
+            or ApiKey.DescribeShareGroupOffsets or ApiKey.ListTransactions or ApiKey.DescribeTransactions
+            or ApiKey.DescribeProducers or ApiKey.DescribeClientQuotas or ApiKey.DescribeUserScramCredentials
+            or ApiKey.DescribeAcls or ApiKey.PushTelemetry,
+    };
+
+    /// <summary>Sums the decompressed sizes of the batches that are compressed unusually well.</summary>
+    private static long ExpandedBytes(ProduceRequest produce)
+    {
+        long sum = 0;
+        foreach (ProduceRequest.TopicProduceData topic in produce.TopicData)
+        {
+            foreach (ProduceRequest.PartitionProduceData partition in topic.PartitionData)
+            {
+                if (RecordBatchView.TryParse(partition.Records.GetValueOrDefault().Span, out RecordBatchView batch)
+                    && batch.Compression != CompressionCodec.None)
+                {
+                    long size = PayloadSize.Estimate(batch.Compression, batch.Payload);
+                    sum += size / OrdinaryCompressionRatio > batch.SizeInBytes ? size : 0;
+                }
+            }
+        }
+
+        return sum;
+    }
+}

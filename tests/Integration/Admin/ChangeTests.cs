@@ -15,55 +15,55 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
 
     /// <summary>By method and path: the body, the status of a dry run on one node without an authorizer, the query.
     /// </summary>
-    private static readonly Dictionary<string, (string? Body, int[] Status, string Query)> Changes = new()
+    private static readonly Dictionary<string, (string? Body, int Status, string Query)> Changes = new()
     {
-        ["post /v3/clusters/{cluster_id}/topics"] = ("""{"topic_name":"new"}""", [200], ""),
-        ["patch /v3/clusters/{cluster_id}/topics/{topic_name}"] = ("""{"partitions_count":9}""", [200], ""),
-        ["delete /v3/clusters/{cluster_id}/topics/{topic_name}"] = (null, [204], ""),
+        ["post /v3/clusters/{cluster_id}/topics"] = ("""{"topic_name":"new"}""", 200, ""),
+        ["patch /v3/clusters/{cluster_id}/topics/{topic_name}"] = ("""{"partitions_count":9}""", 200, ""),
+        ["delete /v3/clusters/{cluster_id}/topics/{topic_name}"] = (null, 204, ""),
         ["post /v3/clusters/{cluster_id}/topics/{topic_name}/configs:alter"] =
-            ("""{"data":[{"name":"retention.ms","value":"1"}]}""", [204], ""),
-        ["put /v3/clusters/{cluster_id}/topics/{topic_name}/configs/{name}"] = ("""{"value":"1"}""", [204], ""),
-        ["delete /v3/clusters/{cluster_id}/topics/{topic_name}/configs/{name}"] = (null, [204], ""),
+            ("""{"data":[{"name":"retention.ms","value":"1"}]}""", 204, ""),
+        ["put /v3/clusters/{cluster_id}/topics/{topic_name}/configs/{name}"] = ("""{"value":"1"}""", 204, ""),
+        ["delete /v3/clusters/{cluster_id}/topics/{topic_name}/configs/{name}"] = (null, 204, ""),
         ["post /v3/clusters/{cluster_id}/brokers/{broker_id}/configs:alter"] =
-            ("""{"data":[{"name":"log.cleaner.threads","value":"2"}]}""", [204], ""),
-        ["put /v3/clusters/{cluster_id}/brokers/{broker_id}/configs/{name}"] = ("""{"value":"1"}""", [204, 400], ""),
-        ["delete /v3/clusters/{cluster_id}/brokers/{broker_id}/configs/{name}"] = (null, [204], ""),
+            ("""{"data":[{"name":"log.cleaner.threads","value":"2"}]}""", 204, ""),
+        ["put /v3/clusters/{cluster_id}/brokers/{broker_id}/configs/{name}"] = ("""{"value":"2"}""", 204, ""),
+        ["delete /v3/clusters/{cluster_id}/brokers/{broker_id}/configs/{name}"] = (null, 204, ""),
         ["post /v3/clusters/{cluster_id}/broker-configs:alter"] =
-            ("""{"data":[{"name":"log.cleaner.threads","value":"2"}]}""", [204], ""),
-        ["put /v3/clusters/{cluster_id}/broker-configs/{name}"] = ("""{"value":"1"}""", [204, 400], ""),
-        ["delete /v3/clusters/{cluster_id}/broker-configs/{name}"] = (null, [204], ""),
-        ["delete /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}"] = (null, [204], ""),
+            ("""{"data":[{"name":"log.cleaner.threads","value":"2"}]}""", 204, ""),
+        ["put /v3/clusters/{cluster_id}/broker-configs/{name}"] = ("""{"value":"2"}""", 204, ""),
+        ["delete /v3/clusters/{cluster_id}/broker-configs/{name}"] = (null, 204, ""),
+        ["delete /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}"] = (null, 204, ""),
         ["post /v3/clusters/{cluster_id}/topics/{topic_name}/records"] =
-            ("""{"value":{"type":"STRING","data":"v"}}""", [200], ""),
+            ("""{"value":{"type":"STRING","data":"v"}}""", 200, ""),
         ["post /v3/clusters/{cluster_id}/topics/{topic_name}/records:batch"] =
-            ("""{"entries":[{"id":"1","value":{"type":"STRING","data":"v"}}]}""", [207], ""),
-        ["post /v3/clusters/{cluster_id}/acls"] = (Acl, [201, 501], ""),
-        ["post /v3/clusters/{cluster_id}/acls:batch"] = ($$"""{"data":[{{Acl}}]}""", [201, 501], ""),
-        ["delete /v3/clusters/{cluster_id}/acls"] = (null, [200, 501], AclQuery),
-        ["post /v1/elections"] = ("{}", [200], ""),
+            ("""{"entries":[{"id":"1","value":{"type":"STRING","data":"v"}}]}""", 207, ""),
+        ["post /v3/clusters/{cluster_id}/acls"] = (Acl, 501, ""),
+        ["post /v3/clusters/{cluster_id}/acls:batch"] = ($$"""{"data":[{{Acl}}]}""", 501, ""),
+        ["delete /v3/clusters/{cluster_id}/acls"] = (null, 501, AclQuery),
+        ["post /v1/elections"] = ("{}", 200, ""),
         ["post /v1/reassignments"] =
-            ("""{"moves":[{"topic":"changed","partition":0,"replicas":[1]}]}""", [200], ""),
-        ["put /v1/reassignments/throttle"] = ("""{"bytes_per_second":1000000}""", [200], ""),
-        ["delete /v1/reassignments/throttle"] = (null, [200], ""),
-        ["delete /v1/brokers/{broker_id}"] = (null, [400], ""),
-        ["post /v1/brokers/{broker_id}:fence"] = (null, [200], ""),
-        ["post /v1/brokers/{broker_id}:unfence"] = (null, [409], ""),
-        ["post /v1/brokers/{broker_id}:drain"] = (null, [200], ""),
-        ["put /v1/brokers/{broker_id}/loggers/{name}"] = ("""{"level":"DEBUG"}""", [204, 400], ""),
-        ["delete /v1/groups/{group_id}"] = (null, [204], ""),
-        ["post /v1/groups/{group_id}/offsets:reset"] = ("""{"to":"latest"}""", [200], ""),
-        ["post /v1/transactions/{transactional_id}:abort"] = (null, [404], ""),
+            ("""{"moves":[{"topic":"changed","partition":0,"replicas":[1]}]}""", 200, ""),
+        ["put /v1/reassignments/throttle"] = ("""{"bytes_per_second":1000000}""", 200, ""),
+        ["delete /v1/reassignments/throttle"] = (null, 200, ""),
+        ["delete /v1/brokers/{broker_id}"] = (null, 400, ""),
+        ["post /v1/brokers/{broker_id}:fence"] = (null, 200, ""),
+        ["post /v1/brokers/{broker_id}:unfence"] = (null, 409, ""),
+        ["post /v1/brokers/{broker_id}:drain"] = (null, 200, ""),
+        ["put /v1/brokers/{broker_id}/loggers/{name}"] = ("""{"level":"DEBUG"}""", 204, ""),
+        ["delete /v1/groups/{group_id}"] = (null, 204, ""),
+        ["post /v1/groups/{group_id}/offsets:reset"] = ("""{"to":"latest"}""", 200, ""),
+        ["post /v1/transactions/{transactional_id}:abort"] = (null, 404, ""),
         ["post /v1/quorum/voters"] =
-            ("""{"voter_id":2,"directory_id":"AAAAAAAAAAAAAAAAAAAAAg","endpoints":[]}""", [204, 400], ""),
-        ["delete /v1/quorum/voters/{voter_id}"] = (null, [204, 400, 404], ""),
-        ["delete /v1/topics/{topic_name}/records"] = (null, [200], ""),
-        ["post /v1/topics/{topic_name}/dead-letters:replay"] = (null, [200], ""),
-        ["put /v1/users/{name}"] = ("""{"password":"secret"}""", [204], ""),
-        ["delete /v1/users/{name}"] = (null, [404], ""),
-        ["post /v1/quotas:alter"] = ("""{"entity":{"user":"a"},"values":{"producer_byte_rate":1024}}""", [204], ""),
-        ["post /v1/tokens"] = (null, [501], ""),
-        ["post /v1/tokens/{token_id}:renew"] = (null, [501], ""),
-        ["delete /v1/tokens/{token_id}"] = (null, [501], ""),
+            ("""{"voter_id":2,"directory_id":"AAAAAAAAAAAAAAAAAAAAAg","endpoints":[]}""", 400, ""),
+        ["delete /v1/quorum/voters/{voter_id}"] = (null, 404, ""),
+        ["delete /v1/topics/{topic_name}/records"] = (null, 200, ""),
+        ["post /v1/topics/{topic_name}/dead-letters:replay"] = (null, 200, ""),
+        ["put /v1/users/{name}"] = ("""{"password":"secret"}""", 204, ""),
+        ["delete /v1/users/{name}"] = (null, 404, ""),
+        ["post /v1/quotas:alter"] = ("""{"entity":{"user":"a"},"values":{"producer_byte_rate":1024}}""", 204, ""),
+        ["post /v1/tokens"] = (null, 501, ""),
+        ["post /v1/tokens/{token_id}:renew"] = (null, 501, ""),
+        ["delete /v1/tokens/{token_id}"] = (null, 501, ""),
     };
 
     [Fact]
@@ -98,8 +98,8 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         string url = parts[1]
             .Replace("{cluster_id}", admin.ClusterId, StringComparison.Ordinal)
             .Replace("{broker_id}", "1", StringComparison.Ordinal)
-            .Replace("{voter_id}", "1", StringComparison.Ordinal)
-            .Replace("{name}", "retention.ms", StringComparison.Ordinal);
+            .Replace("{voter_id}", "2", StringComparison.Ordinal)
+            .Replace("{name}", NameIn(parts[1]), StringComparison.Ordinal);
         foreach (string name in new[] { "topic_name", "consumer_group_id", "group_id", "transactional_id" })
         {
             url = url.Replace($"{{{name}}}", "changed", StringComparison.Ordinal);
@@ -114,9 +114,17 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
 
         using HttpResponseMessage response = await admin.Http.SendAsync(request);
         string text = await response.Content.ReadAsStringAsync();
-        Assert.True(
-            known.Status.Contains((int)response.StatusCode), $"{change}: {(int)response.StatusCode} {text}");
+        Assert.True(known.Status == (int)response.StatusCode, $"{change}: {(int)response.StatusCode} {text}");
     }
+
+    /// <summary>Returns a logger, a config or a user that is valid in the path.</summary>
+    private static string NameIn(string path) => path.Split('/') switch
+    {
+        [.., "loggers", _] => "root",
+        [.., "broker-configs", _] or [.., "{broker_id}", "configs", _] => "log.cleaner.threads",
+        [.., "users", _] => "alice",
+        _ => "retention.ms",
+    };
 
     /// <summary>Captures the state that a dry run must not change: topics, configs, offsets and metadata.</summary>
     private async Task<string> StateAsync()

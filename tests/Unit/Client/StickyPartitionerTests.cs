@@ -3,7 +3,7 @@ using KRaftSharp.Client.Producer;
 namespace KRaftSharp.Tests.Unit.Client;
 
 /// <summary>Keyless records fill one partition's batch, then switch to another partition.</summary>
-public sealed class StickyChoiceTests
+public sealed class StickyPartitionerTests
 {
     /// <summary>After a partition switch the old batch gets no more records, so it must not linger.</summary>
     [Fact]

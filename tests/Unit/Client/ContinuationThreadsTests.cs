@@ -2,7 +2,7 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Tests.Unit.Client;
 
-public sealed class CallerThreadsTests
+public sealed class ContinuationThreadsTests
 {
     [Fact]
     public async Task Run_WhileCallersBlock_OthersContinue()

@@ -4,13 +4,13 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication;
 
-public sealed class PartitionStateTests
+public sealed class ReplicationStateTests
 {
     private const long Lag = 1000;
     private readonly ReplicaFacts _facts = new();
     private readonly ReplicationState _state;
 
-    public PartitionStateTests() => _state = new ReplicationState(1, Lag, _facts);
+    public ReplicationStateTests() => _state = new ReplicationState(1, Lag, _facts);
 
     [Fact]
     public void HighWatermark_WithoutTheFollowersFetches_Stays()

@@ -7,6 +7,7 @@ using KRaftSharp.Protocol.Primitives;
 namespace KRaftSharp.Tests.Property.Log;
 
 /// <summary>A damaged log recovers to exactly its valid prefix.</summary>
+[Trait("Category", "Slow")]
 public sealed class LogDamageTests
 {
     [Property(MaxTest = 120)]

@@ -9,6 +9,7 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Tests.Property.Log;
 
 /// <summary>After any operations and restarts, the log matches a list model.</summary>
+[Trait("Category", "Slow")]
 public sealed class LogOperationsTests
 {
     [Property(MaxTest = 60)]

@@ -9,6 +9,7 @@ namespace KRaftSharp.Tests.Property.Raft;
 /// <summary>The quorum invariants under crashes, lost and duplicated messages, partitions, pauses and slow disks.
 /// Planted faults prove that the checks can fail.</summary>
 [Properties(Arbitrary = [typeof(RaftPlans)])]
+[Trait("Category", "Slow")]
 public sealed class QuorumPropertyTests
 {
     private const int MaxPlantedRuns = 4000;

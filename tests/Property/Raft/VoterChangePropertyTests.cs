@@ -6,6 +6,7 @@ namespace KRaftSharp.Tests.Property.Raft;
 /// <summary>The quorum invariants under voter changes and disk losses (KIP-853), combined with all other
 /// faults.</summary>
 [Properties(Arbitrary = [typeof(VoterPlans)])]
+[Trait("Category", "Slow")]
 public sealed class VoterChangePropertyTests
 {
     /// <summary>Changes apply one at a time and immediately. Committed entries stay on a majority. At the end all nodes

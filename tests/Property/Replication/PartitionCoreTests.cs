@@ -4,6 +4,7 @@ using KRaftSharp.Protocol.Primitives;
 namespace KRaftSharp.Tests.Property.Replication;
 
 /// <summary>Leader and follower cores over any history of fetches, crashes, elections and ISR changes.</summary>
+[Trait("Category", "Slow")]
 public sealed class PartitionCoreTests
 {
     [Property(MaxTest = 300, StartSize = 50, EndSize = 600)]

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Tests.Property.Replication;
 
 /// <summary>The partition invariants, with real replication code under a model controller.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReplicationTests
 {
     private const int Duration = 6000;

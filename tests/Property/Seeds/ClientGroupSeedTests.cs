@@ -6,6 +6,7 @@ using KRaftSharp.Tests.Property.Simulation.Tests;
 namespace KRaftSharp.Tests.Property.Seeds;
 
 /// <summary>Regression seeds of the consumer group simulation, each with its cause.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClientGroupSeedTests
 {
     /// <summary>A coordinator assigned partitions while its wall clock was ahead. After the clock was corrected,

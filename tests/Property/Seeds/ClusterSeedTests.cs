@@ -5,6 +5,7 @@ using KRaftSharp.Tests.Property.Simulation.Tests;
 namespace KRaftSharp.Tests.Property.Seeds;
 
 /// <summary>Regression seeds of the cluster simulation, each with its cause.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterSeedTests
 {
     private readonly ClusterSimulation _simulation = new();

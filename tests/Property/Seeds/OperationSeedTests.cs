@@ -5,6 +5,7 @@ using KRaftSharp.Tests.Property.Simulation.Tests;
 namespace KRaftSharp.Tests.Property.Seeds;
 
 /// <summary>Regression seeds of the operator simulation, each with its cause.</summary>
+[Trait("Category", "Slow")]
 public sealed class OperationSeedTests
 {
     private readonly OperationSimulation _simulation = new();

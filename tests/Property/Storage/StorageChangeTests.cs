@@ -4,6 +4,7 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Tests.Property.Storage;
 
+[Trait("Category", "Slow")]
 public sealed class StorageChangeTests
 {
     private static readonly StorageChange[] Changes = Enum.GetValues<StorageChange>();

@@ -8,6 +8,7 @@ using KRaftSharp.Protocol.Generator.Model;
 namespace KRaftSharp.Tests.Property.Wire;
 
 /// <summary>Round trips of every message and version with arbitrary values.</summary>
+[Trait("Category", "Slow")]
 public sealed class MessageRoundTripTests
 {
     [Property(MaxTest = 3000)]

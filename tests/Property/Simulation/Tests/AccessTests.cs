@@ -2,6 +2,7 @@ using KRaftSharp.Tests.Property.Simulation.Access;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class AccessTests
 {
     [Fact]

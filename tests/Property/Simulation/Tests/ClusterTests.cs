@@ -4,6 +4,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>The controller, partition and client invariants on whole nodes, under the fault model of
 /// <see cref="ClusterFaults"/>.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterTests
 {
     private const int FixedSeeds = 15;

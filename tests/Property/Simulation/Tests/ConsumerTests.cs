@@ -4,6 +4,7 @@ using KRaftSharp.Tests.Property.Simulation.Coordinators;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>The group and client invariants, with real consumers as members.</summary>
+[Trait("Category", "Slow")]
 public sealed class ConsumerTests
 {
     private const int FixedSeeds = 8;

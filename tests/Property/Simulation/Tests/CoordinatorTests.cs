@@ -8,6 +8,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Tests;
 /// Checks the invariants of idempotence, groups and transactions on whole nodes;
 /// docs/internals/simulation.md says which line is checked where.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class CoordinatorTests
 {
     private const int FixedSeeds = 14;

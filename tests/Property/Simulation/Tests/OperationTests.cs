@@ -5,6 +5,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Tests;
 /// <summary>Voters, disks, replicas and metadata.version change while nodes fail: nothing is lost, and each change is
 /// done.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class OperationTests
 {
     private const int FixedSeeds = 10;

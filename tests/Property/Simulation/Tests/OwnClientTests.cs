@@ -7,6 +7,7 @@ using KRaftSharp.Tests.Property.Simulation.Runs;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>The client invariants, with the real producers, share consumers and admin client.</summary>
+[Trait("Category", "Slow")]
 public sealed class OwnClientTests
 {
     private const int FixedSeeds = 6;

@@ -7,6 +7,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>Proves that the simulator can fail: each planted fault must violate a property within a few
 /// seeds.</summary>
+[Trait("Category", "Slow")]
 public sealed class PlantedFaultTests
 {
     private const int MaxSeeds = 60;

@@ -3,6 +3,7 @@ using KRaftSharp.Tests.Property.Simulation.Quorum;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>The quorum invariants, on the real replica and driver.</summary>
+[Trait("Category", "Slow")]
 public sealed class QuorumTests
 {
     private const int FixedSeeds = 60;

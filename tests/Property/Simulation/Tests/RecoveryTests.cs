@@ -7,6 +7,7 @@ using KRaftSharp.Tests.Property.Simulation.World;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>Elections after every replica was down, on whole nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class RecoveryTests
 {
     private const int FixedSeeds = 20;

@@ -5,6 +5,7 @@ using KRaftSharp.Tests.Property.Simulation.Runs;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>The invariants of the schema registry, on whole nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class RegistryTests
 {
     private readonly RegistrySimulation _simulation = new();

@@ -3,6 +3,7 @@ using KRaftSharp.Tests.Property.Simulation.Setups;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>Connections take longer to set up than a request may wait: the cluster still does its work.</summary>
+[Trait("Category", "Slow")]
 public sealed class SetupTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using KRaftSharp.Tests.Property.Simulation.Shares;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>The share group invariants, on whole nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class ShareTests
 {
     private const int FixedSeeds = 8;

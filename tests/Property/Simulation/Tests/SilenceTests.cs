@@ -2,6 +2,7 @@ using KRaftSharp.Tests.Property.Simulation.Silence;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class SilenceTests
 {
     [Fact]

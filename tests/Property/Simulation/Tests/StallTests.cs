@@ -2,6 +2,7 @@ using KRaftSharp.Tests.Property.Simulation.Stalls;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class StallTests
 {
     [Fact]

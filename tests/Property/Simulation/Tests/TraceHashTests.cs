@@ -6,6 +6,7 @@ using KRaftSharp.Tests.Property.Simulation.Runs;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>The same seed gives the same trace hash, on every machine.</summary>
+[Trait("Category", "Slow")]
 public sealed class TraceHashTests
 {
     private const ulong Seed = 7;

@@ -3,6 +3,7 @@ using KRaftSharp.Tests.Property.Simulation.Trims;
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>Logs start inside batches while replicas move and nodes fail: every copy catches up.</summary>
+[Trait("Category", "Slow")]
 public sealed class TrimTests
 {
     [Fact]

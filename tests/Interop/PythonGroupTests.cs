@@ -1,17 +1,15 @@
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
+using KRaftSharp.Tests.Interop.Groups;
 
 namespace KRaftSharp.Tests.Interop;
 
 /// <summary>A group of confluent-kafka for Python (librdkafka).</summary>
 [Collection(ThreeNodesGroup.Name)]
+[Trait("Category", "Groups")]
 public sealed class PythonGroupTests(ThreeNodes cluster)
 {
     [PythonFact]
-    public Task Python_OneLeavesOneJoins_EverythingIsProcessed() => new GroupScenario(
-        cluster, "members-python", (topic, group) => new MemberProcess(
-            Installed.PythonProgram,
-            [Repository.PathOf("tests", "Interop", "Members", "confluent_member.py"), cluster.Bootstrap, topic, group,
-                "classic"],
-            new Dictionary<string, string>())).RunAsync(kills: false);
+    public Task Python_OneLeavesOneJoins_EverythingIsProcessed() =>
+        new GroupScenario(GroupClient.Python).RunAsync(cluster, kills: false);
 }

@@ -5,7 +5,7 @@ namespace KRaftSharp.Tests.Interop.Cluster;
 /// <summary>The sample of real flights: <c>origin, tab, json</c>, a line each.</summary>
 internal static class Flights
 {
-    public static IReadOnlyList<string> Lines { get; } = Read();
+    public static IReadOnlyList<string> Lines { get; } = Read(Repository.PathOf("samples", "flights.tsv.gz"));
 
     public static string Text { get; } = string.Concat(Lines.Select(line => line + "\n"));
 
@@ -14,20 +14,22 @@ internal static class Flights
     public static string ValueOf(string line) => line[(line.IndexOf('\t', StringComparison.Ordinal) + 1)..];
 
     /// <summary>Asserts that every line appears once, in input order per key.</summary>
-    public static void AssertSame(IReadOnlyList<string> found)
+    public static void AssertSame(IReadOnlyList<string> found) => AssertSame(Lines, found);
+
+    public static void AssertSame(IReadOnlyList<string> input, IReadOnlyList<string> found)
     {
-        Assert.Equal(Lines.Count, found.Count);
-        Assert.Equal(ByKey(Lines), ByKey(found));
+        Assert.Equal(input.Count, found.Count);
+        Assert.Equal(ByKey(input), ByKey(found));
     }
 
     private static Dictionary<string, string[]> ByKey(IEnumerable<string> lines) =>
         lines.GroupBy(KeyOf).OrderBy(group => group.Key, StringComparer.Ordinal).ToDictionary(
             group => group.Key, group => group.ToArray());
 
-    private static List<string> Read()
+    /// <summary>Reads a gzipped file of such lines.</summary>
+    public static List<string> Read(string file)
     {
-        using GZipStream stream = new(
-            File.OpenRead(Repository.PathOf("samples", "flights.tsv.gz")), CompressionMode.Decompress);
+        using GZipStream stream = new(File.OpenRead(file), CompressionMode.Decompress);
         using StreamReader reader = new(stream);
         List<string> lines = [];
         while (reader.ReadLine() is { } line)

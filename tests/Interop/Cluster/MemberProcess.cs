@@ -34,6 +34,7 @@ internal sealed class MemberProcess : IDisposable
             if (line.Data?.Split('\t', 3) is [var partition, var offset, var record])
             {
                 Records.TryAdd((partition, offset), record);
+                Printed++;
             }
         };
         _process.ErrorDataReceived += (_, line) =>
@@ -49,6 +50,9 @@ internal sealed class MemberProcess : IDisposable
 
     /// <summary>The printed records, by partition and offset.</summary>
     public ConcurrentDictionary<(string Partition, string Offset), string> Records { get; } = [];
+
+    /// <summary>The number of printed records, with repeated ones.</summary>
+    public int Printed { get; private set; }
 
     /// <summary>Sends SIGKILL.</summary>
     public void Kill() => _process.Kill();

@@ -21,16 +21,13 @@ public sealed class SeparateNodes : ThreeNodes
             && line.Split('\t')[3] == "0");
     }
 
-    protected override string[] UpOptions()
-    {
-        string config = PathOf("more.config");
-        File.WriteAllLines(config,
-        [
-            "metadata.log.max.record.bytes.between.snapshots=2000",
-            "internal.metadata.log.segment.bytes=4000",
-            "metadata.max.retention.bytes=8000",
-            "internal.metadata.delete.delay.millis=100",
-        ]);
-        return ["--separate", "--config", config];
-    }
+    protected override int ControllerIdOffset => 100;
+
+    protected override string Configs => """
+        metadata.log.max.record.bytes.between.snapshots=2000
+        internal.metadata.log.segment.bytes=4000
+        metadata.max.retention.bytes=8000
+        internal.metadata.delete.delay.millis=100
+
+        """;
 }

@@ -3,8 +3,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 namespace KRaftSharp.Tests.Interop.Docs;
 
 /// <summary>Runs the commands of the docs. Only addresses and data folders are replaced.</summary>
-[Collection(ThreeNodesGroup.Name)]
-public sealed class GuideTests(ThreeNodes cluster)
+public sealed class GuideTests(ScriptedNodes cluster) : IClassFixture<ScriptedNodes>
 {
     // Bash keeps variables between commands, so a page is one script. This character separates the outputs.
     private const char Separator = '\u001e';

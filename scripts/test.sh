@@ -1,16 +1,21 @@
 #!/usr/bin/env bash
-# Runs all tests, or those whose full name contains TEXT: scripts/test.sh [--filter TEXT]
+# Builds with the analyzers, runs all tests, and checks the format and the newer scripts: scripts/test.sh [OPTIONS]
+#   --quick         only the unit tests and the fast properties, in about a minute
+#   --filter TEXT   only the tests whose full name contains TEXT
+# With an option, it builds only the projects of those tests, without the analyzers.
+# Tests and checks whose program is missing are left out, and named. With CI=true, they fail the run.
 # The last line is "N passed, N failed, N skipped". The exit code is non-zero if a test failed or none ran.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
-filter=
+filter='' quick=''
 while [ $# -gt 0 ]; do
   case $1 in
     --filter) filter=${2:-}; [ -n "$filter" ] || fail "--filter needs a value"; shift 2 ;;
+    --quick) quick=1; shift ;;
     -h | --help) usage; exit 0 ;;
-    *) fail "unknown option $1 (known: --filter TEXT)" ;;
+    *) fail "unknown option $1 (known: --quick, --filter TEXT)" ;;
   esac
 done
 require_sdk
@@ -31,18 +36,42 @@ check_format() {
   return 1
 }
 
-# The tests of groups in tests/Interop mostly wait for session timeouts, so they run beside the others.
-parts=(Unit Property Integration Interop Interop.Groups)
+# may_match PROJECT: false if the sources of the project lack a word of the filter.
+may_match() {
+  local word
+  [[ $filter =~ ^[A-Za-z0-9_.]+$ ]] || return 0
+  for word in ${filter//./ }; do
+    grep -rqiF --include='*.cs' --exclude-dir=bin --exclude-dir=obj -e "$word" "tests/$1" || return 1
+  done
+}
+
+# A part is one test runner. The tests of groups in tests/Interop mostly wait for session timeouts, so a full run has
+# them beside the others.
+parts=()
+if [ -z "$quick$filter" ]; then
+  parts=(Unit Property Integration Interop Interop.Groups)
+else
+  candidates=(Unit Property)
+  [ -n "$quick" ] || candidates+=(Integration Interop)
+  for part in "${candidates[@]}"; do
+    if may_match "$part"; then parts+=("$part"); fi
+  done
+fi
+has_part() { [[ " ${parts[*]} " == *" $1 "* ]]; }
 condition_of() {
-  case $1 in
-    Interop) echo 'FullyQualifiedName!~GroupTests.&FullyQualifiedName!~RetryTopicTests.' ;;
-    Interop.Groups) echo '(FullyQualifiedName~GroupTests.|FullyQualifiedName~RetryTopicTests.)' ;;
-  esac
+  if [ -n "$quick" ]; then
+    echo 'Category!=Slow'
+  elif [ "$1" = Interop.Groups ]; then
+    echo 'Category=Groups'
+  elif [ "$1" = Interop ] && has_part Interop.Groups; then
+    echo 'Category!=Groups'
+  fi
 }
 
 # run PART [PREFIX...]: prints the output after the run, and keeps it and the exit code in $logs.
 run() {
   local part=$1 project=tests/${1%.*} log=$logs/$1 code=0 selection=() condition begun=$SECONDS
+  has_part "$part" || return 0
   shift
   condition=$(condition_of "$part")
   [ -z "$filter" ] || condition+="${condition:+&}(FullyQualifiedName~$filter)"
@@ -56,15 +85,39 @@ run() {
   cat "$log.shown"
 }
 
-step "restore"
-locked=() # in CI exactly the packages that were committed
-[ "${CI:-}" != true ] || locked=(-p:RestoreLockedMode=true)
-retrying "restore" dotnet restore KRaftSharp.sln "${locked[@]}" || fail "the restore failed"
-scripts/lib/install-clients.sh >"$logs/clients" 2>&1 &
-clients=$!
-step "build"
-retrying "build" dotnet build KRaftSharp.sln -c Release --no-restore -v q || fail "the build failed"
-wait "$clients" || { echo "clients could not be installed:"; tail -5 "$logs/clients"; }
+build_all() {
+  local locked=() # in CI exactly the packages that were committed
+  [ "${CI:-}" != true ] || locked=(-p:RestoreLockedMode=true)
+  step "restore"
+  retrying "restore" dotnet restore KRaftSharp.sln "${locked[@]}" || fail "the restore failed"
+  step "build"
+  retrying "build" dotnet build KRaftSharp.sln -c Release --no-restore -v q || fail "the build failed"
+}
+
+build_parts() {
+  local part
+  for part in "${parts[@]}"; do
+    step "build tests/$part"
+    build_project "tests/$part" || exit 1
+  done
+}
+
+installing=''
+if has_part Interop; then
+  scripts/lib/install-clients.sh >"$logs/missing" 2>"$logs/install" &
+  installing=$!
+fi
+if [ -z "$quick$filter" ]; then build_all; else build_parts; fi
+if [ -n "$installing" ] && ! wait "$installing"; then
+  tail -20 "$logs/install"
+  cat "$logs/missing"
+  fail "a client or checker could not be installed"
+fi
+if has_part Interop; then
+  # Its nodes start sooner from the precompiled copy.
+  build_tool
+  export KRAFTSHARP_TEST_TOOL=${tool_command[1]}
+fi
 
 # CPU-bound tests run at low priority, in parallel with tests that mostly wait for sockets and processes.
 step "tests"
@@ -72,7 +125,10 @@ set -m # a process group of its own, which ends with this script
 {
   run Unit nice
   run Property nice
-  [ -n "$filter" ] || check_format || touch "$logs/unformatted"
+  if [ -z "$quick$filter" ]; then
+    check_format || echo format >>"$logs/failed-checks"
+    nice scripts/check.sh lint || echo lint >>"$logs/failed-checks"
+  fi
   run Interop.Groups
 } </dev/null &
 computing=$!
@@ -83,7 +139,7 @@ wait "$computing" || true
 computing=''
 
 passed=0 failed=0 skipped=0
-[ ! -f "$logs/unformatted" ] || failed=1
+[ ! -f "$logs/failed-checks" ] || failed=$(($(wc -l <"$logs/failed-checks")))
 # count WORD LOG: sums the numbers after WORD in the runner's summary lines.
 count() { sed -nE "s/.*(Passed|Failed|Skipped)! .*[ ,-]$1: *([0-9]+).*/\2/p" "$2" | awk '{ n += $1 } END { print n + 0 }'; }
 for part in "${parts[@]}"; do
@@ -98,6 +154,7 @@ for part in "${parts[@]}"; do
   passed=$((passed + $(count Passed "$log"))) failed=$((failed + failures)) skipped=$((skipped + $(count Skipped "$log")))
 done
 
+[ ! -f "$logs/missing" ] || sed 's/^/left out: /' "$logs/missing"
 [ "$((passed + failed))" -gt 0 ] || echo "no test ran${filter:+: no full name contains '$filter'}"
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

@@ -1,32 +1,75 @@
 #!/usr/bin/env bash
-# Installs the missing third-party clients for tests/Interop: KafkaJS and @platformatic/kafka into artifacts/ and, with
-# CI=true, Debian packages (kcat, Chromium, Prometheus, node, Kerberos, confluent-kafka for Python).
+# Installs the missing third-party clients for the tests, and the checkers for check.sh lint. Packages of npm and
+# conda-forge go into artifacts/. Debian's packages are installed only with CI=true.
+# Prints a line for each program that is still missing. With CI=true, the exit code is then non-zero.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+PATH=$PATH:/usr/sbin:$artifacts/shellcheck/bin
 
-packages=()
-for entry in kcat:kcat chromium:chromium promtool:prometheus node:nodejs npm:npm kadmin.local:krb5-admin-server; do
-  command -v "${entry%:*}" >/dev/null 2>&1 || packages+=("${entry#*:}")
-done
-[ -d /usr/lib/python3/dist-packages/confluent_kafka ] || packages+=(python3-confluent-kafka)
-if [ "${CI:-}" = true ] && [ ${#packages[@]} -gt 0 ]; then
-  export DEBIAN_FRONTEND=noninteractive
-  install=(apt-get -q -y -o DPkg::Lock::Timeout=120 install --no-install-recommends)
-  apt-get -q update || true
-  # On failure install one by one, so that an unavailable package does not block the others.
-  "${install[@]}" "${packages[@]}" || for package in "${packages[@]}"; do "${install[@]}" "$package" || true; done
-fi
+# PACKAGE:PROGRAM, or PACKAGE:FOLDER for a library.
+debian_packages=(
+  kcat:kcat chromium:chromium prometheus:promtool prometheus:prometheus nodejs:node npm:npm
+  krb5-admin-server:kadmin.local shellcheck:shellcheck
+  python3-confluent-kafka:/usr/lib/python3/dist-packages/confluent_kafka
+)
+# FOLDER:PACKAGE@VERSION
+npm_packages=(
+  kafkajs:kafkajs@2.2.4 platformatic:@platformatic/kafka@1.35.0 typescript:typescript@5.9.3
+  schema-clients:@kafkajs/confluent-schema-registry@4.1.0 schema-clients:@confluentinc/schemaregistry@1.10.1
+)
 
-# npm_package NAME VERSION FOLDER
-npm_package() {
-  [ ! -f "$artifacts/$3/node_modules/$1/package.json" ] || return 0
-  mkdir -p "$artifacts/$3"
-  npm install --no-audit --no-fund --prefix "$artifacts/$3" "$1@$2"
+has_program() { command -v "$1" >/dev/null 2>&1; }
+
+missing_of_debian() {
+  local entry
+  for entry in "${debian_packages[@]}"; do
+    has_program "${entry#*:}" || [[ ${entry#*:} == /* && -d ${entry#*:} ]] || echo "${entry%%:*}"
+  done | uniq
 }
-if command -v npm >/dev/null 2>&1; then
-  npm_package kafkajs 2.2.4 kafkajs
-  npm_package @platformatic/kafka 1.35.0 platformatic
-  npm_package @kafkajs/confluent-schema-registry 4.1.0 schema-clients
-  npm_package @confluentinc/schemaregistry 1.10.1 schema-clients
-fi
+
+missing_of_npm() {
+  local entry package
+  for entry in "${npm_packages[@]}"; do
+    package=${entry#*:}
+    [ -f "$artifacts/${entry%%:*}/node_modules/${package%@*}/package.json" ] || echo "$entry"
+  done
+}
+
+install_of_debian() {
+  local packages package apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=120)
+  mapfile -t packages < <(missing_of_debian)
+  [ ${#packages[@]} -gt 0 ] || return 0
+  [ "$EUID" = 0 ] || apt=(sudo -n "${apt[@]}")
+  "${apt[@]}" update || true
+  "${apt[@]}" install --no-install-recommends "${packages[@]}" && return 0
+  # One by one, so that only the unavailable package is reported.
+  for package in "${packages[@]}"; do "${apt[@]}" install --no-install-recommends "$package" || true; done
+}
+
+install_of_npm() {
+  local entry
+  for entry in $(missing_of_npm); do
+    mkdir -p "$artifacts/${entry%%:*}"
+    npm install --no-audit --no-fund --prefix "$artifacts/${entry%%:*}" "${entry#*:}" || true
+  done
+}
+
+install_missing() {
+  if [ "${CI:-}" = true ]; then install_of_debian; fi
+  if has_program npm; then install_of_npm; fi
+  if ! has_program shellcheck && has_program micromamba; then
+    micromamba create -q -y -p "$artifacts/shellcheck" --override-channels -c conda-forge shellcheck || true
+  fi
+}
+
+list_missing() {
+  missing_of_debian | sed "s/$/ is not installed (a package of Debian)/"
+  missing_of_npm | sed 's/^[^:]*://; s/$/ is not installed (a package of npm)/'
+}
+
+install_missing >&2
+# A registry that fails once must not fail the run.
+if [ "${CI:-}" = true ] && [ -n "$(list_missing)" ]; then install_missing >&2; fi
+list_missing
+[ "${CI:-}" != true ] || [ -z "$(list_missing)" ]

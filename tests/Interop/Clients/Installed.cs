@@ -3,7 +3,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 namespace KRaftSharp.Tests.Interop.Clients;
 
 /// <summary>Detects the clients that scripts/lib/install-clients.sh installs. The property of a client is the reason to
-/// skip its tests, or null if it is installed.</summary>
+/// skip its tests, or null if it is installed. With CI=true, the tests of those clients fail instead.</summary>
 internal static class Installed
 {
     public static string? Kcat => Missing("kcat", "kcat");
@@ -19,11 +19,15 @@ internal static class Installed
     public static string? SchemaClients => MissingOfNpm("@confluentinc/schemaregistry", SchemaClientsFolder)
         ?? MissingOfNpm("@kafkajs/confluent-schema-registry", SchemaClientsFolder);
 
-    public static string SchemaClientsFolder { get; } = Repository.PathOf("artifacts", "schema-clients");
+    public static string SchemaClientsFolder { get; } = Repository.ArtifactOf("schema-clients");
 
-    public static string? Python => Directory.Exists("/usr/lib/python3/dist-packages/confluent_kafka")
-        ? null
-        : "confluent-kafka for Python is not installed (Debian's python3-confluent-kafka)";
+    public static string? Python => Reason(
+        Directory.Exists("/usr/lib/python3/dist-packages/confluent_kafka"),
+        "confluent-kafka for Python is not installed (Debian's python3-confluent-kafka)");
+
+    public static string? Checkers => MissingOfNpm("typescript", Repository.ArtifactOf("typescript")) ?? Reason(
+        Shell.Exists("shellcheck") || Directory.Exists(Repository.ArtifactOf("shellcheck")),
+        "shellcheck is not installed (Debian's package shellcheck)");
 
     public static string? Java => JavaClassPath is null || !Shell.Exists("javac")
         ? "Kafka's Java client is not there (KRAFTSHARP_KAFKA_HOME names Kafka's folder, a JDK runs it)"
@@ -41,9 +45,9 @@ internal static class Installed
         ? "the differential tester is not there (KRAFTSHARP_PEERS names its folder, java runs it)"
         : null;
 
-    public static string KafkaJsFolder { get; } = Repository.PathOf("artifacts", "kafkajs");
+    public static string KafkaJsFolder { get; } = Repository.ArtifactOf("kafkajs");
 
-    public static string PlatformaticFolder { get; } = Repository.PathOf("artifacts", "platformatic");
+    public static string PlatformaticFolder { get; } = Repository.ArtifactOf("platformatic");
 
     /// <summary>Debian's Python, which has Debian's packages.</summary>
     public static string PythonProgram => "/usr/bin/python3";
@@ -58,10 +62,12 @@ internal static class Installed
     }.FirstOrDefault(Directory.Exists);
 
     private static string? Missing(string program, string package) =>
-        Shell.Exists(program) ? null : $"{program} is not installed (Debian's package {package})";
+        Reason(Shell.Exists(program), $"{program} is not installed (Debian's package {package})");
 
-    private static string? MissingOfNpm(string package, string folder) =>
-        Shell.Exists("node") && File.Exists(Path.Combine(folder, "node_modules", package, "package.json"))
-            ? null
-            : $"{package} is not installed (scripts/lib/install-clients.sh does it, with node and npm)";
+    private static string? MissingOfNpm(string package, string folder) => Reason(
+        Shell.Exists("node") && File.Exists(Path.Combine(folder, "node_modules", package, "package.json")),
+        $"{package} is not installed (scripts/lib/install-clients.sh does it, with node and npm)");
+
+    private static string? Reason(bool isInstalled, string reason) =>
+        isInstalled || Environment.GetEnvironmentVariable("CI") == "true" ? null : reason;
 }

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
 
 namespace KRaftSharp.Tests.Interop.Scripts;
@@ -26,6 +28,7 @@ public sealed class ScriptTests : IDisposable
         case $1 in
           build) mkdir -p $out; cp src/code $out/kraftsharp.dll; touch $out/a.json; echo "  Cli -> $out" ;;
           publish) mkdir "$4"; touch "$4/precompile.dll"; sed 's/^/fast /' "$4"/../tool/*.dll >"$4/kraftsharp.dll" ;;
+          test) echo "Passed!  - Failed: 0, Passed: 1, Skipped: 0" ;;
           *.dll) cat "$1" ;;
         esac
         SDK
@@ -55,10 +58,86 @@ public sealed class ScriptTests : IDisposable
             for project in Client Protocol Protocol.Generator; do
               mkdir src/$project; cp "$origin"/src/$project/{*.csproj,packages.lock.json} src/$project
             done
-            git init -q --separate-git-dir ../module; commit
+            mkdir ../modules; git init -q --separate-git-dir ../modules/repo; commit
             CI=true dotnet restore src/Client -r linux-x64 -p:NuGetAudit=false --disable-build-servers >&2
             git status --porcelain
             """));
+
+    [Theory]
+    [InlineData(":", true)]
+    [InlineData("git worktree add -q ../tree; cd ../tree", true)]
+    [InlineData("git worktree add -q ../modules; cd ../modules", true)]
+    [InlineData("git init -q --separate-git-dir ../elsewhere", true)]
+    [InlineData("submodule; git worktree add -q ../../tree; cd ../../tree", true)]
+    [InlineData("submodule", false)]
+    [InlineData("rm -rf .git", false)]
+    [InlineData("options=-p:IsGuest=true", false)]
+    public async Task Checks_InEachKindOfCheckout_AreOffOnlyForAGuest(string checkout, bool areOn)
+    {
+        string output = await RunAsync($$"""
+            submodule() {
+              git init -q ../app; cd ../app; git -c protocol.file.allow=always submodule add -q ../repo lib; cd lib
+            }
+            echo '<Project Sdk="Microsoft.NET.Sdk" />' >src/Cli/A.csproj
+            git init -q; commit; {{checkout}}
+            dotnet msbuild src/Cli $options -getProperty:RunAnalyzers,TreatWarningsAsErrors,NuGetLockFilePath
+            """);
+
+        JsonNode properties = JsonNode.Parse(output)!["Properties"]!;
+        Assert.Equal(areOn, $"{properties["RunAnalyzers"]}" != "false");
+        Assert.Equal(areOn, $"{properties["TreatWarningsAsErrors"]}" == "true");
+        Assert.Equal(areOn, $"{properties["NuGetLockFilePath"]}" == "");
+    }
+
+    [Fact]
+    public async Task Scripts_InAWorktree_BuildThereAndCountTheCommits() => Assert.Equal(
+        "two\n0.2.2\n", await RunAsync(FakeSdk + """
+            touch src/Cli/A.csproj; git init -q; commit
+            git worktree add -q ../tree; cd ../tree; echo two >src/code; commit
+            scripts/kraftsharp; scripts/pack.sh >&2
+            sed -n 's/.*PackageVersion=//p' ../bin/calls
+            """));
+
+    [Theory]
+    [InlineData("true", "(?s)kafkajs@.* is not installed.*could not be installed\nexit 1\n$")]
+    [InlineData("", "(?s)left out: kafkajs@.*\n1 passed, 0 failed, 0 skipped\nexit 0\n$")]
+    public async Task Test_NothingCanBeInstalled_FailsOnlyInCi(string ci, string expected) => Assert.Matches(
+        expected, await RunAsync(FakeSdk + $$"""
+            for name in apt-get sudo npm micromamba; do printf '#!/bin/sh\nexit 1\n' >../bin/$name; done
+            chmod +x ../bin/*
+            mkdir -p tests/{Unit,Property,Integration,Interop}; echo Wanted >tests/Interop/A.cs
+            CI={{ci}} scripts/test.sh --filter Wanted 2>&1 && echo exit 0 || echo exit $?
+            """));
+
+    [Theory]
+    [InlineData("--quick", "Unit Category!=Slow\nProperty Category!=Slow\n")]
+    [InlineData("--filter OneTests.run", "Property (FullyQualifiedName~OneTests.run)\n")]
+    public async Task Test_WithAnOption_RunsOnlyTheProjectsThatCanMatch(string option, string runs) => Assert.Equal(
+        runs, await RunAsync(FakeSdk + $$"""
+            mkdir -p tests/{Unit,Property,Integration,Interop}
+            echo OneTests >tests/Unit/A.cs; echo OneTests Run >tests/Property/A.cs
+            scripts/test.sh {{option}} >&2
+            sed -n 's|^test tests/\([^ ]*\) .*--filter \([^ ]*\) .*|\1 \2|p' ../bin/calls
+            """));
+
+    [CheckersTheory]
+    [InlineData("new.sh", "#!/bin/sh\nls \"$1\"", "^shellcheck: 2 files\ntsc: 0 files\npassed")]
+    [InlineData("new.sh", "#!/bin/sh\nls $1", "(?s)new.sh:2.*SC2086.*failed")]
+    [InlineData("src/new.js", "import { f } from './old.js'; f(1);", "tsc: 1 files\npassed")]
+    [InlineData("src/new.js", "export const g = x => x;", "(?s)src/new.js.*TS7006.*failed")]
+    [InlineData("src/new.js", "/** @type {number} */ export const n = 'a';", "(?s)src/new.js.*TS2322.*failed")]
+    public async Task Lint_NewFileBesideListedOnes_ChecksOnlyThatFile(string file, string text, string expected)
+    {
+        await File.WriteAllTextAsync(Path.Combine(_folder, "text"), text);
+
+        Assert.Matches(expected, await RunAsync($$"""
+            export KRAFTSHARP_ARTIFACTS='{{Repository.ArtifactOf("")}}'
+            echo 'export const f = x => x;' >src/old.js
+            find scripts src -type f ! -name lint.sh >scripts/check/unchecked.txt
+            cp ../text {{file}}
+            scripts/check.sh lint && echo passed || echo failed
+            """));
+    }
 
     [Fact]
     public async Task Tool_AfterAChange_NeverRunsTheOldPrecompiledCopy() => Assert.Matches(

@@ -4,6 +4,7 @@ using Avro;
 using Avro.Generic;
 using Avro.IO;
 using Avro.Specific;
+using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Client.SchemaRegistry;
 
@@ -53,7 +54,7 @@ public static class AvroSerdes
         SchemaRegistryClient registry, Func<Schema, DatumReader<T>> create) =>
         new(registry, SchemaType.Avro, schema =>
         {
-            DatumReader<T> reader = create(Schema.Parse(schema.Format("resolved")));
+            DatumReader<T> reader = create(Schema.Parse(schema.Format(SchemaFormat.Resolved)));
             return (payload, _) => reader.Read(default!, new BinaryDecoder(new MemoryStream(payload.ToArray())));
         });
 }

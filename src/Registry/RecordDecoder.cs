@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
 using KRaftSharp.Registry.State;
-using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
@@ -40,10 +39,9 @@ public sealed class RecordDecoder
 
         try
         {
-            string type = version.Content.Type;
-            int start = frame.PayloadStart(bytes, idHeader, type == SchemaLanguages.Protobuf, out int[] path);
+            int start = frame.PayloadStart(bytes, idHeader, version.Content.IsProtobuf, out int[] path);
             byte[] json = Encoding.UTF8.GetBytes(JsonText.Print(SchemaOf(version).Decode(bytes[start..], path)));
-            return new DecodedRecord(version.Id, type, version.Subject, version.Version, json);
+            return new DecodedRecord(version.Id, version.Content.Type, version.Subject, version.Version, json);
         }
         catch (FormatException)
         {

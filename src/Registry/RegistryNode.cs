@@ -4,7 +4,6 @@ using KRaftSharp.Registry.Api;
 using KRaftSharp.Registry.Rules;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Registry.Storage;
-using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
@@ -33,27 +32,30 @@ public sealed class RegistryNode(
             RegistryRoute route = RouteTable.Find(request.Method, target.Path);
             if (request.Allows?.Invoke(route.IsWrite) == false)
             {
-                throw new RegistryException(403, "Forbidden");
+                throw RegistryError.Forbidden.With("Forbidden");
             }
 
             if (request.Method is "POST" or "PUT" && !MediaTypes.CanRead(request.ContentType))
             {
-                throw new RegistryException(415, "HTTP 415 Unsupported Media Type");
+                throw RegistryError.UnsupportedMediaType.With("HTTP 415 Unsupported Media Type");
             }
 
             string type = MediaTypes.Choose(request.Accept)
-                ?? throw new RegistryException(406, "HTTP 406 Not Acceptable");
+                ?? throw RegistryError.NotAcceptable.With("HTTP 406 Not Acceptable");
             request = request.ReadBody is { } read ? request with { Body = await read() } : request;
             Attempt Run(RegistryState state) => Evaluate(route, type, new RegistryCall(
                 request, target, route.ArgumentsOf(target.Path),
                 new RegistryChange(state, options, time.GetUtcNow().ToUnixTimeMilliseconds())));
 
             // With several contexts, a subject that is new here can change the meaning of an id.
-            return route.IsStable && _loader.Recent(options.ReadLease) is { } recent
+            if (route.IsStable && _loader.Recent(options.ReadLease) is { } recent
                 && target.Query["subject"].All(recent.Subjects.ContainsKey)
-                && Run(recent).Response is { Status: 200 } hit
-                    ? hit
-                    : await ServeAsync(Run, route.IsStable ? TimeSpan.Zero : ReadWait);
+                && Run(recent).Response is { Status: 200 } hit)
+            {
+                return hit;
+            }
+
+            return await ServeAsync(Run, route.IsStable ? TimeSpan.Zero : ReadWait);
         }
         catch (RegistryException error)
         {
@@ -76,7 +78,7 @@ public sealed class RegistryNode(
         RegistryState state = _loader.Current ?? new RegistryState();
         SchemaVersion version = state.FindById(id, subject) ?? throw new FormatException(
             error is null ? $"schema {id} does not exist" : $"cannot load schema {id}: {error.Message}");
-        int[] path = version.Content.Type == SchemaLanguages.Protobuf ? [0] : [];
+        int[] path = version.Content.IsProtobuf ? [0] : [];
         ArrayBufferWriter<byte> output = new();
         output.Write<byte>(new SchemaFrame(id, null).ToBytes(path));
         state.Parse(version.Subject, version.Content).Encode(JsonText.Parse(json), path, output);
@@ -95,8 +97,8 @@ public sealed class RegistryNode(
         }
         catch (Exception error) when (error is RegistryException or FormatException)
         {
-            return new Attempt(
-                RegistryResponse.Of(error as RegistryException ?? new(400, error.Message), call.Request.Accept), null);
+            RegistryException rejection = error as RegistryException ?? RegistryError.BadRequest.With(error.Message);
+            return new Attempt(RegistryResponse.Of(rejection, call.Request.Accept), null);
         }
     }
 
@@ -228,13 +230,14 @@ public sealed class RegistryNode(
     {
         if (error is not (null or IOException))
         {
-            throw error as RegistryException ?? new(50001, $"Cannot read the topic _schemas: {error.Message}");
+            throw error as RegistryException
+                ?? RegistryError.StoreFailed.With($"Cannot read the topic _schemas: {error.Message}");
         }
 
         if (time.GetElapsedTime(start) >= RequestTimeout)
         {
-            throw new RegistryException(
-                50002, $"Timed out on the topic _schemas: {error?.Message ?? "earlier writes are pending"}");
+            throw RegistryError.TimedOut.With(
+                $"Timed out on the topic _schemas: {error?.Message ?? "earlier writes are pending"}");
         }
     }
 

@@ -2,20 +2,20 @@ using KRaftSharp.Schemas.Avro;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Json;
 using KRaftSharp.Schemas.Protobuf;
+using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas;
+
+internal enum SchemaLanguage { Json, Protobuf, Avro }
 
 /// <summary>The entry point to the three schema languages.</summary>
 internal static class SchemaLanguages
 {
-    public const string Avro = "AVRO";
-    public const string Json = "JSON";
-    public const string Protobuf = "PROTOBUF";
-
     /// <summary>The limit for a schema and all its imports together, in characters.</summary>
     public const int MaxLength = 8 * 1024 * 1024;
     public const int MaxImports = 1000;
 
+    /// <param name="type">The name of the language, as requests and records spell it.</param>
     /// <param name="imports">All direct and indirect references, each after those that it uses.</param>
     /// <param name="isStrict">False accepts invalid Avro names and defaults, as in old stored schemas.</param>
     /// <exception cref="FormatException">The schema is invalid or beyond a limit.</exception>
@@ -26,11 +26,11 @@ internal static class SchemaLanguages
             throw new FormatException($"the schema and its references have more than {MaxLength} characters");
         }
 
-        return type switch
+        return EnumNames.FromUpper<SchemaLanguage>(type) switch
         {
-            Avro => new ParsedAvro(text, imports, isStrict),
-            Json => new ParsedJsonSchema(text, imports),
-            Protobuf => new ParsedProtobuf(text, imports),
+            SchemaLanguage.Avro => new ParsedAvro(text, imports, isStrict),
+            SchemaLanguage.Json => new ParsedJsonSchema(text, imports),
+            SchemaLanguage.Protobuf => new ParsedProtobuf(text, imports),
             _ => throw new FormatException($"Invalid schema type {type}"),
         };
     }

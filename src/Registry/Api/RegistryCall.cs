@@ -24,9 +24,12 @@ internal sealed record RegistryTarget(string Context, string[] Path, ILookup<str
 
     public bool NamesContext { get; init; }
 
-    public static string ContextName(string text) => text.Trim(':') is var name && name.Contains(':')
-        ? throw new RegistryException(400, "Context name cannot contain a colon")
-        : name.StartsWith('.') ? name : "." + name;
+    public static string ContextName(string text) => text.Trim(':') switch
+    {
+        var name when name.Contains(':') => throw RegistryError.BadRequest.With("Context name cannot contain a colon"),
+        ['.', ..] name => name,
+        var name => "." + name,
+    };
 }
 
 /// <summary>One attempt to serve a request from one state.</summary>
@@ -46,17 +49,18 @@ internal sealed record RegistryCall(
 
     public bool WithDeleted => Flag("deleted");
 
-    public VersionKey VersionKey => new(
-        Subject,
-        Arguments[1].Trim().Equals("latest", StringComparison.OrdinalIgnoreCase) ? -1
-        : int.TryParse(Arguments[1], CultureInfo.InvariantCulture, out int number) && number is > 0 or -1 ? number
-        : throw new RegistryException(
-            42202,
-            $"The specified version '{Arguments[1]}' is not a valid version id. Allowed values are between "
-            + "[1, 2^31-1] and the string \"latest\""));
+    public VersionKey VersionKey => new(Subject, Arguments[1] switch
+    {
+        var text when text.Trim().Equals("latest", StringComparison.OrdinalIgnoreCase) => VersionKey.Latest,
+        var text when int.TryParse(text, CultureInfo.InvariantCulture, out int number)
+            && number is > 0 or VersionKey.Latest => number,
+        var text => throw RegistryError.InvalidVersion.With(
+            $"The specified version '{text}' is not a valid version id. Allowed values are between "
+            + "[1, 2^31-1] and the string \"latest\""),
+    });
 
     public static int Number(string text) =>
-        int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : throw RegistryException.NoRoute();
+        int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : throw RegistryErrors.NoRoute();
 
     public string? Query(string name) => Target.Query[name].FirstOrDefault();
 
@@ -65,8 +69,8 @@ internal sealed record RegistryCall(
     public JsonMap ReadBody() => (Request.Body.IsEmpty ? null : JsonText.Parse(Request.Body.Span)) switch
     {
         JsonMap body => body,
-        null => throw new RegistryException(422, "The request body must not be empty"),
-        _ => throw new RegistryException(400, "The request body must be a JSON object"),
+        null => throw RegistryError.EmptyBody.With("The request body must not be empty"),
+        _ => throw RegistryError.BadRequest.With("The request body must be a JSON object"),
     };
 
     /// <summary>Returns the names that match the query's prefix.</summary>
@@ -82,16 +86,17 @@ internal sealed record RegistryCall(
         .Skip(Query("offset") is { Length: > 0 } offset ? Number(offset) : 0)
         .Take(Query("limit") is { Length: > 0 } text && Number(text) is > 0 and int limit ? Math.Min(limit, max) : max);
 
-    public string Unalias(string subject) => State.Configs.GetValueOrDefault(subject)?.Get("alias") is string alias
+    public string Unalias(string subject) => State.Configs.GetValueOrDefault(subject)?.Alias is { } alias
         ? SubjectNames.Qualify(SubjectNames.ContextOf(subject), alias)
         : subject;
 
     public ParsedSchema Parse(SchemaVersion version) =>
-        RegistryException.IfInvalid(() => State.Parse(version.Subject, version.Content));
+        RegistryErrors.IfInvalid(() => State.Parse(version.Subject, version.Content));
 
-    public string TextOf(SchemaVersion version) => (Query("format") is { Length: > 0 } format
-        ? RegistryException.IfInvalid(() => Parse(version).Format(format.ToLowerInvariant()))
-        : null) ?? version.Content.Text;
+    public string TextOf(SchemaVersion version) => Query("format")?.ToLowerInvariant() is { Length: > 0 } name
+        ? RegistryErrors.IfInvalid(() => Parse(version).Format(EnumNames.FromLower<SchemaFormat>(name)))
+            ?? version.Content.Text
+        : version.Content.Text;
 
     /// <summary>Builds the JSON for a version, as the query's format options ask.</summary>
     public JsonMap Describe(SchemaVersion version, bool withStatus = true)

@@ -44,11 +44,13 @@ internal static class RouteTable
     {
         string wanted = method == "HEAD" ? "GET" : method;
         return Array.Find(Routes, route => route.Method == wanted && route.Matches(path))
-            ?? (Array.FindAll(Routes, route => route.Matches(path)) is not [var first, ..] others
-                ? throw RegistryException.NoRoute()
-                : method == "OPTIONS"
-                    ? new RegistryRoute("GET", first.Pattern, _ => others.Select(route => route.Method))
-                    : throw new RegistryException(405, "HTTP 405 Method Not Allowed"));
+            ?? Array.FindAll(Routes, route => route.Matches(path)) switch
+            {
+                [] => throw RegistryErrors.NoRoute(),
+                var others when method == "OPTIONS" =>
+                    new RegistryRoute("GET", others[0].Pattern, _ => others.Select(route => route.Method)),
+                _ => throw RegistryError.MethodNotAllowed.With("HTTP 405 Method Not Allowed"),
+            };
     }
 
     private static JsonMap Version()

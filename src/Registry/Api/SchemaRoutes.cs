@@ -18,19 +18,18 @@ internal static class SchemaRoutes
             call.Page(Uses(call)).Select(one => new JsonMap { ["subject"] = one.Subject, ["version"] = one.Version })),
         new("GET", "schemas/guids/*", call =>
             call.Describe(
-                ByGuid(call).MinBy(one => one.IsDeleted) ?? throw RegistryException.NoSchema(call.Arguments[0]))
+                ByGuid(call).MinBy(one => one.IsDeleted) ?? throw RegistryErrors.NoSchema(call.Arguments[0]))
                 .Set("subject", null).Set("version", null).Set("id", null)) { IsStable = true },
         new("GET", "schemas/guids/*/ids", call => ByGuid(call).DistinctBy(one => one.Context)
             .OrderBy(one => one.Context, StringComparer.Ordinal)
             .Select(one => new JsonMap { ["context"] = one.Context, ["id"] = one.Id })),
-        new("GET", "schemas/types", _ =>
-            new[] { SchemaLanguages.Json, SchemaLanguages.Protobuf, SchemaLanguages.Avro }),
+        new("GET", "schemas/types", _ => Enum.GetValues<SchemaLanguage>().Select(language => language.Upper())),
         new("GET", "schemas", List),
     ];
 
     private static SchemaVersion ById(RegistryCall call, string? nameInError) =>
         call.State.FindById(RegistryCall.Number(call.Arguments[0]), call.QuerySubject)
-        ?? throw RegistryException.NoSchema(nameInError);
+        ?? throw RegistryErrors.NoSchema(nameInError);
 
     private static IEnumerable<SchemaVersion> ByGuid(RegistryCall call) =>
         Guid.TryParse(call.Arguments[0], out Guid guid) ? call.State.WithGuid(guid) : [];

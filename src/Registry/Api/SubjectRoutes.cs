@@ -25,11 +25,8 @@ internal static class SubjectRoutes
         new("POST", "subjects/*/versions/*/tags", Tag),
         new("POST", "compatibility/subjects/*/versions", call => Check(call, call.State.VersionsOf(call.Subject)))
         { IsWrite = false },
-        new("POST", "compatibility/subjects/*/versions/*", call => Check(
-            call,
-            call.State.Find(call.VersionKey, false) is { } version ? [version]
-            : call.VersionKey.Version == -1 ? []
-            : throw RegistryException.NoVersion(call.VersionKey.Version))) { IsWrite = false },
+        new("POST", "compatibility/subjects/*/versions/*", call => Check(call, NamedVersion(call)))
+        { IsWrite = false },
     ];
 
     private static IEnumerable<string> List(RegistryCall call) => call.Page(
@@ -55,7 +52,7 @@ internal static class SubjectRoutes
         call.Change.RequireVersions(call.Subject, call.WithDeleted).FindLast(version =>
             version.Content.Metadata is not null && call.Target.Query["key"].Zip(call.Target.Query["value"])
                 .All(pair => version.Content.Property(pair.First) == pair.Second))
-        ?? throw RegistryException.NoSchema());
+        ?? throw RegistryErrors.NoSchema());
 
     private static JsonMap LookUp(RegistryCall call)
     {
@@ -73,7 +70,7 @@ internal static class SubjectRoutes
         }
 
         call.Change.RequireVersions(call.Subject, call.WithDeleted);
-        throw RegistryException.NoSchema();
+        throw RegistryErrors.NoSchema();
     }
 
     private static JsonMap Register(RegistryCall call)
@@ -83,17 +80,17 @@ internal static class SubjectRoutes
         List<JsonMap> removals = body.Maps("schemaTagsToRemove");
         if (additions.Count + removals.Count > 0)
         {
-            body["version"] = body.Int("version") ?? -1;
+            body["version"] = body.Int("version") ?? VersionKey.Latest;
         }
 
-        if (body.Bool("propagateSchemaTags") == true && call.State.Find(new(call.Subject, -1), false) is { } latest)
+        if (body.Bool("propagateSchemaTags") == true && call.State.Latest(call.Subject) is { } latest)
         {
             additions.AddRange(SchemaTags.Find(call.Parse(latest), ["*"]));
         }
 
         if (additions.Count + removals.Count > 0)
         {
-            body["schema"] = RegistryException.IfInvalid(() =>
+            body["schema"] = RegistryErrors.IfInvalid(() =>
                 SchemaTags.Apply(call.State.Parse(call.Subject, SchemaContent.From(body)), additions, removals));
         }
 
@@ -111,19 +108,26 @@ internal static class SubjectRoutes
     {
         JsonMap edits = call.ReadBody();
         SchemaVersion version = Version(call, withDeleted: false);
-        string text = RegistryException.IfInvalid(() =>
+        string text = RegistryErrors.IfInvalid(() =>
             SchemaTags.Apply(call.Parse(version), edits.Maps("tagsToAdd"), edits.Maps("tagsToRemove")));
         int next = call.Change.RequireVersions(call.Subject, withDeleted: true)[^1].Version + 1;
         JsonMap? rules = edits.Map("rulesToMerge") is null && edits.List("rulesToRemove") is null
             ? edits.Map("ruleSet")
             : DataContracts.Without(
-                DataContracts.MergeRules(
-                    call.State.Find(new(call.Subject, -1), false)?.Content.RuleSet, edits.Map("rulesToMerge")),
+                DataContracts.MergeRules(call.State.Latest(call.Subject)?.Content.RuleSet, edits.Map("rulesToMerge")),
                 edits.Strings("rulesToRemove"));
         JsonMap body = version.Content.AddTo([]).Set("schema", text).Set("version", edits.Int("newVersion") ?? next)
             .Set("metadata", edits.Map("metadata") ?? version.Content.Metadata).Set("ruleSet", rules);
         return Register(call, body);
     }
+
+    /// <summary>Returns the version in the path. A subject without versions has no latest one to check.</summary>
+    private static SchemaVersion[] NamedVersion(RegistryCall call) => call.State.Find(call.VersionKey, false) switch
+    {
+        { } version => [version],
+        null when call.VersionKey.Version == VersionKey.Latest => [],
+        null => throw RegistryErrors.NoVersion(call.VersionKey.Version),
+    };
 
     private static JsonMap Check(RegistryCall call, IEnumerable<SchemaVersion> versions)
     {
@@ -132,12 +136,12 @@ internal static class SubjectRoutes
         try
         {
             SchemaCandidate candidate = string.IsNullOrWhiteSpace(body.String("schema"))
-                ? throw new RegistryException(42201, "Empty schema")
+                ? throw RegistryErrors.EmptySchema()
                 : new SchemaCandidate(call.Change, call.Subject, body, call.Flag("normalize"));
             candidate.Validate();
             messages = candidate.Check(versions, inherits: false);
         }
-        catch (RegistryException error) when (error.Code == 42201 && call.Flag("verbose"))
+        catch (RegistryException error) when (error.Code == (int)RegistryError.InvalidSchema && call.Flag("verbose"))
         {
             messages = [error.Message];
         }

@@ -15,14 +15,14 @@ internal static class Deletions
         List<SchemaVersion> versions = isPermanent ? all : all.FindAll(one => !one.IsDeleted);
         if (versions.Count == 0)
         {
-            throw new RegistryException(40404, $"Subject '{subject}' {SoftAlready}");
+            throw RegistryError.SubjectSoftDeleted.With($"Subject '{subject}' {SoftAlready}");
         }
 
         RequireDeletable(change, versions, isPermanent);
         if (!isPermanent)
         {
-            change.Add(
-                SchemaRecord.OfSubject("DELETE_SUBJECT", subject, new JsonMap { ["version"] = versions[^1].Version }));
+            JsonMap last = new() { ["version"] = versions[^1].Version };
+            change.Add(SchemaRecord.OfSubject(RecordType.DeleteSubject, subject, last));
         }
         else if (versions.TrueForAll(one => one.IsDeleted))
         {
@@ -30,7 +30,7 @@ internal static class Deletions
         }
         else
         {
-            throw new RegistryException(40405, $"Subject '{subject}' {SoftFirst}");
+            throw RegistryError.SubjectNotSoftDeleted.With($"Subject '{subject}' {SoftFirst}");
         }
 
         return versions.ConvertAll(one => one.Version);
@@ -43,7 +43,7 @@ internal static class Deletions
         string name = $"Subject '{key.Subject}' Version {version.Version}";
         if (version.IsDeleted && !isPermanent)
         {
-            throw new RegistryException(40406, $"{name} {SoftAlready}");
+            throw RegistryError.VersionSoftDeleted.With($"{name} {SoftAlready}");
         }
 
         RequireDeletable(change, [version], isPermanent);
@@ -51,9 +51,13 @@ internal static class Deletions
         {
             change.Add(SchemaRecord.Version(key.Subject, version.Version, version.Id, version.Content, true));
         }
+        else if (version.IsDeleted)
+        {
+            Remove(change, [version]);
+        }
         else
         {
-            Remove(change, version.IsDeleted ? [version] : throw new RegistryException(40407, $"{name} {SoftFirst}"));
+            throw RegistryError.VersionNotSoftDeleted.With($"{name} {SoftFirst}");
         }
 
         return version.Version;
@@ -65,8 +69,7 @@ internal static class Deletions
         if (versions.Find(version => state.ReferrersOf(version)
             .Any(one => (isPermanent || !one.IsDeleted) && !keys.Contains(one.Key))) is { } used)
         {
-            throw new RegistryException(
-                42206,
+            throw RegistryError.ReferenceExists.With(
                 "One or more references exist to the schema "
                 + $"{{magic=1,keytype=SCHEMA,subject={used.Subject},version={used.Version}}}.");
         }
@@ -78,9 +81,9 @@ internal static class Deletions
         change.RequireWritable(subject);
         RequireUnreferenced(change.State, versions, isPermanent);
         if (!isPermanent && change.State.VersionsOf(subject).Count() == versions.Count
-            && change.State.Associations.Values.Any(one => subject.Equals(one.Get("subject"))))
+            && change.State.Associations.Values.Any(one => one.Subject == subject))
         {
-            throw new RegistryException(40904, $"An association already exists for subject '{subject}'");
+            throw RegistryErrors.Associated(subject);
         }
     }
 
@@ -91,12 +94,12 @@ internal static class Deletions
         bool isGone = !change.State.Subjects.ContainsKey(subject);
         if (isGone && change.State.Modes.ContainsKey(subject))
         {
-            change.Add(SchemaRecord.OfSubject("MODE", subject, null));
+            change.Add(SchemaRecord.OfSubject(RecordType.Mode, subject, null));
         }
 
         if (isGone && change.State.Configs.ContainsKey(subject))
         {
-            change.Add(SchemaRecord.OfSubject("CONFIG", subject, null));
+            change.Add(SchemaRecord.OfSubject(RecordType.Config, subject, null));
         }
     }
 }

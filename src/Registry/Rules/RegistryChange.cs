@@ -6,6 +6,8 @@ namespace KRaftSharp.Registry.Rules;
 /// <summary>The records that one request wants to append, and the state that they would lead to.</summary>
 internal sealed class RegistryChange(RegistryState state, RegistryOptions options, long nowMs)
 {
+    public static readonly StoredName<SubjectMode> DefaultMode = new(SubjectMode.Readwrite.Upper());
+
     public RegistryState State { get; private set; } = state;
 
     public RegistryOptions Options => options;
@@ -19,10 +21,9 @@ internal sealed class RegistryChange(RegistryState state, RegistryOptions option
 
     public static string Valid(string subject, bool allowsScope = false) => SubjectNames.IsValid(subject, allowsScope)
         ? subject
-        : throw new RegistryException(42208, $"The specified subject '{subject}' is not a valid.");
+        : throw RegistryError.InvalidSubject.With($"The specified subject '{subject}' is not a valid.");
 
-    public static RegistryException WrongMode(string subject, string reason) => new(
-        42205,
+    public static RegistryException WrongMode(string subject, string reason) => RegistryError.NotPermitted.With(
         $"Subject {(subject.Length > 0 ? subject : "null")} in context {SubjectNames.ScopeOf(subject)} {reason}");
 
     public void Add(SchemaRecord record)
@@ -51,15 +52,17 @@ internal sealed class RegistryChange(RegistryState state, RegistryOptions option
     }
 
     /// <summary>Returns the nearest config. A subject's own one inherits the top fields, but not the level.</summary>
-    public JsonMap ConfigOf(string subject) => new JsonMap()
-        .SetAll(State.Configs.ContainsKey(subject) ? State.Configs.GetValueOrDefault("") : null)
-        .Set(SubjectConfigs.Level, options.DefaultLevel).SetAll(Nearest(State.Configs, subject));
+    public JsonMap InheritedFields(string subject) => new JsonMap()
+        .SetAll(State.Configs.ContainsKey(subject) ? State.Configs.GetValueOrDefault("")?.ToJson() : null)
+        .Set(SubjectConfig.LevelKey, options.DefaultLevel.Upper()).SetAll(Nearest(State.Configs, subject)?.ToJson());
 
-    public string ModeOf(string subject) => Nearest(State.Modes, subject) ?? "READWRITE";
+    public SubjectConfig ConfigOf(string subject) => SubjectConfig.From(InheritedFields(subject));
+
+    public StoredName<SubjectMode> ModeOf(string subject) => Nearest(State.Modes, subject) ?? DefaultMode;
 
     public void RequireWritable(string subject)
     {
-        if (ModeOf(subject) is "READONLY" or "READONLY_OVERRIDE")
+        if (ModeOf(subject).Known is SubjectMode.Readonly or SubjectMode.ReadonlyOverride)
         {
             throw WrongMode(subject, "is in read-only mode");
         }
@@ -68,26 +71,29 @@ internal sealed class RegistryChange(RegistryState state, RegistryOptions option
     /// <summary>Validates a rule set of a request, or removes it if rule sets are disabled.</summary>
     public JsonMap AdmitRules(JsonMap body, string field)
     {
-        if (!options.KeepsRuleSets && body.Get(field) is JsonMap { Count: > 0 })
+        if (options.KeepsRuleSets)
+        {
+            string? error = body.Map(field) is { } rules ? DataContracts.CheckRules(rules) : null;
+            return error is null ? body : throw RegistryError.InvalidRuleSet.With(error);
+        }
+
+        if (body.Get(field) is JsonMap { Count: > 0 })
         {
             options.OnRuleSetDropped?.Invoke();
         }
 
-        return !options.KeepsRuleSets ? body.Set(field, null)
-            : body.Map(field) is { } rules && DataContracts.CheckRules(rules) is { } error
-                ? throw new RegistryException(42210, error)
-                : body;
+        return body.Set(field, null);
     }
 
     public List<SchemaVersion> RequireVersions(string subject, bool withDeleted) =>
         State.VersionsOf(subject, withDeleted).ToList() is { Count: > 0 } versions
             ? versions
-            : throw RegistryException.NoSubject(subject);
+            : throw RegistryErrors.NoSubject(subject);
 
     public RegistryException NotFound(VersionKey key, bool withDeleted) =>
         State.VersionsOf(key.Subject, withDeleted).Any()
-            ? RegistryException.NoVersion(key.Version)
-            : RegistryException.NoSubject(key.Subject);
+            ? RegistryErrors.NoVersion(key.Version)
+            : RegistryErrors.NoSubject(key.Subject);
 
     private static T? Nearest<T>(IReadOnlyDictionary<string, T> byScope, string subject)
         where T : class => byScope.GetValueOrDefault(subject)

@@ -1,13 +1,12 @@
+using KRaftSharp.Registry.State;
+
 namespace KRaftSharp.Registry.Rules;
 
 /// <summary>The options of a registry. All nodes of a cluster should have the same.</summary>
 public sealed record RegistryOptions(string ClusterId)
 {
-    public static IReadOnlyList<string> Levels { get; } =
-        ["NONE", "BACKWARD", "FORWARD", "FULL", "BACKWARD_TRANSITIVE", "FORWARD_TRANSITIVE", "FULL_TRANSITIVE"];
-
     /// <summary>The compatibility level where no config sets one.</summary>
-    public string DefaultLevel { get; init; } = "BACKWARD";
+    public CompatibilityLevel DefaultLevel { get; init; } = CompatibilityLevel.Backward;
 
     /// <summary>False drops the rule sets of requests, as Confluent's registry does without a licence.</summary>
     public bool KeepsRuleSets { get; init; }

@@ -11,7 +11,7 @@ internal sealed class SchemaCandidate
 
     private readonly RegistryChange _change;
     private readonly string _subject;
-    private readonly JsonMap _config;
+    private readonly SubjectConfig _config;
     private readonly SchemaContent _given;
     private readonly SchemaContent _inherited;
     private readonly ParsedSchema _parsed;
@@ -22,30 +22,30 @@ internal sealed class SchemaCandidate
     {
         (_change, _subject, _config) = (change, subject, change.ConfigOf(subject));
         _id = body.Int("id") is >= 0 and int id ? id : null;
-        _version = body.Int("version") is (> 0 or -1) and int version ? version : null;
+        _version = body.Int("version") is (> 0 or VersionKey.Latest) and int version ? version : null;
         SchemaContent given = SchemaContent.From(change.AdmitRules(body, "ruleSet"));
-        SchemaContent? latest = State.VersionsOf(subject).LastOrDefault()?.Content;
+        SchemaContent? latest = State.Latest(subject)?.Content;
         if (string.IsNullOrWhiteSpace(given.Text))
         {
             given = latest is null
-                ? throw new RegistryException(42201, "Empty schema")
+                ? throw RegistryErrors.EmptySchema()
                 : latest with { Metadata = given.Metadata, RuleSet = given.RuleSet };
         }
 
-        normalize = !IsImport && (normalize || _config.Get("normalize") is true);
-        (_parsed, _given) = RegistryException.IfInvalid(() => Canonical(given, normalize));
+        normalize = !IsImport && (normalize || _config.Normalizes is true);
+        (_parsed, _given) = RegistryErrors.IfInvalid(() => Canonical(given, normalize));
         _inherited = IsImport ? _given : _given with
         {
             Metadata = DataContracts.MergeMetadata(
-                _config.Map("defaultMetadata"), given.Metadata ?? latest?.Metadata, _config.Map("overrideMetadata")),
+                _config.DefaultMetadata, given.Metadata ?? latest?.Metadata, _config.OverrideMetadata),
             RuleSet = DataContracts.MergeRules(
-                _config.Map("defaultRuleSet"), given.RuleSet ?? latest?.RuleSet, _config.Map("overrideRuleSet")),
+                _config.DefaultRuleSet, given.RuleSet ?? latest?.RuleSet, _config.OverrideRuleSet),
         };
     }
 
     private RegistryState State => _change.State;
 
-    private bool IsImport => _change.ModeOf(_subject) is "IMPORT" or "FORWARD";
+    private bool IsImport => _change.ModeOf(_subject).Known is SubjectMode.Import or SubjectMode.Forward;
 
     /// <summary>True when the last match was not literal. Confluent then reports the version's status too.</summary>
     public bool IsLooseMatch { get; private set; }
@@ -56,9 +56,9 @@ internal sealed class SchemaCandidate
         ?? Match(_inherited, State.VersionsOf(_subject, withDeleted));
 
     /// <summary>Applies the rules that hold only for new schemas.</summary>
-    public void Validate() => RegistryException.IfInvalid(() =>
+    public void Validate() => RegistryErrors.IfInvalid(() =>
     {
-        bool isStrict = _config.Get("validateNewSchemas") is not false;
+        bool isStrict = _config.ValidatesNewSchemas is not false;
         foreach (StoredReference reference in _given.References)
         {
             State.Resolve(_subject, reference, withDeleted: !isStrict);
@@ -72,15 +72,13 @@ internal sealed class SchemaCandidate
     public List<string> Check(IEnumerable<SchemaVersion> versions, bool inherits)
     {
         SchemaContent content = inherits ? _inherited : _given;
-        string level = _config.String(SubjectConfigs.Level)!;
-        string? group = _config.String("compatibilityGroup");
-        bool validatesFields = _config.Get("validateFields") is true;
-        List<SchemaVersion> earlier =
-            [.. versions.Where(one => group is null || one.Content.Property(group) == content.Property(group))];
+        (string? level, string? group) = (_config.Level?.Text, _config.Group);
+        bool validatesFields = _config.ValidatesFields is true;
+        IEnumerable<SchemaVersion> earlier =
+            versions.Where(one => group is null || one.Content.Property(group) == content.Property(group)).Reverse();
         List<string> messages = validatesFields ? [.. CheckReservedFields(versions.LastOrDefault(), content)] : [];
-        messages.AddRange(earlier.AsEnumerable().Reverse()
-            .Take(level == "NONE" ? 0 : level.EndsWith("TRANSITIVE", StringComparison.Ordinal) ? earlier.Count : 1)
-            .Select(old => RegistryException.IfInvalid(() => Compare(old, level.Split('_')[0])))
+        messages.AddRange(_config.VersionsToCheck(earlier)
+            .Select(old => RegistryErrors.IfInvalid(() => Compare(old)))
             .FirstOrDefault(found => found.Count > 0) ?? []);
         return messages.Count == 0
             ? messages
@@ -111,8 +109,7 @@ internal sealed class SchemaCandidate
         Validate();
         if (!force && Check(State.VersionsOf(_subject), inherits: true) is { Count: > 0 } messages)
         {
-            throw new RegistryException(
-                40901,
+            throw RegistryError.IncompatibleSchema.With(
                 $"Schema being registered is incompatible with an earlier schema for subject \"{_subject}\", "
                 + $"details: [{string.Join(", ", messages)}]");
         }
@@ -120,11 +117,12 @@ internal sealed class SchemaCandidate
         bool isNumbered = _version is not null || _inherited.Property(DataContracts.VersionProperty) is not null;
         return wanted == next
             ? Store(next, isNumbered ? Numbered(_inherited, next) : _inherited)
-            : throw new RegistryException(42201, "Version is not one more than previous version");
+            : throw RegistryError.InvalidSchema.With("Version is not one more than previous version");
     }
 
-    private static int Next(int last, string name) =>
-        last < int.MaxValue ? last + 1 : throw new RegistryException(42205, $"The highest possible {name} is in use");
+    private static int Next(int last, string name) => last < int.MaxValue
+        ? last + 1
+        : throw RegistryError.NotPermitted.With($"The highest possible {name} is in use");
 
     private static SchemaContent Numbered(SchemaContent content, int? version) =>
         content with { Metadata = DataContracts.WithVersion(content.Metadata, version) };
@@ -135,12 +133,12 @@ internal sealed class SchemaCandidate
     /// <summary>Version -1 matches only the latest version, and any other number only together with its id.</summary>
     private SchemaVersion? FindRegistered()
     {
-        IEnumerable<SchemaVersion> versions = State.VersionsOf(_subject).TakeLast(_version == -1 ? 1 : int.MaxValue)
+        bool wantsLatest = _version == VersionKey.Latest;
+        IEnumerable<SchemaVersion> versions = State.VersionsOf(_subject).TakeLast(wantsLatest ? 1 : int.MaxValue)
             .Where(one => _version > 0 ? (_id, _version) == (one.Id, one.Version) : (_id ?? one.Id) == one.Id);
-        bool hasDefaults = _config.Values.Any(value => value is JsonMap);
-        SchemaVersion? found = hasDefaults ? null : Match(_given, versions);
-        bool isLoose = found is not null && (IsLooseMatch || _version == -1);
-        found ??= _version == -1 ? null : Match(_inherited, versions);
+        SchemaVersion? found = _config.HasContracts ? null : Match(_given, versions);
+        bool isLoose = found is not null && (IsLooseMatch || wantsLatest);
+        found ??= wantsLatest ? null : Match(_inherited, versions);
         IsLooseMatch = isLoose;
         return found;
     }
@@ -176,21 +174,15 @@ internal sealed class SchemaCandidate
 
     private (ParsedSchema, SchemaContent) Canonical(SchemaContent given, bool normalize)
     {
-        ParsedSchema parsed = State.Parse(_subject, given = given with
+        List<StoredReference> references = [.. given.References.Select(one =>
+            one with { Version = State.Resolve(_subject, one, withDeleted: true).Version })];
+        ParsedSchema parsed = State.Parse(_subject, given with { References = references });
+        if (normalize)
         {
-            References =
-            [
-                .. given.References.Select(one =>
-                    one with { Version = State.Resolve(_subject, one, withDeleted: true).Version }),
-            ],
-        });
-        return (parsed, given with
-        {
-            Text = parsed.Print(normalize),
-            References = normalize
-                ? [.. given.References.Distinct().OrderBy(one => one.Name, StringComparer.Ordinal)]
-                : given.References,
-        });
+            references = [.. references.Distinct().OrderBy(one => one.Name, StringComparer.Ordinal)];
+        }
+
+        return (parsed, given with { Text = parsed.Print(normalize), References = references });
     }
 
     private IEnumerable<string> CheckReservedFields(SchemaVersion? latest, SchemaContent content) =>
@@ -200,7 +192,7 @@ internal sealed class SchemaCandidate
             .Concat(ReservedFields(content).Intersect(_parsed.TopLevelFields)
                 .Select(name => $"The new schema has field that conflicts with the reserved field {name}."));
 
-    private List<string> Compare(SchemaVersion old, string direction)
+    private List<string> Compare(SchemaVersion old)
     {
         if (old.Content.Type != _given.Type)
         {
@@ -208,12 +200,14 @@ internal sealed class SchemaCandidate
         }
 
         ParsedSchema before = State.Parse(old.Subject, old.Content);
-        bool isLenient = _config.Get("compatibilityPolicy") is "LENIENT";
-        IReadOnlyList<string> forward = direction == "BACKWARD" ? [] : before.CheckReads(_parsed, new(true, isLenient));
-        IReadOnlyList<string> back = direction == "FORWARD" ? [] : _parsed.CheckReads(before, new(false, isLenient));
+        bool checksForward = _config.Direction != CompatibilityLevel.Backward;
+        bool checksBack = _config.Direction != CompatibilityLevel.Forward;
+        bool isLenient = _config.Policy?.Known == CompatibilityPolicy.Lenient;
+        IReadOnlyList<string> forward = checksForward ? before.CheckReads(_parsed, new(true, isLenient)) : [];
+        IReadOnlyList<string> back = checksBack ? _parsed.CheckReads(before, new(false, isLenient)) : [];
         string text = old.Content.Text;
         string quoted = text.Length <= MaxQuotedLength ? $"'{text}'" : $"<truncated> '{text[..MaxQuotedLength]}...'";
-        return (direction == "FORWARD" ? forward : back).Count == 0
+        return (checksBack ? back : forward).Count == 0
             ? [.. forward]
             : [.. forward, .. back, $"{{oldSchemaVersion: {old.Version}}}", $"{{oldSchema: {quoted}}}"];
     }
@@ -228,8 +222,7 @@ internal sealed class SchemaCandidate
             ?? Next(State.MaxIds.GetValueOrDefault(context), "id");
         if (State.WithId(context, id).FirstOrDefault()?.Content.IsSame(content) == false)
         {
-            throw new RegistryException(
-                42205,
+            throw RegistryError.NotPermitted.With(
                 $"Overwrite new schema with id {id} in context {SubjectNames.ScopeOf(_subject)} is not permitted.");
         }
 

@@ -52,15 +52,22 @@ internal static class DataContracts
         ruleSet is null ? [] : RuleLists.SelectMany(ruleSet.Maps);
 
     /// <summary>Returns the reason why a rule set is invalid, or null.</summary>
-    public static string? CheckRules(JsonMap ruleSet) => (
-        from list in RuleLists
-        from same in ruleSet.Maps(list).GroupBy(rule => rule.String("name"))
-        let isMigration = same.First().String("mode") is "UPGRADE" or "DOWNGRADE" or "UPDOWN"
-        select string.IsNullOrEmpty(same.Key) ? "Missing rule name"
-            : same.Count() > 1 ? $"Found rule with duplicate name '{same.Key}'"
-            : same.First().String("type") is null ? "Missing rule type"
-            : isMigration != (list == RuleLists[0]) ? $"The mode of rule '{same.Key}' is not allowed in {list}"
-            : null).OfType<string>().FirstOrDefault();
+    public static string? CheckRules(JsonMap ruleSet) => RuleLists
+        .SelectMany(list => ruleSet.Maps(list).GroupBy(rule => rule.String("name")), CheckRule)
+        .FirstOrDefault(error => error is not null);
+
+    private static string? CheckRule(string list, IGrouping<string?, JsonMap> same)
+    {
+        bool isMigration = same.First().String("mode") is "UPGRADE" or "DOWNGRADE" or "UPDOWN";
+        return same.Key switch
+        {
+            null or "" => "Missing rule name",
+            _ when same.Count() > 1 => $"Found rule with duplicate name '{same.Key}'",
+            _ when same.First().String("type") is null => "Missing rule type",
+            _ when isMigration != (list == RuleLists[0]) => $"The mode of rule '{same.Key}' is not allowed in {list}",
+            _ => null,
+        };
+    }
 
     private static List<object?> SortedSet(IEnumerable<string> items) =>
         [.. items.Distinct().Order(StringComparer.Ordinal)];

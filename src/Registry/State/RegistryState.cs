@@ -23,11 +23,12 @@ internal sealed record RegistryState
         ByName<ImmutableSortedDictionary<int, SchemaVersion>>();
 
     /// <summary>The configs by subject or scope.</summary>
-    public ImmutableSortedDictionary<string, JsonMap> Configs { get; init; } = ByName<JsonMap>();
+    public ImmutableSortedDictionary<string, SubjectConfig> Configs { get; init; } = ByName<SubjectConfig>();
 
-    public ImmutableSortedDictionary<string, string> Modes { get; init; } = ByName<string>();
+    public ImmutableSortedDictionary<string, StoredName<SubjectMode>> Modes { get; init; } =
+        ByName<StoredName<SubjectMode>>();
 
-    public ImmutableSortedDictionary<string, JsonMap> Associations { get; init; } = ByName<JsonMap>();
+    public ImmutableSortedDictionary<string, Association> Associations { get; init; } = ByName<Association>();
 
     /// <summary>The highest id that each context has ever had.</summary>
     public ImmutableSortedDictionary<string, int> MaxIds { get; init; } = ByName<int>();
@@ -45,11 +46,16 @@ internal sealed record RegistryState
     public IEnumerable<SchemaVersion> VersionsIn(string scope) =>
         Subjects.Where(entry => SubjectNames.IsInScope(entry.Key, scope)).SelectMany(entry => entry.Value.Values);
 
-    /// <summary>Returns a version, or the latest live one for number -1.</summary>
-    public SchemaVersion? Find(VersionKey key, bool withDeleted) => key.Version == -1
-        ? VersionsOf(key.Subject).LastOrDefault()
-        : Subjects.GetValueOrDefault(key.Subject)?.GetValueOrDefault(key.Version) is { } found
-            && (withDeleted || !found.IsDeleted) ? found : null;
+    /// <summary>Returns a version, or the latest live one.</summary>
+    public SchemaVersion? Find(VersionKey key, bool withDeleted)
+    {
+        SchemaVersion? found = key.Version == VersionKey.Latest
+            ? Latest(key.Subject)
+            : Subjects.GetValueOrDefault(key.Subject)?.GetValueOrDefault(key.Version);
+        return found is { IsDeleted: true } && !withDeleted ? null : found;
+    }
+
+    public SchemaVersion? Latest(string subject) => VersionsOf(subject).LastOrDefault();
 
     public IEnumerable<SchemaVersion> WithId(string context, int id) => Indexed((context, id));
 
@@ -65,10 +71,8 @@ internal sealed record RegistryState
     /// <summary>Finds a version with an id. The subject selects the context, and may be empty.</summary>
     public SchemaVersion? FindById(int id, string subject)
     {
-        IEnumerable<SchemaVersion> inContext = SubjectNames.IsQualified(subject)
-            && SubjectNames.ScopeOf(subject) != subject
-            ? []
-            : WithId(SubjectNames.ContextOf(subject), id);
+        bool namesOneSubject = SubjectNames.IsQualified(subject) && SubjectNames.ScopeOf(subject) != subject;
+        IEnumerable<SchemaVersion> inContext = namesOneSubject ? [] : WithId(SubjectNames.ContextOf(subject), id);
         return (subject.Length == 0 ? [] : Namesakes(subject))
             .Select(name => VersionsOf(name, true).LastOrDefault(one => one.Id == id))
             .FirstOrDefault(one => one is not null)
@@ -109,22 +113,24 @@ internal sealed record RegistryState
         JsonMap? value = record.Value is null ? null : ObjectOf(record.Value);
         string subject = key.String("subject") ?? "";
         JsonMap ids = record.MaxIds is null ? [] : ObjectOf(record.MaxIds);
-        RegistryState next = key.String("keytype") switch
+        RegistryState next = EnumNames.FromUpper<RecordType>(key.String("keytype")) switch
         {
-            "SCHEMA" => ApplyVersion(subject, Number(key, "version"), value, record.TimestampMs),
-            "DELETE_SUBJECT" when value is not null => VersionsOf(subject)
+            RecordType.Schema => ApplyVersion(subject, Number(key, "version"), value, record.TimestampMs),
+            RecordType.DeleteSubject when value is not null => VersionsOf(subject)
                 .Where(one => one.Version <= Number(value, "version"))
                 .Aggregate(this, (state, one) => state.Update(one with { IsDeleted = true }, true)),
-            "CLEAR_SUBJECT" when value is not null => VersionsIn(subject).Where(one => one.IsDeleted)
+            RecordType.ClearSubject when value is not null => VersionsIn(subject).Where(one => one.IsDeleted)
                 .Aggregate(this, (state, one) => state.Update(one, false)),
-            "CONFIG" => this with
-            {
-                Configs = Put(Configs, subject, value is null ? null : SubjectConfigs.Stored(value)),
-            },
-            "MODE" => this with { Modes = Put(Modes, subject, value?.String("mode")) },
-            "CONTEXT" when key.String("context") is { } context and not SubjectNames.DefaultContext =>
+            RecordType.Config =>
+                this with { Configs = Put(Configs, subject, value is null ? null : SubjectConfig.From(value)) },
+            RecordType.Mode =>
+                this with { Modes = Put(Modes, subject, StoredName<SubjectMode>.From(value?.String("mode"))) },
+            RecordType.Context when key.String("context") is { } context and not SubjectNames.DefaultContext =>
                 this with { Contexts = value is null ? Contexts.Remove(context) : Contexts.Add(context) },
-            "ASSOC" => this with { Associations = Put(Associations, JsonText.Print(key), value) },
+            RecordType.Assoc => this with
+            {
+                Associations = Put(Associations, JsonText.Print(key), value is null ? null : Association.From(value)),
+            },
             _ => this,
         };
         return ids.Keys.Aggregate(next, (state, context) => state.WithUsedId(context, Number(ids, context)));

@@ -6,15 +6,18 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Registry.State;
 
 /// <summary>The parts that make up the identity of a schema. The maps must not be changed.</summary>
+/// <param name="Type">The name of the language. Another registry may have stored one that is unknown here.</param>
 internal sealed record SchemaContent(
     string Type, string Text, IReadOnlyList<StoredReference> References, JsonMap? Metadata, JsonMap? RuleSet)
 {
     /// <summary>Reads the fields that requests and records have in common.</summary>
     public static SchemaContent From(JsonMap json) => new(
-        json.String("schemaType") ?? SchemaLanguages.Avro, json.String("schema") ?? "",
+        json.String("schemaType") ?? SchemaLanguage.Avro.Upper(), json.String("schema") ?? "",
         json.Maps("references").ConvertAll(one =>
             new StoredReference(one.String("name") ?? "", one.String("subject") ?? "", one.Int("version") ?? 0)),
         DataContracts.MergeMetadata(json.Map("metadata")), DataContracts.MergeRules(json.Map("ruleSet")));
+
+    public bool IsProtobuf => Type == SchemaLanguage.Protobuf.Upper();
 
     public string? Property(string name) => Metadata?.Map("properties")?.String(name);
 
@@ -79,7 +82,10 @@ internal sealed record StoredReference(string Name, string Subject, int Version)
         new(SubjectNames.Qualify(SubjectNames.ContextOf(referrer), Subject), Version);
 }
 
-internal sealed record VersionKey(string Subject, int Version);
+internal sealed record VersionKey(string Subject, int Version)
+{
+    public const int Latest = -1;
+}
 
 /// <summary>One version of a subject.</summary>
 internal sealed record SchemaVersion(

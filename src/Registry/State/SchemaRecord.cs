@@ -2,6 +2,8 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry.State;
 
+internal enum RecordType { Schema, DeleteSubject, ClearSubject, Config, Mode, Context, Assoc }
+
 /// <summary>A record of the topic <c>_schemas</c>. A null value is a tombstone.</summary>
 /// <remarks>The order of the JSON fields is Confluent's: compaction compares the bytes of keys.</remarks>
 public sealed record SchemaRecord(byte[] Key, byte[]? Value)
@@ -16,14 +18,14 @@ public sealed record SchemaRecord(byte[] Key, byte[]? Value)
     internal static SchemaRecord Version(string subject, int version, int id, SchemaContent content, bool isDeleted)
     {
         JsonMap key = new() { ["subject"] = subject, ["version"] = version };
-        return Of("SCHEMA", key, content.AddTo(new JsonMap(key).Set("id", id)).Set("deleted", isDeleted));
+        return Of(RecordType.Schema, key, content.AddTo(new JsonMap(key).Set("id", id)).Set("deleted", isDeleted));
     }
 
     internal static SchemaRecord Tombstone(SchemaVersion version) =>
-        Of("SCHEMA", new JsonMap { ["subject"] = version.Subject, ["version"] = version.Version }, null);
+        Of(RecordType.Schema, new JsonMap { ["subject"] = version.Subject, ["version"] = version.Version }, null);
 
     /// <param name="subject">Empty for the default context.</param>
-    internal static SchemaRecord OfSubject(string type, string subject, JsonMap? value)
+    internal static SchemaRecord OfSubject(RecordType type, string subject, JsonMap? value)
     {
         JsonMap key = new JsonMap().Set("subject", subject.Length > 0 ? subject : null);
         return Of(type, key, value is null ? null : new JsonMap(key).SetAll(value));
@@ -32,18 +34,19 @@ public sealed record SchemaRecord(byte[] Key, byte[]? Value)
     internal static SchemaRecord Context(string context, bool exists)
     {
         JsonMap key = new() { ["tenant"] = "default", ["context"] = context };
-        return Of("CONTEXT", key, exists ? key : null);
+        return Of(RecordType.Context, key, exists ? key : null);
     }
 
     internal static SchemaRecord Association(JsonMap association, bool exists)
     {
         string[] fields = ["tenant", "resourceName", "resourceNamespace", "resourceType", "associationType", "subject"];
         JsonMap key = new(fields.Select(name => KeyValuePair.Create(name, association.Get(name))));
-        return Of("ASSOC", key, exists ? association : null);
+        return Of(RecordType.Assoc, key, exists ? association : null);
     }
 
-    private static SchemaRecord Of(string type, JsonMap key, JsonMap? value) => new(
-        JsonText.ToBytes(new JsonMap { ["keytype"] = type }.SetAll(key).Set("magic", type == "SCHEMA" ? 1 : 0)),
+    private static SchemaRecord Of(RecordType type, JsonMap key, JsonMap? value) => new(
+        JsonText.ToBytes(new JsonMap { ["keytype"] = type.Upper() }.SetAll(key)
+            .Set("magic", type == RecordType.Schema ? 1 : 0)),
         value is null ? null : JsonText.ToBytes(value));
 
     internal bool HasSameBytes(SchemaRecord other) =>

@@ -23,8 +23,8 @@ internal sealed class ParsedAvro : ParsedSchema
 
     public override string Print(bool normalize = false) => new AvroPrinter(normalize, false).Print(_root);
 
-    public override string? Format(string format) =>
-        format == "resolved" ? new AvroPrinter(false, embedsImports: true).Print(_root) : null;
+    public override string? Format(SchemaFormat? format) =>
+        format == SchemaFormat.Resolved ? new AvroPrinter(false, embedsImports: true).Print(_root) : null;
 
     public override string Meaning() => new AvroPrinter(normalize: true, embedsImports: true).Print(_root);
 

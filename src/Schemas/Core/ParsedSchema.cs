@@ -18,8 +18,8 @@ internal abstract class ParsedSchema
     /// <summary>Returns the canonical text, which the registry stores and hashes.</summary>
     public abstract string Print(bool normalize = false);
 
-    /// <summary>Returns the text in a named format, or null if the language has no such format.</summary>
-    public virtual string? Format(string format) => null;
+    /// <summary>Returns the text in a format, or null if the language has no such format.</summary>
+    public virtual string? Format(SchemaFormat? format) => null;
 
     /// <summary>Returns a text that all spellings of this schema share, or null if the spelling counts.</summary>
     public virtual string? Meaning() => null;
@@ -34,6 +34,9 @@ internal abstract class ParsedSchema
     /// <summary>Validates a JSON value and converts it to a payload.</summary>
     public abstract void Encode(object? value, int[] messagePath, IBufferWriter<byte> output);
 }
+
+/// <summary>The other forms in which a client can ask for a schema.</summary>
+internal enum SchemaFormat { Resolved, Serialized, IgnoreExtensions }
 
 /// <summary>The text of a referenced schema, with the name under which it is imported.</summary>
 internal sealed record SchemaImport(string Name, string Text);

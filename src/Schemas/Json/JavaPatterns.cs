@@ -25,16 +25,15 @@ internal static partial class JavaPatterns
             bool isPossessive = followsQuantifier && token == "+";
             followsQuantifier = !isInClass && !isPossessive && token is "*" or "+" or "?";
             isInClass = token == "[" || (isInClass && token != "]");
-            return isPossessive ? ""
-                : token is not ['\\', _, ..] ? token
-                : Array.Find(Classes, one => one.Escape == token).Characters is { } range
-                    ? isInClass ? range : $"[{range}]"
-                    : TranslateEscape(match);
+            return isPossessive ? "" : TranslateToken(match, isInClass);
         });
     }
 
-    private static string TranslateEscape(Match match) => match.Value switch
+    private static string TranslateToken(Match match, bool isInClass) => match.Value switch
     {
+        not ['\\', _, ..] => match.Value,
+        var token when Array.Find(Classes, one => one.Escape == token).Characters is { } range =>
+            isInClass ? range : $"[{range}]",
         _ when match.Groups["quoted"] is { Success: true } quoted =>
             string.Concat(quoted.Value.Select(letter => $@"\u{(int)letter:X4}")),
         [_, 'x', '{', .. var digits, '}'] => @"\u" + digits.PadLeft(4, '0'),

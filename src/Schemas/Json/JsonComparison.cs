@@ -115,9 +115,10 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
             if (kind == reader.Kind && reader.Bound(keyword) is { } bound)
             {
                 double? before = writer.Bound(keyword);
-                ReportIf(
-                    before is null || (isUpper ? bound < before : bound > before),
-                    name + (before is null ? "_ADDED" : isUpper ? "_DECREASED" : "_INCREASED"), $"{path}/{keyword}");
+                string at = $"{path}/{keyword}";
+                ReportIf(before is null, name + "_ADDED", at);
+                ReportIf(isUpper && bound < before, name + "_DECREASED", at);
+                ReportIf(!isUpper && bound > before, name + "_INCREASED", at);
             }
         }
 
@@ -131,10 +132,13 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         if (reader.Kind == "number" && reader.Keywords.Get("multipleOf") is JsonNumber factor)
         {
             var before = writer.Keywords.Get("multipleOf") as JsonNumber;
-            ReportIf(
-                before?.IsMultipleOf(factor) != true,
-                "MULTIPLE_OF_" + (before is null ? "ADDED" : factor.IsMultipleOf(before) ? "EXPANDED" : "CHANGED"),
-                path + "/multipleOf");
+            string change = before switch
+            {
+                null => "MULTIPLE_OF_ADDED",
+                _ when factor.IsMultipleOf(before) => "MULTIPLE_OF_EXPANDED",
+                _ => "MULTIPLE_OF_CHANGED",
+            };
+            ReportIf(before?.IsMultipleOf(factor) != true, change, path + "/multipleOf");
         }
 
         ReportIf(reader.IsInteger && !writer.IsInteger, "TYPE_NARROWED", path);
@@ -161,10 +165,13 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         foreach ((string name, HashSet<string> needed) in reader.DependentNames)
         {
             HashSet<string>? before = writer.DependentNames.GetValueOrDefault(name);
-            ReportIf(
-                !needed.IsSubsetOf(before ?? []),
-                "DEPENDENCY_ARRAY_" + (before is null ? "ADDED" : needed.IsSupersetOf(before) ? "EXTENDED" : "CHANGED"),
-                Limit.Charge($"{path}/dependencies/{name}"));
+            string change = before switch
+            {
+                null => "DEPENDENCY_ARRAY_ADDED",
+                _ when needed.IsSupersetOf(before) => "DEPENDENCY_ARRAY_EXTENDED",
+                _ => "DEPENDENCY_ARRAY_CHANGED",
+            };
+            ReportIf(!needed.IsSubsetOf(before ?? []), change, Limit.Charge($"{path}/dependencies/{name}"));
         }
 
         foreach ((string name, JsonShape shape) in reader.DependentShapes)
@@ -194,12 +201,13 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         }
         else if (writer.IsOpen)
         {
-            string kind = !isRequired ? "OPTIONAL_PROPERTY"
-                : HasDefault(property) ? "REQUIRED_PROPERTY_WITH_DEFAULT"
-                : "REQUIRED_PROPERTY";
-            ReportIf(
-                property.Kind != "true" && (!options.IsLenient || kind == "REQUIRED_PROPERTY"),
-                kind + "_ADDED_TO_OPEN_CONTENT_MODEL", path);
+            (string kind, bool isTolerated) = (isRequired, HasDefault(property)) switch
+            {
+                (false, _) => ("OPTIONAL_PROPERTY", options.IsLenient),
+                (true, true) => ("REQUIRED_PROPERTY_WITH_DEFAULT", options.IsLenient),
+                (true, false) => ("REQUIRED_PROPERTY", false),
+            };
+            ReportIf(property.Kind != "true" && !isTolerated, kind + "_ADDED_TO_OPEN_CONTENT_MODEL", path);
         }
         else
         {

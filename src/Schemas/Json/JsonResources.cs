@@ -32,10 +32,13 @@ internal sealed class JsonResources(WorkLimit limit)
         string[] parts = reference.Split('#', 2);
         string fragment = parts.Length > 1 ? Uri.UnescapeDataString(parts[1]) : "";
         object? resource = parts[0].Length == 0 ? scope.Resource : Find(scope, parts[0]);
-        object? target = fragment is "" or ['/', ..]
-            ? Locate(resource, fragment) ?? (parts[0].Length == 0 ? Locate(_byName[""], fragment) : null)
-            : resource is JsonMap map ? _byAddress.GetValueOrDefault($"{KeyOf(_scopes[map].Address)}#{fragment}")
-            : null;
+        object? target = fragment switch
+        {
+            "" or ['/', ..] =>
+                Locate(resource, fragment) ?? (parts[0].Length == 0 ? Locate(_byName[""], fragment) : null),
+            _ when resource is JsonMap map => _byAddress.GetValueOrDefault($"{KeyOf(_scopes[map].Address)}#{fragment}"),
+            _ => null,
+        };
         return target ?? _byName.GetValueOrDefault(reference) ?? throw new FormatException(
             $"$ref {reference} is not in the schema or its references (it is never fetched over the network)");
     }

@@ -49,8 +49,12 @@ internal sealed class DescriptorReader
         _file.Syntax = json.String("syntax") is { Length: > 0 } syntax && _file.Edition is null ? syntax : null;
         HashSet<object?> open = [.. json.List("public_dependency") ?? []];
         HashSet<object?> weak = [.. json.List("weak_dependency") ?? []];
-        _file.Imports.AddRange(json.Strings("dependency").Select((path, index) =>
-            (open.Contains(index) ? "public" : weak.Contains(index) ? "weak" : "", path)));
+        _file.Imports.AddRange(json.Strings("dependency").Select((path, index) => index switch
+        {
+            _ when open.Contains(index) => ("public", path),
+            _ when weak.Contains(index) => ("weak", path),
+            _ => ("", path),
+        }));
         _file.Root.Options.AddRange(OptionsOf(json));
         _file.Root.Blocks.AddRange(json.Maps("service").Select(service => Block("service", service)));
         Fill(_file.Root, json);

@@ -93,7 +93,12 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
 
     private JsonMap Field(ProtoField field, ProtoBlock scope)
     {
-        string? label = field.IsRepeated ? "repeated" : field.Oneof is null ? field.Label : "optional";
+        string? label = field switch
+        {
+            { IsRepeated: true } => "repeated",
+            { Oneof: not null } => "optional",
+            _ => field.Label,
+        };
         int type = field.Target?.Kind switch
         {
             null => Array.IndexOf(ProtoField.Scalars, field.Type),

@@ -36,10 +36,10 @@ internal sealed class ParsedProtobuf : ParsedSchema
 
     public override string Print(bool normalize = false) => new ProtoPrinter(normalize ? _pool : null).Print(_file);
 
-    public override string? Format(string format) => format switch
+    public override string? Format(SchemaFormat? format) => format switch
     {
-        "serialized" => new DescriptorWriter(_file, _pool).ToBase64(),
-        "ignore_extensions" => new ProtoPrinter(omitsExtensions: true).Print(_file),
+        SchemaFormat.Serialized => new DescriptorWriter(_file, _pool).ToBase64(),
+        SchemaFormat.IgnoreExtensions => new ProtoPrinter(omitsExtensions: true).Print(_file),
         _ => null,
     };
 

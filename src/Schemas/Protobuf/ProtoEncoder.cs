@@ -67,6 +67,9 @@ internal sealed class ProtoEncoder(bool isForOptions)
             : null;
     }
 
+    private static double? RealOf(string text) => double.TryParse(
+        text is "inf" or "-inf" ? text + "inity" : text, CultureInfo.InvariantCulture, out double real) ? real : null;
+
     private ProtoField? Find(ProtoBlock type, string name)
     {
         if (!_names.TryGetValue(type, out ILookup<string, ProtoField>? names))
@@ -145,10 +148,8 @@ internal sealed class ProtoEncoder(bool isForOptions)
         {
             "enum" when Find(field.Target!, text) is { } named => (ulong)named.Number,
             "bool" => text switch { "true" => 1, "false" => 0, _ => null },
-            "float" or "double" => !double.TryParse(
-                text is "inf" or "-inf" ? text + "inity" : text, CultureInfo.InvariantCulture, out double real) ? null
-                : type == "float" ? BitConverter.SingleToUInt32Bits((float)real)
-                : BitConverter.DoubleToUInt64Bits(real),
+            "float" => RealOf(text) is { } real ? BitConverter.SingleToUInt32Bits((float)real) : null,
+            "double" => RealOf(text) is { } real ? BitConverter.DoubleToUInt64Bits(real) : null,
             _ => IntegerBits(type, text),
         };
         return bits ?? throw Mismatch(field, value);

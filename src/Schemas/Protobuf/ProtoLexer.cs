@@ -14,12 +14,19 @@ internal sealed class ProtoLexer(string text)
     /// <summary>Parses a decimal, hexadecimal or octal integer.</summary>
     public static Int128? IntegerOf(string word)
     {
-        string digits = word is ['-' or '+', ..] ? word[1..] : word;
-        int radix = digits is ['0', 'x' or 'X', ..] ? 16 : digits is ['0', _, ..] ? 8 : 10;
-        digits = radix == 16 ? digits[2..] : digits;
-        return digits.Length is 0 or > 24 || digits.Any(digit => DigitOf(digit) >= radix)
-            ? null
-            : digits.Aggregate(Int128.Zero, (sum, digit) => (sum * radix) + DigitOf(digit)) * (word[0] == '-' ? -1 : 1);
+        (int radix, string digits) = (word is ['-' or '+', ..] ? word[1..] : word) switch
+        {
+            ['0', 'x' or 'X', .. var hexadecimal] => (16, hexadecimal),
+            ['0', _, ..] octal => (8, octal),
+            var other => (10, other),
+        };
+        if (digits.Length is 0 or > 24 || digits.Any(digit => DigitOf(digit) >= radix))
+        {
+            return null;
+        }
+
+        Int128 value = digits.Aggregate(Int128.Zero, (sum, digit) => (sum * radix) + DigitOf(digit));
+        return word[0] == '-' ? -value : value;
     }
 
     /// <summary>Skips spaces and comments, and returns the next character.</summary>
@@ -105,8 +112,13 @@ internal sealed class ProtoLexer(string text)
 
     public FormatException Error(string message) => new($"line {text.AsSpan(0, _at).Count('\n') + 1}: {message}");
 
-    private static int DigitOf(char letter) =>
-        char.IsAsciiDigit(letter) ? letter - '0' : char.IsAsciiHexDigit(letter) ? (letter | 32) - 'a' + 10 : 16;
+    private static int DigitOf(char letter) => letter switch
+    {
+        >= '0' and <= '9' => letter - '0',
+        >= 'a' and <= 'f' => letter - 'a' + 10,
+        >= 'A' and <= 'F' => letter - 'A' + 10,
+        _ => 16,
+    };
 
     private ReadOnlySpan<char> PeekWord()
     {

@@ -75,8 +75,8 @@ internal sealed class ProtoParser(string text)
                 _file.Package = _input.Word();
                 break;
             case ("file", "import"):
-                _file.Imports.Add(
-                    (_input.Accept("public") ? "public" : _input.Accept("weak") ? "weak" : "", _input.String()));
+                string modifier = Array.Find<string>(["public", "weak"], _input.Accept) ?? "";
+                _file.Imports.Add((modifier, _input.String()));
                 break;
             case ("file" or "message", "message" or "enum" or "extend") or ("file", "service") or ("message", "oneof"):
                 Body(new ProtoBlock(word, word == "extend" ? _input.Word() : _input.Identifier()), block, depth);
@@ -163,12 +163,14 @@ internal sealed class ProtoParser(string text)
 
             int first = _input.Integer();
             bool hasEnd = _input.Accept("to");
-            int last = !hasEnd ? first : _input.Accept("max") ? max : _input.Integer();
+            int last = hasEnd ? End() : first;
             ranges.Add(new ProtoRange(first, last) { HasEnd = hasEnd });
         }
         while (_input.Accept(','));
         List<ProtoOption> options = FieldOptions();
         return ranges.ConvertAll(range => range with { Options = options });
+
+        int End() => _input.Accept("max") ? max : _input.Integer();
     }
 
     private ProtoMethod Method()

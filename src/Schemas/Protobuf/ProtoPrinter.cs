@@ -42,11 +42,13 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
         string.Concat(groups.Select(group => string.Concat(group) is { Length: > 0 } text ? "\n" + text : ""));
 
     /// <summary>Spells a number in decimal digits. Confluent keeps three of them after the point.</summary>
-    private static string NormalNumber(string word) =>
-        ProtoLexer.IntegerOf(word) is { } integer ? JsonText.ScalarText(integer)!
-        : double.TryParse(word, CultureInfo.InvariantCulture, out double real) && double.IsFinite(real)
-            ? real.ToString("0.###", CultureInfo.InvariantCulture)
-            : word;
+    private static string NormalNumber(string word) => ProtoLexer.IntegerOf(word) switch
+    {
+        { } integer => JsonText.ScalarText(integer)!,
+        _ when double.TryParse(word, CultureInfo.InvariantCulture, out double real) && double.IsFinite(real) =>
+            real.ToString("0.###", CultureInfo.InvariantCulture),
+        _ => word,
+    };
 
     /// <summary>Returns the name of an option without its parentheses and the path that follows them.</summary>
     private static string RootOf(ProtoOption option) => option.Name.TrimStart('(').Split(')')[0];
@@ -55,10 +57,12 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
         && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
     // Editions write reserved names without quotes.
-    private string Range(ProtoRange range, int max) =>
-        range.Name is { } name ? _hasEdition && IsIdentifier(name) ? name : Quote(name)
-        : range.First == range.Last && (Normalizes || !range.HasEnd) ? Number(range.First)
-        : $"{Number(range.First)} to {(range.Last == max ? "max" : Number(range.Last))}";
+    private string Range(ProtoRange range, int max) => range switch
+    {
+        { Name: { } name } => _hasEdition && IsIdentifier(name) ? name : Quote(name),
+        _ when range.First == range.Last && (Normalizes || !range.HasEnd) => Number(range.First),
+        _ => $"{Number(range.First)} to {(range.Last == max ? "max" : Number(range.Last))}",
+    };
 
     // The empty lines inside a nested declaration are indented too.
     private string Indent(string lines) => _limit.Charge("  " + lines[..^1].Replace("\n", "\n  ") + "\n");
@@ -98,10 +102,14 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
 
     private static bool IsGroup(ProtoField field) => field.Group is not null;
 
-    private IEnumerable<string> Extends(ProtoBlock scope) => omitsExtensions ? []
-        : Normalizes ? scope.All("extend").GroupBy(extend => extend.FullName).Select(same =>
-            Braces($"extend {same.Key}", Fields(same.SelectMany(extend => extend.Fields), scope)))
-        : scope.All("extend").Select(extend => Braces($"extend {extend.Name}", Fields(extend.Fields, scope)));
+    private IEnumerable<string> Extends(ProtoBlock scope)
+    {
+        IEnumerable<ProtoBlock> extends = omitsExtensions ? [] : scope.All("extend");
+        return Normalizes
+            ? extends.GroupBy(extend => extend.FullName).Select(same =>
+                Braces($"extend {same.Key}", Fields(same.SelectMany(extend => extend.Fields), scope)))
+            : extends.Select(extend => Braces($"extend {extend.Name}", Fields(extend.Fields, scope)));
+    }
 
     private IEnumerable<string> Ranges(ProtoBlock block, string keyword)
     {

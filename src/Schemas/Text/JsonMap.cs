@@ -20,13 +20,9 @@ internal sealed class JsonMap : OrderedDictionary<string, object?>
         ? JsonText.ScalarText(value) ?? throw WrongType(key, "a string")
         : null;
 
-    public int? Int(string key) => String(key) is not { } text ? null
-        : int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number
-        : throw WrongType(key, "an integer");
+    public int? Int(string key) => Parsed<int>(key, "an integer");
 
-    public bool? Bool(string key) => String(key) is not { } text ? null
-        : bool.TryParse(text, out bool flag) ? flag
-        : throw WrongType(key, "true or false");
+    public bool? Bool(string key) => Parsed<bool>(key, "true or false");
 
     public JsonMap? Map(string key) =>
         Get(key) is { } value ? value as JsonMap ?? throw WrongType(key, "an object") : null;
@@ -70,6 +66,14 @@ internal sealed class JsonMap : OrderedDictionary<string, object?>
     }
 
     private static FormatException WrongType(string key, string expected) => new($"'{key}' must be {expected}");
+
+    private T? Parsed<T>(string key, string expected)
+        where T : struct, IParsable<T> => String(key) switch
+        {
+            null => null,
+            var text when T.TryParse(text, CultureInfo.InvariantCulture, out T value) => value,
+            _ => throw WrongType(key, expected),
+        };
 }
 
 /// <summary>A word that is quoted in JSON and bare in a .proto file: an enum value or a 64-bit number.</summary>

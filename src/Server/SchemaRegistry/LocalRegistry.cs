@@ -3,6 +3,7 @@ using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Registry;
 using KRaftSharp.Registry.Rules;
+using KRaftSharp.Registry.State;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.SchemaRegistry;
@@ -37,7 +38,8 @@ internal sealed class LocalRegistry(KafkaNode node, ITransport transport, TimePr
         _log = log;
         RegistryOptions options = new(node.ClusterId)
         {
-            DefaultLevel = node.Config.GetString(OwnConfigs.RegistryLevel)!.ToUpperInvariant(),
+            DefaultLevel = Enum.Parse<CompatibilityLevel>(
+                node.Config.GetString(OwnConfigs.RegistryLevel)!.Replace("_", ""), ignoreCase: true),
             KeepsRuleSets = node.Config.GetBool(OwnConfigs.RegistryRuleSets),
             OnRuleSetDropped = () =>
             {

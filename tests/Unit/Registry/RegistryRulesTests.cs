@@ -51,6 +51,25 @@ public sealed class RegistryRulesTests
     }
 
     [Fact]
+    public async Task Topic_WithUnknownNamesAndFields_KeepsThem()
+    {
+        MemoryRegistry registry = new(
+        [
+            Record("""{"keytype":"CONFIG","subject":"s"}""", """{"compatibilityLevel":"ODD"}"""),
+            Record("""{"keytype":"MODE","subject":"s"}""", """{"mode":"ODD"}"""),
+            Record("""{"keytype":"SCHEMA","subject":"x","version":1}""", """{"id":1,"schemaType":"XML"}"""),
+            Record("""{"keytype":"ASSOC"}""", """{"subject":"s","lifecycle":"ODD","more":[1]}"""),
+        ]);
+
+        await registry.ExpectAsync("'mode':'ODD'", "GET /mode/s");
+        await registry.ExpectAsync("'more':[1]", "GET /associations/subjects/s?lifecycle=ODD");
+        await registry.ExpectAsync("'id':2", Register, Body("'int'"));
+        await registry.ExpectAsync("compatibility: 'ODD'", Register, Body("'long'"));
+        await registry.ExpectAsync("1", "DELETE /subjects/x/versions/1");
+        await registry.ExpectAsync("'schemaType':'XML'", "GET /subjects/x/versions/1?deleted=true");
+    }
+
+    [Fact]
     public async Task RuleSets_Enabled_AreCheckedStoredInheritedAndEdited()
     {
         const string Rule = "{'name':'r','kind':'CONDITION','mode':'WRITE','type':'CEL','expr':'a','disabled':false}";

@@ -35,7 +35,7 @@ public sealed partial class SchemaFuzzTests
             schema.CheckReads(original, default);
             original.CheckReads(schema, default);
             Parse(schema.Print(normalize: true));
-            Parse(schema.Format("serialized") ?? text);
+            Parse(schema.Format(SchemaFormat.Serialized) ?? text);
             _ = schema.TagTargets.ToList();
             schema.Decode(SampleSchemas.Encode(schema, value), [0]);
         });
@@ -60,7 +60,8 @@ public sealed partial class SchemaFuzzTests
     public void Descriptor_Mutated_IsRejectedOrRead()
     {
         byte[] descriptor = Convert.FromBase64String(
-            SampleSchemas.Parse("PROTOBUF", SampleSchemas.ByType["PROTOBUF"].Schema).Format("serialized")!);
+            SampleSchemas.Parse("PROTOBUF", SampleSchemas.ByType["PROTOBUF"].Schema)
+                .Format(SchemaFormat.Serialized)!);
 
         Fuzz(() => Mutate(descriptor), text => SampleSchemas.Parse("PROTOBUF", text).Print(true), Rounds / 5);
     }

@@ -40,7 +40,7 @@ public sealed class SchemaLanguageTests
     public void Descriptor_Written_IsAcceptedByGooglesLibraryAndReadsBack()
     {
         ParsedSchema schema = Parse("PROTOBUF", ByType["PROTOBUF"].Schema);
-        string descriptor = schema.Format("serialized")!;
+        string descriptor = schema.Format(SchemaFormat.Serialized)!;
 
         FileDescriptor file = FileDescriptor.BuildFromByteStrings(
             [FileDescriptor.DescriptorProtoFileDescriptor.SerializedData, ByteString.FromBase64(descriptor)])[1];
@@ -162,7 +162,7 @@ public sealed class SchemaLanguageTests
     {
         const string Text = "\noption java_multiple_files = true;\noption optimize_for = SPEED;\n";
 
-        Assert.Equal(Text, Parse("PROTOBUF", Parse("PROTOBUF", Text).Format("serialized")!).Print());
+        Assert.Equal(Text, Parse("PROTOBUF", Parse("PROTOBUF", Text).Format(SchemaFormat.Serialized)!).Print());
     }
 
     [Fact]
@@ -172,7 +172,8 @@ public sealed class SchemaLanguageTests
         SchemaImport import = new(file.Name, Parse("PROTOBUF", file.SerializedData.ToBase64()).Print());
         ParsedSchema user = SchemaLanguages.Parse("PROTOBUF", ByType["PROTOBUF"].Schema, [import], isStrict: true);
 
-        ParsedSchema reread = SchemaLanguages.Parse("PROTOBUF", user.Format("serialized")!, [import], isStrict: true);
+        ParsedSchema reread =
+            SchemaLanguages.Parse("PROTOBUF", user.Format(SchemaFormat.Serialized)!, [import], isStrict: true);
 
         Assert.Equal(user.Print(normalize: true), reread.Print(normalize: true));
     }

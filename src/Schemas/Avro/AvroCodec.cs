@@ -21,17 +21,17 @@ internal sealed class AvroCodec(WorkLimit limit)
         depth = WorkLimit.Deeper(depth);
         return type.Kind switch
         {
-            "null" => null,
-            "boolean" => Take(ref input, 1)[0] != 0,
-            "int" or "long" => ReadZigZag(ref input),
-            "float" => ReadFloat(ref input),
-            "double" => ReadDouble(ref input),
-            "string" => Encoding.UTF8.GetString(Take(ref input, ReadZigZag(ref input))),
-            "bytes" => FromBytes(type, Take(ref input, ReadZigZag(ref input))),
-            "fixed" => FromBytes(type, Take(ref input, type.Size)),
-            "enum" => limit.Charge(Pick(type.Symbols, ReadZigZag(ref input))),
-            "union" => Read(Pick(type.Children, ReadZigZag(ref input)), ref input, depth),
-            "record" => ReadRecord(type, ref input, depth),
+            AvroKind.Null => null,
+            AvroKind.Boolean => Take(ref input, 1)[0] != 0,
+            AvroKind.Int or AvroKind.Long => ReadZigZag(ref input),
+            AvroKind.Float => ReadFloat(ref input),
+            AvroKind.Double => ReadDouble(ref input),
+            AvroKind.String => Encoding.UTF8.GetString(Take(ref input, ReadZigZag(ref input))),
+            AvroKind.Bytes => FromBytes(type, Take(ref input, ReadZigZag(ref input))),
+            AvroKind.Fixed => FromBytes(type, Take(ref input, type.Size)),
+            AvroKind.Enum => limit.Charge(Pick(type.Symbols, ReadZigZag(ref input))),
+            AvroKind.Union => Read(Pick(type.Children, ReadZigZag(ref input)), ref input, depth),
+            AvroKind.Record => ReadRecord(type, ref input, depth),
             _ => ReadBlocks(type, ref input, depth),
         };
     }
@@ -42,41 +42,41 @@ internal sealed class AvroCodec(WorkLimit limit)
         limit.Step();
         switch (type.Kind, value)
         {
-            case ("null", null):
+            case (AvroKind.Null, null):
                 return null;
-            case ("boolean", bool flag):
+            case (AvroKind.Boolean, bool flag):
                 WriteFixed(output, flag ? 1u : 0u, 1);
                 return null;
-            case ("int" or "long", JsonNumber number)
+            case (AvroKind.Int or AvroKind.Long, JsonNumber number)
                 when long.TryParse(number.Text, CultureInfo.InvariantCulture, out long integer)
-                    && (type.Kind == "long" || integer == (int)integer):
+                    && (type.Kind == AvroKind.Long || integer == (int)integer):
                 WriteZigZag(output, integer);
                 return null;
-            case ("float", JsonNumber or "NaN" or "Infinity" or "-Infinity"):
+            case (AvroKind.Float, JsonNumber or "NaN" or "Infinity" or "-Infinity"):
                 WriteFixed(output, BitConverter.SingleToUInt32Bits((float)Real(value)), 4);
                 return null;
-            case ("double", JsonNumber or "NaN" or "Infinity" or "-Infinity"):
+            case (AvroKind.Double, JsonNumber or "NaN" or "Infinity" or "-Infinity"):
                 WriteFixed(output, BitConverter.DoubleToUInt64Bits(Real(value)), 8);
                 return null;
-            case ("string", string text):
+            case (AvroKind.String, string text):
                 WriteBytes(output, Encoding.UTF8.GetBytes(text));
                 return null;
-            case ("bytes", _) when ToBytes(type, value) is { } bytes:
+            case (AvroKind.Bytes, _) when ToBytes(type, value) is { } bytes:
                 WriteBytes(output, bytes);
                 return null;
-            case ("fixed", _) when ToBytes(type, value) is { } bytes && bytes.Length == type.Size:
+            case (AvroKind.Fixed, _) when ToBytes(type, value) is { } bytes && bytes.Length == type.Size:
                 output.Write(bytes);
                 return null;
-            case ("enum", string symbol) when type.Symbols.IndexOf(symbol) is >= 0 and int index:
+            case (AvroKind.Enum, string symbol) when type.Symbols.IndexOf(symbol) is >= 0 and int index:
                 WriteZigZag(output, index);
                 return null;
-            case ("array", List<object?> items):
+            case (AvroKind.Array, List<object?> items):
                 return WriteBlock(type.Children[0], items, null, output);
-            case ("map", JsonMap map):
+            case (AvroKind.Map, JsonMap map):
                 return WriteBlock(type.Children[0], map.Values, map.Keys, output);
-            case ("record", JsonMap map):
+            case (AvroKind.Record, JsonMap map):
                 return WriteRecord(type, map, output);
-            case ("union", _):
+            case (AvroKind.Union, _):
                 return WriteUnion(type, value, output);
             default:
                 return $"{JsonText.Describe(value)} is not of type {type.BranchName}";
@@ -139,7 +139,7 @@ internal sealed class AvroCodec(WorkLimit limit)
 
     private object ReadBlocks(AvroType type, ref ReadOnlySpan<byte> input, int depth)
     {
-        JsonMap? map = type.Kind == "map" ? [] : null;
+        JsonMap? map = type.Kind == AvroKind.Map ? [] : null;
         List<object?> items = [];
         while (ReadZigZag(ref input) is not 0 and long count)
         {
@@ -231,7 +231,7 @@ internal sealed class AvroCodec(WorkLimit limit)
                 return null;
             }
 
-            reason ??= type.Children[index].Kind == "null" ? null : error;
+            reason ??= type.Children[index].Kind == AvroKind.Null ? null : error;
         }
 
         return reason ?? $"{JsonText.Describe(value)} matches no branch of the union";

@@ -1,4 +1,5 @@
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Avro;
 
@@ -8,14 +9,14 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
     protected override void CompareTypes(AvroType reader, AvroType writer, string path)
     {
         Limit.Step(reader.Fields.Count + reader.Symbols.Count + writer.Symbols.Count);
-        if (writer.Kind == "union")
+        if (writer.Kind == AvroKind.Union)
         {
             foreach ((int index, AvroType branch) in writer.Children.Index())
             {
                 Compare(reader, branch, $"{path}/{index}");
             }
         }
-        else if (reader.Kind == "union")
+        else if (reader.Kind == AvroKind.Union)
         {
             Limit.Step(reader.Children.Count / 16);
             if (!reader.Children.Any(branch => NamesMatch(branch, writer) && Reads(branch, writer)))
@@ -24,7 +25,7 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
                     "MISSING_UNION_BRANCH",
                     $"The {options.Reader} schema is missing a type inside a union field at path '{Shown(path)}' in "
                     + $"the {options.Writer} schema",
-                    $"reader union lacking writer type: {Upper(writer)}");
+                    $"reader union lacking writer type: {writer.Kind.Upper()}");
             }
         }
         else if (reader.Kind != writer.Kind)
@@ -33,7 +34,7 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
         }
         else if (reader.Children is [var element])
         {
-            Compare(element, writer.Children[0], path + (reader.Kind == "map" ? "/values" : "/items"));
+            Compare(element, writer.Children[0], $"{path}/{AvroType.ElementKeyOf(reader.Kind)}");
         }
         else if (reader.Name is not null)
         {
@@ -44,21 +45,28 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
 
     private static string Shown(string path) => path.Length == 0 ? "/" : path;
 
-    private static string Upper(AvroType type) => type.Kind.ToUpperInvariant();
+    private static bool CanPromote(AvroKind writer, AvroKind reader) => reader switch
+    {
+        AvroKind.Long => writer is AvroKind.Int,
+        AvroKind.Float => writer is AvroKind.Int or AvroKind.Long,
+        AvroKind.Double => writer is AvroKind.Int or AvroKind.Long or AvroKind.Float,
+        AvroKind.Bytes => writer is AvroKind.String,
+        AvroKind.String => writer is AvroKind.Bytes,
+        _ => false,
+    };
 
     private static bool NamesMatch(AvroType reader, AvroType writer) =>
         reader.Name?.Simple == writer.Name?.Simple || reader.Aliases.Contains(writer.Name);
 
     private void ComparePromotion(AvroType reader, AvroType writer, string path)
     {
-        if ((writer.Kind, reader.Kind) is not (("int", "long") or ("int" or "long", "float")
-            or ("int" or "long" or "float", "double") or ("string", "bytes") or ("bytes", "string")))
+        if (!CanPromote(writer.Kind, reader.Kind))
         {
             Report(
                 "TYPE_MISMATCH",
                 $"The type (path '{Shown(path)}') of a field in the {options.Reader} schema does not match with the "
                 + $"{options.Writer} schema",
-                $"reader type: {Upper(reader)} not compatible with writer type: {Upper(writer)}");
+                $"reader type: {reader.Kind.Upper()} not compatible with writer type: {writer.Kind.Upper()}");
         }
     }
 
@@ -104,7 +112,7 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
             {
                 Report(
                     $"Unexpected exception during compatibility check: Reader record field {field.Name} "
-                    + $"type:{Upper(field.Type)} pos:{index} matches multiple fields in writer record schema "
+                    + $"type:{field.Type.Kind.Upper()} pos:{index} matches multiple fields in writer record schema "
                     + new AvroPrinter(normalize: false, embedsImports: true).Print(writer));
             }
             else if (field is { HasDefault: false, Type.DefaultSymbol: not null })

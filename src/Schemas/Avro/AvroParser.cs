@@ -7,6 +7,9 @@ namespace KRaftSharp.Schemas.Avro;
 /// <summary>Parses Avro schemas that share one set of names, by the rules of Apache Avro 1.12 for Java.</summary>
 internal sealed class AvroParser
 {
+    /// <summary>The other word for a record.</summary>
+    public const string ErrorRecord = "error";
+
     private static readonly string[] TypeKeys =
         ["type", "name", "namespace", "doc", "fields", "items", "values", "size", "symbols", "aliases"];
 
@@ -21,9 +24,6 @@ internal sealed class AvroParser
     /// <summary>The named types that are not imported.</summary>
     public IEnumerable<AvroType> OwnTypes => _named.Values.Where(type => !type.IsImported);
 
-    public static bool IsPrimitive(string name) =>
-        name is "null" or "boolean" or "int" or "long" or "float" or "double" or "bytes" or "string";
-
     public AvroType Parse(string text, IReadOnlyList<SchemaImport> imports, bool isStrict)
     {
         _isImport = true;
@@ -34,7 +34,7 @@ internal sealed class AvroParser
 
         (_isImport, _isStrict) = (false, isStrict);
         AvroType root = ReadText(text);
-        if (_named.Values.FirstOrDefault(type => type.Kind.Length == 0) is { } undefined)
+        if (_named.Values.FirstOrDefault(type => type.IsUndefined) is { } undefined)
         {
             throw new FormatException($"the type {undefined.BranchName} is not defined and not among the references");
         }
@@ -51,6 +51,9 @@ internal sealed class AvroParser
 
         return root;
     }
+
+    private static AvroKind? PrimitiveOf(string name) =>
+        EnumNames.FromLower<AvroKind>(name) is <= AvroKind.String and var kind ? kind : null;
 
     private static JsonMap Others(JsonMap json, string[] known) => new(json.Where(entry => !known.Contains(entry.Key)));
 
@@ -72,33 +75,40 @@ internal sealed class AvroParser
     private AvroType Read(object? json, string space)
     {
         _limit.Charge(space);
-        switch (json)
+        return json switch
         {
-            case string name:
-                return IsPrimitive(name) ? new AvroType { Kind = name } : Find(name, space);
-            case List<object?> list:
-                List<AvroType> branches = list.ConvertAll(branch => branch is List<object?>
-                    ? throw new FormatException("a union must not contain a union")
-                    : Read(branch, space));
-                CheckDistinct(branches.Select(branch => branch.BranchName), "a union");
-                return new AvroType { Kind = "union", Children = branches };
-            case JsonMap map:
-                string kind = Required(map, "type");
-                string? element = kind switch { "array" => "items", "map" => "values", _ => null };
-                if (element is null && !IsPrimitive(kind))
-                {
-                    return kind is "record" or "error" or "enum" or "fixed" ? Define(map, kind, space)
-                        : Find(kind, space);
-                }
+            string name when PrimitiveOf(name) is { } kind => new AvroType { Kind = kind },
+            string name => Find(name, space),
+            List<object?> branches => ReadUnion(branches, space),
+            JsonMap map => ReadObject(map, space),
+            _ => throw new FormatException($"{JsonText.Describe(json)} is not an Avro type"),
+        };
+    }
 
-                return new AvroType
-                {
-                    Kind = kind,
-                    Children = element is null ? [] : [Read(map.Get(element) ?? throw Missing(element), space)],
-                    Properties = Others(map, TypeKeys),
-                };
-            default:
-                throw new FormatException($"{JsonText.Describe(json)} is not an Avro type");
+    private AvroType ReadUnion(List<object?> json, string space)
+    {
+        List<AvroType> branches = json.ConvertAll(branch => branch is List<object?>
+            ? throw new FormatException("a union must not contain a union")
+            : Read(branch, space));
+        CheckDistinct(branches.Select(branch => branch.BranchName), "a union");
+        return new AvroType { Kind = AvroKind.Union, Children = branches };
+    }
+
+    private AvroType ReadObject(JsonMap json, string space)
+    {
+        string word = Required(json, "type");
+        switch (word == ErrorRecord ? AvroKind.Record : EnumNames.FromLower<AvroKind>(word))
+        {
+            case null or AvroKind.Union:
+                return Find(word, space);
+            case (AvroKind.Record or AvroKind.Enum or AvroKind.Fixed) and AvroKind kind:
+                return Define(json, kind, space);
+            case (AvroKind.Array or AvroKind.Map) and AvroKind kind:
+                string key = AvroType.ElementKeyOf(kind);
+                AvroType element = Read(json.Get(key) ?? throw Missing(key), space);
+                return new AvroType { Kind = kind, Children = [element], Properties = Others(json, TypeKeys) };
+            case AvroKind kind:
+                return new AvroType { Kind = kind, Properties = Others(json, TypeKeys) };
         }
     }
 
@@ -111,7 +121,7 @@ internal sealed class AvroParser
     private AvroType Declare(AvroName name) =>
         _named.TryGetValue(name.Full, out AvroType? type) ? type : _named[name.Full] = new AvroType { Name = name };
 
-    private AvroType Define(JsonMap json, string kind, string space)
+    private AvroType Define(JsonMap json, AvroKind kind, string space)
     {
         AvroName name = AvroName.Of(Required(json, "name"), json.Get("namespace") as string ?? space);
         Array.ForEach(name.Full.Split('.'), CheckName);
@@ -121,7 +131,7 @@ internal sealed class AvroParser
             return type; // two references may embed the same type
         }
 
-        if (type.Kind.Length == 0 && !IsPrimitive(name.Full))
+        if (type.IsUndefined && PrimitiveOf(name.Full) is null)
         {
             _complete.Add(ReadDefinition(json, kind, type));
             return type;
@@ -133,21 +143,22 @@ internal sealed class AvroParser
             : throw new FormatException($"the type {name.Full} is defined twice, in different ways");
     }
 
-    private AvroType ReadDefinition(JsonMap json, string kind, AvroType type)
+    private AvroType ReadDefinition(JsonMap json, AvroKind kind, AvroType type)
     {
         string space = type.Name!.Space;
-        (type.Kind, type.IsError, type.IsImported) = (kind == "error" ? "record" : kind, kind == "error", _isImport);
+        (type.Kind, type.IsImported) = (kind, _isImport);
+        type.IsError = json.Get("type") is ErrorRecord;
         type.Doc = json.Get("doc") as string;
         type.Aliases =
             [.. json.Strings("aliases").Select(alias => AvroName.Of(alias, _limit.Charge(space))).Distinct()];
         type.Properties = Others(json, TypeKeys);
-        if (kind == "fixed")
+        if (kind == AvroKind.Fixed)
         {
             type.Size = json.Get("size") is JsonNumber && json.Int("size") is >= 0 and int size
                 ? size
                 : throw Missing("size");
         }
-        else if (kind == "enum")
+        else if (kind == AvroKind.Enum)
         {
             ReadSymbols(json, type);
         }
@@ -181,17 +192,16 @@ internal sealed class AvroParser
         CheckName(name);
         AvroType type = Read(json.Get("type") ?? throw Missing("type"), record.Name!.Space);
         bool hasDefault = json.TryGetValue("default", out object? value);
-        if (value is string text && type.Kind is "float" or "double")
+        if (value is string text && type.Kind is AvroKind.Float or AvroKind.Double)
         {
             value = JsonNumber.Of(double.Parse(text, CultureInfo.InvariantCulture));
         }
 
-        string? order = json.String("order")?.ToLowerInvariant() switch
-        {
-            null or "ascending" => null,
-            ("descending" or "ignore") and var known => known,
-            var other => throw new FormatException($"field {name} has the unknown order {other}"),
-        };
+        string? word = json.String("order")?.ToLowerInvariant();
+        FieldOrder order = word is null
+            ? FieldOrder.Ascending
+            : EnumNames.FromLower<FieldOrder>(word)
+                ?? throw new FormatException($"field {name} has the unknown order {word}");
         AvroField field = new(
             name, type, json.Get("doc") as string, hasDefault, value, order, [.. json.Strings("aliases").Distinct()],
             Others(json, FieldKeys));
@@ -217,16 +227,18 @@ internal sealed class AvroParser
         _limit.Step();
         return (type.Kind, value) switch
         {
-            ("null", null) or ("boolean", bool) or ("string" or "bytes" or "enum" or "fixed", string) => true,
-            ("float" or "double", JsonNumber or "NaN" or "Infinity" or "-Infinity") => true,
-            ("int", JsonNumber number) => int.TryParse(number.Text, CultureInfo.InvariantCulture, out _),
-            ("long", JsonNumber number) => long.TryParse(number.Text, CultureInfo.InvariantCulture, out _),
-            ("array", List<object?> items) => items.All(item => IsValidDefault(type.Children[0], item)),
-            ("map", JsonMap map) => map.Values.All(item => IsValidDefault(type.Children[0], item)),
-            ("union", _) => type.Children.Any(branch => IsValidDefault(branch, value)),
-            ("record", JsonMap map) => type.Fields.Values.All(field => map.TryGetValue(field.Name, out object? given)
-                ? IsValidDefault(field.Type, given)
-                : field.HasDefault && IsValidDefault(field.Type, field.Default)),
+            (AvroKind.Null, null) or (AvroKind.Boolean, bool) => true,
+            (AvroKind.String or AvroKind.Bytes or AvroKind.Enum or AvroKind.Fixed, string) => true,
+            (AvroKind.Float or AvroKind.Double, JsonNumber or "NaN" or "Infinity" or "-Infinity") => true,
+            (AvroKind.Int, JsonNumber number) => int.TryParse(number.Text, CultureInfo.InvariantCulture, out _),
+            (AvroKind.Long, JsonNumber number) => long.TryParse(number.Text, CultureInfo.InvariantCulture, out _),
+            (AvroKind.Array, List<object?> items) => items.All(item => IsValidDefault(type.Children[0], item)),
+            (AvroKind.Map, JsonMap map) => map.Values.All(item => IsValidDefault(type.Children[0], item)),
+            (AvroKind.Union, _) => type.Children.Any(branch => IsValidDefault(branch, value)),
+            (AvroKind.Record, JsonMap map) => type.Fields.Values.All(field =>
+                map.TryGetValue(field.Name, out object? given)
+                    ? IsValidDefault(field.Type, given)
+                    : field.HasDefault && IsValidDefault(field.Type, field.Default)),
             _ => false,
         };
     }

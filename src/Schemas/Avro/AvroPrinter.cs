@@ -14,43 +14,38 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
     public string Print(AvroType root) => JsonText.Print(ToJson(root, "", 0));
 
     private static string Relative(AvroName name, string space) =>
-        name.Space != space || AvroParser.IsPrimitive(name.Simple)
-        || name.Simple is "record" or "enum" or "array" or "map" or "union" or "fixed"
-            ? name.Full
-            : name.Simple;
+        name.Space != space || EnumNames.FromLower<AvroKind>(name.Simple) is not null ? name.Full : name.Simple;
 
     /// <summary>Spells the numbers of a default as their type does, such as 0.0 for a double.</summary>
     private static object? Typed(AvroType type, object? value) => (type.Kind, value) switch
     {
-        ("union", _) when type.Children is [var first, ..] => Typed(first, value),
-        ("double", JsonNumber number) => JsonNumber.Of(number.Value),
-        ("float", JsonNumber number) => JsonNumber.Of((float)number.Value),
-        ("array", List<object?> items) => items.ConvertAll(item => Typed(type.Children[0], item)),
-        ("map" or "record", JsonMap map) => new JsonMap(map.Select(entry => KeyValuePair.Create(
-            entry.Key,
-            (type.Kind == "map" ? type.Children[0] : type.Fields.GetValueOrDefault(entry.Key)?.Type) is { } member
-                ? Typed(member, entry.Value)
-                : entry.Value))),
+        (AvroKind.Union, _) when type.Children is [var first, ..] => Typed(first, value),
+        (AvroKind.Double, JsonNumber number) => JsonNumber.Of(number.Value),
+        (AvroKind.Float, JsonNumber number) => JsonNumber.Of((float)number.Value),
+        (AvroKind.Array, List<object?> items) => items.ConvertAll(item => Typed(type.Children[0], item)),
+        (AvroKind.Map, JsonMap map) => map.Convert((_, item) => Typed(type.Children[0], item)),
+        (AvroKind.Record, JsonMap map) => map.Convert((name, item) =>
+            type.Fields.TryGetValue(name, out AvroField? field) ? Typed(field.Type, item) : item),
         _ => value,
     };
 
     private object ToJson(AvroType type, string space, int depth)
     {
         depth = WorkLimit.Deeper(depth);
-        if (type.Kind == "union")
+        if (type.Kind == AvroKind.Union)
         {
             return type.Children.Select(branch => ToJson(branch, space, depth)).ToList();
         }
 
-        JsonMap json = new() { ["type"] = type.IsError ? "error" : type.Kind };
+        JsonMap json = new() { ["type"] = type.IsError ? AvroParser.ErrorRecord : type.Kind.Lower() };
         if (type.Name is not { } name)
         {
             if (type.Children is [var element])
             {
-                json[type.Kind == "map" ? "values" : "items"] = ToJson(element, space, depth);
+                json[AvroType.ElementKeyOf(type.Kind)] = ToJson(element, space, depth);
             }
 
-            return json.SetAll(PropertiesOf(type)).Count == 1 ? type.Kind : json;
+            return json.SetAll(PropertiesOf(type)).Count == 1 ? type.Kind.Lower() : json;
         }
 
         // A type from inside a reference is defined again where it is first used.
@@ -63,8 +58,8 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
             .Set("doc", Respells && type.Doc is "" ? null : type.Doc);
         json = type.Kind switch
         {
-            "enum" => json.Set("symbols", type.Symbols).Set("default", type.DefaultSymbol),
-            "fixed" => json.Set("size", type.Size),
+            AvroKind.Enum => json.Set("symbols", type.Symbols).Set("default", type.DefaultSymbol),
+            AvroKind.Fixed => json.Set("size", type.Size),
             _ => json.Set("fields", type.Fields.Values.Select(field => ToJson(field, name.Space, depth + 2)).ToList()),
         };
         return json.SetAll(PropertiesOf(type)).SetList("aliases", Ordered(type.Aliases.Select(alias =>
@@ -81,8 +76,8 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
             json["default"] = normalize ? JsonText.Sorted(value) : value;
         }
 
-        return json.Set("order", field.Order).SetList("aliases", Ordered(field.Aliases))
-            .SetAll(Ordered(field.Properties));
+        return json.Set("order", field.Order == FieldOrder.Ascending ? null : field.Order.Lower())
+            .SetList("aliases", Ordered(field.Aliases)).SetAll(Ordered(field.Properties));
     }
 
     // Normalization puts the keys of a standard logical type first.
@@ -91,11 +86,11 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
         string? logical = normalize ? type.Properties.Get("logicalType") as string : null;
         JsonMap first = (logical?.Split('-')[0], type.Kind) switch
         {
-            ("decimal", "bytes" or "fixed") when type.Properties.Get("precision") is JsonNumber digits =>
+            ("decimal", AvroKind.Bytes or AvroKind.Fixed) when type.Properties.Get("precision") is JsonNumber digits =>
                 new JsonMap { ["logicalType"] = logical, ["precision"] = digits }
                     .Set("scale", type.Properties.Get("scale") is JsonNumber(not "0") scale ? scale : null),
-            ("date" or "time", "int") or ("time" or "timestamp" or "local", "long") or ("uuid", "string" or "fixed") =>
-                new() { ["logicalType"] = logical },
+            ("date" or "time", AvroKind.Int) or ("time" or "timestamp" or "local", AvroKind.Long)
+                or ("uuid", AvroKind.String or AvroKind.Fixed) => new() { ["logicalType"] = logical },
             _ => [],
         };
         return first.SetAll(Ordered(type.Properties));

@@ -2,11 +2,22 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Avro;
 
+/// <summary>The kinds of types. The primitive ones come first, and end with the string.</summary>
+internal enum AvroKind
+{
+    Null, Boolean, Int, Long, Float, Double, Bytes, String, Array, Map, Union, Record, Enum, Fixed,
+}
+
+internal enum FieldOrder { Ascending, Descending, Ignore }
+
 /// <summary>A node of an Avro schema. All uses of a named type share one instance.</summary>
+/// <remarks>One class has all kinds, because a name can be used before its definition gives it a kind.</remarks>
 internal sealed class AvroType
 {
-    /// <summary>Avro's word for the type, or "union". Empty while a name is used but not yet defined.</summary>
-    public string Kind { get; set; } = "";
+    public AvroKind Kind { get; set; }
+
+    /// <summary>True while a name is used but not yet defined.</summary>
+    public bool IsUndefined => Name is not null && Kind == default;
 
     public AvroName? Name { get; init; }
 
@@ -35,17 +46,22 @@ internal sealed class AvroType
     public JsonMap Properties { get; set; } = [];
 
     /// <summary>The name that identifies this type within a union.</summary>
-    public string BranchName => Name?.Full ?? Kind;
+    public string BranchName => Name?.Full ?? Kind.Lower();
+
+    /// <summary>Returns the key under which an array or map gives its element type.</summary>
+    public static string ElementKeyOf(AvroKind kind) => kind == AvroKind.Map ? "values" : "items";
 
     /// <summary>Compares two definitions. As in Java, docs and aliases do not count.</summary>
     public bool IsDefinedAs(AvroType other) =>
         (Kind, Size, Fields.Count, Children.Count) == (other.Kind, other.Size, other.Fields.Count, other.Children.Count)
         && Symbols.SequenceEqual(other.Symbols) && AreEqual(Properties, other.Properties)
         && Children.Zip(other.Children).All(pair => pair.First.IsSame(pair.Second))
-        && Fields.Values.Zip(other.Fields.Values, (own, theirs) =>
-            (own.Name, own.HasDefault, own.Order) == (theirs.Name, theirs.HasDefault, theirs.Order)
-            && own.Type.IsSame(theirs.Type) && AreEqual(own.Default, theirs.Default)
-            && AreEqual(own.Properties, theirs.Properties)).All(isEqual => isEqual);
+        && Fields.Values.Zip(other.Fields.Values).All(pair => IsSame(pair.First, pair.Second));
+
+    private static bool IsSame(AvroField left, AvroField right) =>
+        (left.Name, left.HasDefault, left.Order) == (right.Name, right.HasDefault, right.Order)
+        && left.Type.IsSame(right.Type) && AreEqual(left.Default, right.Default)
+        && AreEqual(left.Properties, right.Properties);
 
     private static bool AreEqual(object? left, object? right) =>
         JsonText.Print(JsonText.Sorted(left)) == JsonText.Print(JsonText.Sorted(right));
@@ -54,7 +70,7 @@ internal sealed class AvroType
 }
 
 internal sealed record AvroField(
-    string Name, AvroType Type, string? Doc, bool HasDefault, object? Default, string? Order, List<string> Aliases,
+    string Name, AvroType Type, string? Doc, bool HasDefault, object? Default, FieldOrder Order, List<string> Aliases,
     JsonMap Properties);
 
 internal sealed record AvroName(string Space, string Simple)

@@ -34,7 +34,7 @@ internal sealed class ParsedAvro : ParsedSchema
     public override object? Decode(ReadOnlySpan<byte> payload, int[] messagePath)
     {
         // Confluent's serializers write a top-level "bytes" value without its length.
-        if (_root.Kind == "bytes")
+        if (_root.Kind == AvroKind.Bytes)
         {
             return Encoding.Latin1.GetString(payload);
         }
@@ -45,7 +45,7 @@ internal sealed class ParsedAvro : ParsedSchema
 
     public override void Encode(object? value, int[] messagePath, IBufferWriter<byte> output)
     {
-        ArrayBufferWriter<byte>? sized = _root.Kind == "bytes" ? new() : null;
+        ArrayBufferWriter<byte>? sized = _root.Kind == AvroKind.Bytes ? new() : null;
         if (new AvroCodec(new WorkLimit()).Write(_root, value, sized ?? output) is { } error)
         {
             throw new FormatException(error);

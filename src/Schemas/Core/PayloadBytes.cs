@@ -19,6 +19,10 @@ internal static class PayloadBytes
         return taken;
     }
 
+    /// <summary>Reads bytes after their length, as Protobuf writes them.</summary>
+    public static ReadOnlySpan<byte> TakeSized(scoped ref ReadOnlySpan<byte> input) =>
+        Take(ref input, (long)ReadVarint(ref input));
+
     public static ulong ReadVarint(ref ReadOnlySpan<byte> input)
     {
         ulong value = 0;

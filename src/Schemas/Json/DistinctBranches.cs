@@ -8,9 +8,9 @@ internal sealed class DistinctBranches
     private readonly Dictionary<JsonMap, int> _numbers = [];
     private readonly Dictionary<string, int> _byText = [];
 
-    public List<JsonShape> Of(JsonShape shape) =>
+    public List<JsonShape> Of(CombinationShape shape) =>
     [
-        .. shape.Children.DistinctBy(one =>
+        .. shape.Branches.DistinctBy(one =>
             one.Keywords == shape.Keywords ? (object)one : (one.Kind, NumberOf(one.Keywords))),
     ];
 
@@ -19,8 +19,7 @@ internal sealed class DistinctBranches
     {
         if (!_numbers.TryGetValue(map, out int number))
         {
-            string text =
-                JsonShape.KeyOf(new JsonMap(map.Select(one => KeyValuePair.Create(one.Key, Flat(one.Value)))));
+            string text = JsonShape.KeyOf(map.Convert((_, value) => Flat(value)));
             _byText.TryAdd(text, _byText.Count);
             _numbers[map] = number = _byText[text];
         }

@@ -29,6 +29,18 @@ internal static partial class JavaPatterns
         });
     }
 
+    public static bool Matches(Regex pattern, string text)
+    {
+        try
+        {
+            return pattern.IsMatch(text);
+        }
+        catch (RegexMatchTimeoutException error)
+        {
+            throw new FormatException($"the pattern {pattern} takes too long to match", error);
+        }
+    }
+
     private static string TranslateToken(Match match, bool isInClass) => match.Value switch
     {
         not ['\\', _, ..] => match.Value,

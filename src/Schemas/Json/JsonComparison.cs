@@ -6,85 +6,91 @@ namespace KRaftSharp.Schemas.Json;
 /// <summary>Checks that a JSON Schema accepts the documents of another one, keyword by keyword.</summary>
 internal sealed class JsonComparison(ComparisonOptions options) : GraphComparison<JsonShape>
 {
-    private static readonly (string Kind, string Keyword, string Name, bool IsUpper)[] Bounds =
+    private static readonly (JsonKind Kind, string Keyword, string Name)[] Bounds =
     [
-        ("string", "maxLength", "MAX_LENGTH", true), ("string", "minLength", "MIN_LENGTH", false),
-        ("number", "maximum", "MAXIMUM", true), ("number", "minimum", "MINIMUM", false),
-        ("number", "exclusiveMaximum", "EXCLUSIVE_MAXIMUM", true),
-        ("number", "exclusiveMinimum", "EXCLUSIVE_MINIMUM", false),
-        ("array", "maxItems", "MAX_ITEMS", true), ("array", "minItems", "MIN_ITEMS", false),
-        ("array", "maxContains", "MAX_CONTAINS", true), ("array", "minContains", "MIN_CONTAINS", false),
-        ("object", "maxProperties", "MAX_PROPERTIES", true), ("object", "minProperties", "MIN_PROPERTIES", false),
+        (JsonKind.String, "maxLength", "MAX_LENGTH"), (JsonKind.String, "minLength", "MIN_LENGTH"),
+        (JsonKind.Number, "maximum", "MAXIMUM"), (JsonKind.Number, "minimum", "MINIMUM"),
+        (JsonKind.Number, "exclusiveMaximum", "EXCLUSIVE_MAXIMUM"),
+        (JsonKind.Number, "exclusiveMinimum", "EXCLUSIVE_MINIMUM"),
+        (JsonKind.Array, "maxItems", "MAX_ITEMS"), (JsonKind.Array, "minItems", "MIN_ITEMS"),
+        (JsonKind.Array, "maxContains", "MAX_CONTAINS"), (JsonKind.Array, "minContains", "MIN_CONTAINS"),
+        (JsonKind.Object, "maxProperties", "MAX_PROPERTIES"), (JsonKind.Object, "minProperties", "MIN_PROPERTIES"),
     ];
 
     private readonly DistinctBranches _branches = new();
 
     protected override void CompareTypes(JsonShape reader, JsonShape writer, string path)
     {
-        Limit.Step(reader.Properties.Count + writer.Properties.Count + writer.Names.Count + reader.Names.Count);
-        if (reader.Kind == "$ref" || writer.Kind == "$ref")
+        Limit.Step(SizeOf(reader) + SizeOf(writer));
+        switch (reader, writer)
         {
-            Compare(Target(reader), Target(writer), path);
-        }
-        else if (reader.IsCombination && writer.IsCombination)
-        {
-            CompareCombinations(reader, writer, path);
-        }
-        else if (reader.Kind != writer.Kind)
-        {
-            ReportIf(!ReadsOtherKind(reader, writer), "TYPE_CHANGED", path);
-        }
-        else if (reader.Kind is "enum" or "const")
-        {
-            ReportIf(
-                !reader.Names.IsSupersetOf(writer.Names),
-                reader.Names.IsSubsetOf(writer.Names) ? "ENUM_ARRAY_NARROWED" : "ENUM_ARRAY_CHANGED",
-                $"{path}/{reader.Kind}");
-        }
-        else if (reader.Kind == "not")
-        {
-            ReportIf(!Reads(writer.Children[0], reader.Children[0]), "NOT_TYPE_EXTENDED", path + "/not");
-        }
-        else
-        {
-            if (reader.Kind == "object")
-            {
-                CompareObjects(reader, writer, path);
-            }
-            else if (reader.Kind == "array")
-            {
-                CompareArrays(reader, writer, path);
-            }
-
-            CompareLimits(reader, writer, path);
+            case (ReferenceShape, _) or (_, ReferenceShape):
+                Compare(Target(reader), Target(writer), path);
+                break;
+            case (CombinationShape read, CombinationShape written):
+                CompareCombinations(read, written, path);
+                break;
+            case (_, _) when reader.Kind != writer.Kind:
+                ReportIf(!ReadsOtherKind(reader, writer), "TYPE_CHANGED", path);
+                break;
+            case (EnumShape read, EnumShape written):
+                string change = read.Keys.IsSubsetOf(written.Keys) ? "ENUM_ARRAY_NARROWED" : "ENUM_ARRAY_CHANGED";
+                ReportIf(!read.Keys.IsSupersetOf(written.Keys), change, $"{path}/{read.Kind.Lower()}");
+                break;
+            case (NegationShape read, NegationShape written):
+                ReportIf(!Reads(written.Negated, read.Negated), "NOT_TYPE_EXTENDED", path + "/not");
+                break;
+            case (StringShape read, StringShape written):
+                CompareStrings(read, written, path);
+                break;
+            case (NumberShape read, NumberShape written):
+                CompareNumbers(read, written, path);
+                break;
+            case (ArrayShape read, ArrayShape written):
+                CompareArrays(read, written, path);
+                break;
+            case (ObjectShape read, ObjectShape written):
+                CompareObjects(read, written, path);
+                break;
         }
     }
 
-    private static JsonShape Target(JsonShape shape) => shape.Kind == "$ref" ? shape.Children[0] : shape;
+    private static int SizeOf(JsonShape shape) => shape switch
+    {
+        ObjectShape type => type.Properties.Count + type.Required.Count,
+        EnumShape listed => listed.Keys.Count,
+        _ => 0,
+    };
+
+    private static JsonShape Target(JsonShape shape) => (shape as ReferenceShape)?.Target ?? shape;
 
     private static bool HasDefault(JsonShape shape) => shape.Keywords.ContainsKey("default");
 
-    private bool ReadsOtherKind(JsonShape reader, JsonShape writer) => reader.Kind == "true" || writer.Kind == "false"
-        || (reader.Keywords.Get("connect.type"), writer.Keywords.Get("connect.type")) is ("bytes", "bytes")
-        || (reader.IsCombination && (reader.Kind != "allOf" || reader.Children.Count == 1)
-            && reader.Children.Exists(branch => Reads(branch, writer)))
-        || (writer.IsCombination && (writer.Kind == "allOf" || writer.Children.Count == 1)
-            && writer.Children.Exists(branch => Reads(reader, branch)));
-
-    private void CompareCombinations(JsonShape reader, JsonShape writer, string path)
+    private bool ReadsOtherKind(JsonShape reader, JsonShape writer) => (reader, writer) switch
     {
-        Limit.Step(reader.Children.Count + writer.Children.Count);
+        ({ Kind: JsonKind.True }, _) or (_, { Kind: JsonKind.False }) => true,
+        _ when (reader.Keywords.Get("connect.type"), writer.Keywords.Get("connect.type")) is ("bytes", "bytes") => true,
+        (CombinationShape read, _) when read.Kind != JsonKind.AllOf || read.Branches.Count == 1 =>
+            read.Branches.Exists(branch => Reads(branch, writer)),
+        (_, CombinationShape written) when written.Kind == JsonKind.AllOf || written.Branches.Count == 1 =>
+            written.Branches.Exists(branch => Reads(reader, branch)),
+        _ => false,
+    };
+
+    private void CompareCombinations(CombinationShape reader, CombinationShape writer, string path)
+    {
+        Limit.Step(reader.Branches.Count + writer.Branches.Count);
         (List<JsonShape> readers, List<JsonShape> writers) = (_branches.Of(reader), _branches.Of(writer));
         (int read, int written) = (readers.Count, writers.Count);
         if (reader.Kind != writer.Kind && (reader.Kind, read, writer.Kind, written) is not
-            (("anyOf", _, _, _) or (_, 1, _, 1) or ("oneOf", _, _, 1) or (_, 1, "allOf", _)))
+            ((JsonKind.AnyOf, _, _, _) or (_, 1, _, 1) or (JsonKind.OneOf, _, _, 1) or (_, 1, JsonKind.AllOf, _)))
         {
             ReportIf(true, "COMBINED_TYPE_CHANGED", path);
             return;
         }
 
-        ReportIf(read > written && reader.Kind == "allOf", "PRODUCT_TYPE_EXTENDED", path);
-        ReportIf(read < written && writer.Kind != "allOf", "SUM_TYPE_NARROWED", path);
+        ReportIf(read > written && reader.Kind == JsonKind.AllOf, "PRODUCT_TYPE_EXTENDED", path);
+        ReportIf(read < written && writer.Kind != JsonKind.AllOf, "SUM_TYPE_NARROWED", path);
 
         // Every branch of the shorter list needs a partner of its own: a bipartite matching by augmenting paths.
         int?[] partners = new int?[read];
@@ -108,28 +114,34 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         }
     }
 
-    private void CompareLimits(JsonShape reader, JsonShape writer, string path)
+    private void CompareBounds(JsonShape reader, JsonShape writer, string path)
     {
-        foreach ((string kind, string keyword, string name, bool isUpper) in Bounds)
+        foreach ((JsonKind kind, string keyword, string name) in Bounds)
         {
             if (kind == reader.Kind && reader.Bound(keyword) is { } bound)
             {
                 double? before = writer.Bound(keyword);
+                bool isUpper = name.Contains("MAX", StringComparison.Ordinal);
                 string at = $"{path}/{keyword}";
                 ReportIf(before is null, name + "_ADDED", at);
                 ReportIf(isUpper && bound < before, name + "_DECREASED", at);
                 ReportIf(!isUpper && bound > before, name + "_INCREASED", at);
             }
         }
+    }
 
-        if (reader.Pattern is not null)
-        {
-            ReportIf(
-                reader.Keywords.String("pattern") != writer.Keywords.String("pattern"),
-                writer.Pattern is null ? "PATTERN_ADDED" : "PATTERN_CHANGED", path + "/pattern");
-        }
+    private void CompareStrings(StringShape reader, StringShape writer, string path)
+    {
+        CompareBounds(reader, writer, path);
+        ReportIf(
+            reader.Pattern is not null && reader.Keywords.String("pattern") != writer.Keywords.String("pattern"),
+            writer.Pattern is null ? "PATTERN_ADDED" : "PATTERN_CHANGED", path + "/pattern");
+    }
 
-        if (reader.Kind == "number" && reader.Keywords.Get("multipleOf") is JsonNumber factor)
+    private void CompareNumbers(NumberShape reader, NumberShape writer, string path)
+    {
+        CompareBounds(reader, writer, path);
+        if (reader.Keywords.Get("multipleOf") is JsonNumber factor)
         {
             var before = writer.Keywords.Get("multipleOf") as JsonNumber;
             string change = before switch
@@ -142,18 +154,15 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         }
 
         ReportIf(reader.IsInteger && !writer.IsInteger, "TYPE_NARROWED", path);
-        if (reader.Kind == "array" && reader.Keywords.Get("uniqueItems") is true)
-        {
-            ReportIf(writer.Keywords.Get("uniqueItems") is not true, "UNIQUE_ITEMS_ADDED", path + "/uniqueItems");
-        }
     }
 
-    private void CompareObjects(JsonShape reader, JsonShape writer, string path)
+    private void CompareObjects(ObjectShape reader, ObjectShape writer, string path)
     {
         foreach (string name in MessageOrder.Of(writer.Properties.Keys).Where(reader.Properties.ContainsKey))
         {
             ReportIf(
-                reader.Names.Contains(name) && !writer.Names.Contains(name) && !HasDefault(reader.Properties[name]),
+                reader.Required.Contains(name) && !writer.Required.Contains(name)
+                    && !HasDefault(reader.Properties[name]),
                 "REQUIRED_ATTRIBUTE_ADDED", Limit.Charge($"{path}/required/{name}"));
         }
 
@@ -182,17 +191,19 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         }
 
         CompareUnlisted(reader, writer, "Properties", path);
+        CompareBounds(reader, writer, path);
     }
 
-    private void CompareProperty(JsonShape reader, JsonShape writer, string name, string path)
+    private void CompareProperty(ObjectShape reader, ObjectShape writer, string name, string path)
     {
-        bool isRequired = reader.Names.Contains(name);
+        bool isRequired = reader.Required.Contains(name);
         if (!reader.Properties.TryGetValue(name, out JsonShape? property))
         {
             JsonShape? cover = CoverOf(reader, name);
-            CompareCovered(cover, writer.Properties[name], "PROPERTY_REMOVED", path);
+            CompareCovered(cover, writer.Properties[name], "PROPERTY_REMOVED", path, options.IsLenient);
             ReportIf(
-                cover is null && !reader.IsOpen && writer.Properties[name].Kind != "false" && !options.IsLenient,
+                cover is null && !reader.IsOpen && writer.Properties[name].Kind != JsonKind.False
+                    && !options.IsLenient,
                 "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL", path);
         }
         else if (writer.Properties.TryGetValue(name, out JsonShape? written))
@@ -207,76 +218,81 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
                 (true, true) => ("REQUIRED_PROPERTY_WITH_DEFAULT", options.IsLenient),
                 (true, false) => ("REQUIRED_PROPERTY", false),
             };
-            ReportIf(property.Kind != "true" && !isTolerated, kind + "_ADDED_TO_OPEN_CONTENT_MODEL", path);
+            ReportIf(property.Kind != JsonKind.True && !isTolerated, kind + "_ADDED_TO_OPEN_CONTENT_MODEL", path);
         }
         else
         {
-            CompareCovered(property, CoverOf(writer, name), "PROPERTY_ADDED", path);
+            CompareCovered(property, CoverOf(writer, name), "PROPERTY_ADDED", path, options.IsLenient);
             ReportIf(isRequired && !HasDefault(property), "REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL", path);
         }
     }
 
     /// <summary>Returns the schema that an object applies to a property that it does not list.</summary>
-    private JsonShape? CoverOf(JsonShape shape, string name)
+    private JsonShape? CoverOf(ObjectShape shape, string name)
     {
         Limit.Step(100 * shape.PatternProperties.Count);
-        return shape.PatternProperties.Find(entry => JsonShape.Matches(entry.Pattern, name)).Shape ?? shape.Cover;
+        return shape.ByPattern(name).FirstOrDefault() ?? shape.Cover;
     }
 
-    private void CompareArrays(JsonShape reader, JsonShape writer, string path)
+    private void CompareArrays(ArrayShape reader, ArrayShape writer, string path)
     {
         CompareOptional(reader.Items, writer.Items, "SCHEMA_ADDED", path + "/items");
-        for (int i = 0; i < Math.Max(reader.Children.Count, writer.Children.Count); i++)
+        for (int i = 0; i < Math.Max(reader.Tuple.Count, writer.Tuple.Count); i++)
         {
             string at = Limit.Charge($"{path}/items/{i}");
-            if (i >= reader.Children.Count)
+            if (i >= reader.Tuple.Count)
             {
-                CompareCovered(reader.Cover, writer.Children[i], "ITEM_REMOVED", at);
+                CompareCovered(reader.Cover, writer.Tuple[i], "ITEM_REMOVED", at);
                 ReportIf(
-                    !reader.IsOpen && reader.Cover is null && writer.Children[i].Kind != "false",
+                    !reader.IsOpen && reader.Cover is null && writer.Tuple[i].Kind != JsonKind.False,
                     "ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL", at);
             }
-            else if (i >= writer.Children.Count)
+            else if (i >= writer.Tuple.Count)
             {
-                CompareCovered(reader.Children[i], writer.Cover, "ITEM_ADDED", at);
-                ReportIf(writer.IsOpen && reader.Children[i].Kind != "true", "ITEM_ADDED_TO_OPEN_CONTENT_MODEL", at);
+                CompareCovered(reader.Tuple[i], writer.Cover, "ITEM_ADDED", at);
+                ReportIf(
+                    writer.IsOpen && reader.Tuple[i].Kind != JsonKind.True, "ITEM_ADDED_TO_OPEN_CONTENT_MODEL", at);
             }
             else
             {
-                Compare(reader.Children[i], writer.Children[i], at);
+                Compare(reader.Tuple[i], writer.Tuple[i], at);
             }
         }
 
         CompareUnlisted(reader, writer, "Items", path);
+        CompareBounds(reader, writer, path);
+        ReportIf(reader.IsUnique && !writer.IsUnique, "UNIQUE_ITEMS_ADDED", path + "/uniqueItems");
     }
 
-    private void CompareCovered(JsonShape? reader, JsonShape? writer, string change, string path) => ReportIf(
-        reader is not null && writer is not null && !Compare(reader, writer, path)
-            && !(options.IsLenient && change.StartsWith("PROPERTY", StringComparison.Ordinal)),
-        change + "_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL", path);
+    private void CompareCovered(
+        JsonShape? reader, JsonShape? writer, string change, string path, bool isTolerated = false)
+    {
+        bool differs = reader is not null && writer is not null && !Compare(reader, writer, path);
+        ReportIf(differs && !isTolerated, change + "_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL", path);
+    }
 
-    private void CompareUnlisted(JsonShape reader, JsonShape writer, string members, string path)
+    private void CompareUnlisted(ContainerShape reader, ContainerShape writer, string members, string path)
     {
         CompareRule("additional", reader.Additional, writer.Additional);
         CompareRule("unevaluated", reader.Unevaluated, writer.Unevaluated);
 
         void CompareRule(string keyword, JsonShape? read, JsonShape? written)
         {
-            if (read is null || written?.Kind == "false")
+            if (read is null || written?.Kind == JsonKind.False)
             {
                 return;
             }
 
             string at = $"{path}/{keyword}{members}";
-            if (read.Kind != "false" && written is not null)
+            if (read.Kind != JsonKind.False && written is not null)
             {
                 Compare(read, written, at);
                 return;
             }
 
             ReportIf(
-                !(options.IsLenient && reader.Kind == "object"),
-                $"{keyword}_{members}_{(read.Kind == "false" ? "removed" : "narrowed")}".ToUpperInvariant(), at);
+                !(options.IsLenient && reader is ObjectShape),
+                $"{keyword}_{members}_{(read.Kind == JsonKind.False ? "removed" : "narrowed")}".ToUpperInvariant(), at);
         }
     }
 

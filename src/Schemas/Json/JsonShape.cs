@@ -3,44 +3,107 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
 
-/// <summary>One constraint of a JSON Schema. A schema with several kinds of keywords is the "allOf" of them.</summary>
-/// <param name="kind">A JSON type, "true", "false", or a keyword: enum, const, not, if, $ref, allOf, anyOf or
-/// oneOf.</param>
-internal sealed class JsonShape(string kind, JsonMap keywords)
+internal enum JsonKind
 {
-    public string Kind => kind;
+    True, False, Reference, AllOf, AnyOf, OneOf, Not, If, Enum, Const, Null, Boolean, String, Number, Array, Object,
+}
+
+/// <summary>One constraint of a JSON Schema. A schema with several kinds of keywords is the "allOf" of them.</summary>
+internal abstract class JsonShape(JsonKind kind, JsonMap keywords)
+{
+    public JsonKind Kind => kind;
 
     public JsonMap Keywords => keywords;
 
+    /// <summary>Returns a text that is the same for equal JSON values.</summary>
+    public static string KeyOf(object? value) => JsonText.Print(
+        value is JsonNumber { IsInteger: false } number ? number.Value : JsonText.Sorted(value));
+
+    public double? Bound(string keyword) => (keywords.Get(keyword) as JsonNumber)?.Value;
+}
+
+/// <summary>A schema that accepts every value, or none.</summary>
+internal sealed class TrivialShape(bool accepts, JsonMap keywords)
+    : JsonShape(accepts ? JsonKind.True : JsonKind.False, keywords);
+
+internal sealed class ReferenceShape(JsonMap keywords) : JsonShape(JsonKind.Reference, keywords)
+{
+    /// <summary>Set after the rest is loaded, because references may form cycles.</summary>
+    public JsonShape Target { get; set; } = null!;
+}
+
+internal sealed class CombinationShape(JsonKind kind, JsonMap keywords, List<JsonShape> branches)
+    : JsonShape(kind, keywords)
+{
+    public List<JsonShape> Branches => branches;
+}
+
+internal sealed class NegationShape(JsonMap keywords, JsonShape negated) : JsonShape(JsonKind.Not, keywords)
+{
+    public JsonShape Negated => negated;
+}
+
+internal sealed class ConditionShape(JsonMap keywords, JsonShape condition, JsonShape then, JsonShape otherwise)
+    : JsonShape(JsonKind.If, keywords)
+{
+    public JsonShape Condition => condition;
+
+    public JsonShape Branch(bool isMet) => isMet ? then : otherwise;
+}
+
+/// <summary>The keyword "enum" or "const".</summary>
+internal sealed class EnumShape(JsonKind kind, JsonMap keywords, List<object?> values) : JsonShape(kind, keywords)
+{
+    public HashSet<string> Keys { get; } = [.. values.Select(KeyOf)];
+}
+
+/// <summary>A JSON type with its keywords. Null and boolean have none, and need no class of their own.</summary>
+internal class TypeShape(JsonKind kind, JsonMap keywords) : JsonShape(kind, keywords)
+{
     /// <summary>True when the type is implied by keywords, so that values of other types are valid.</summary>
-    public bool IsImplied { get; init; }
+    public bool IsImplied { get; set; }
+}
 
-    public bool IsInteger { get; init; }
+internal sealed class StringShape(JsonMap keywords, Regex? pattern) : TypeShape(JsonKind.String, keywords)
+{
+    public Regex? Pattern => pattern;
+}
 
-    public bool IsCombination => kind is "allOf" or "anyOf" or "oneOf";
+internal sealed class NumberShape(JsonMap keywords, bool isInteger) : TypeShape(JsonKind.Number, keywords)
+{
+    public bool IsInteger => isInteger;
+}
 
-    /// <summary>The branches, tuple items, or the operands of not, if and $ref.</summary>
-    public List<JsonShape> Children { get; init; } = [];
+/// <summary>An array or object, with the schemas of the members that it does not list, unless they are true.</summary>
+internal abstract class ContainerShape(JsonKind kind, JsonMap keywords) : TypeShape(kind, keywords)
+{
+    public JsonShape? Additional { get; init; }
 
-    /// <summary>The schema of all items of an array that is not a tuple.</summary>
-    public JsonShape? Items { get; set; }
-
-    /// <summary>The schema of "contains" or "propertyNames".</summary>
-    public JsonShape? Probe { get; set; }
-
-    /// <summary>The schema of additional properties or items, unless it is true.</summary>
-    public JsonShape? Additional { get; set; }
-
-    /// <summary>The schema of unevaluated properties or items, unless it is true.</summary>
-    public JsonShape? Unevaluated { get; set; }
+    public JsonShape? Unevaluated { get; init; }
 
     /// <summary>The schema that unlisted members must match. Null if all or none are allowed.</summary>
-    public JsonShape? Cover => (Additional ?? Unevaluated) is { Kind: not "false" } rule ? rule : null;
+    public JsonShape? Cover => (Additional ?? Unevaluated) is { Kind: not JsonKind.False } rule ? rule : null;
 
-    public Regex? Pattern { get; set; }
+    public virtual bool IsOpen => (Additional ?? Unevaluated) is null;
+}
 
-    /// <summary>The required properties, or the keys (see <see cref="KeyOf"/>) of the values of an enum.</summary>
-    public HashSet<string> Names { get; init; } = [];
+internal sealed class ArrayShape(JsonMap keywords) : ContainerShape(JsonKind.Array, keywords)
+{
+    public required List<JsonShape> Tuple { get; init; }
+
+    /// <summary>The schema of all items of an array that is not a tuple.</summary>
+    public JsonShape? Items { get; init; }
+
+    public JsonShape? Contains { get; init; }
+
+    public bool IsUnique => Keywords.Get("uniqueItems") is true;
+}
+
+internal sealed class ObjectShape(JsonMap keywords) : ContainerShape(JsonKind.Object, keywords)
+{
+    public required HashSet<string> Required { get; init; }
+
+    public JsonShape? PropertyNames { get; init; }
 
     public Dictionary<string, JsonShape> Properties { get; } = [];
 
@@ -50,23 +113,9 @@ internal sealed class JsonShape(string kind, JsonMap keywords)
 
     public Dictionary<string, JsonShape> DependentShapes { get; } = [];
 
-    public bool IsOpen => (Additional ?? Unevaluated) is null && PatternProperties.Count == 0;
+    public override bool IsOpen => base.IsOpen && PatternProperties.Count == 0;
 
-    /// <summary>Returns a text that is the same for equal JSON values.</summary>
-    public static string KeyOf(object? value) => JsonText.Print(
-        value is JsonNumber { IsInteger: false } number ? number.Value : JsonText.Sorted(value));
-
-    public static bool Matches(Regex pattern, string text)
-    {
-        try
-        {
-            return pattern.IsMatch(text);
-        }
-        catch (RegexMatchTimeoutException error)
-        {
-            throw new FormatException($"the pattern {pattern} takes too long to match", error);
-        }
-    }
-
-    public double? Bound(string keyword) => (keywords.Get(keyword) as JsonNumber)?.Value;
+    /// <summary>Returns the schemas of the patterns that a name matches.</summary>
+    public IEnumerable<JsonShape> ByPattern(string name) =>
+        from entry in PatternProperties where JavaPatterns.Matches(entry.Pattern, name) select entry.Shape;
 }

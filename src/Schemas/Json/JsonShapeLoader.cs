@@ -9,27 +9,31 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
 {
     private static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(1);
 
-    private static readonly (string Type, string[] Numeric, string[] Others)[] TypeKeywords =
+    private static readonly (JsonKind Type, string[] Numeric, string[] Others)[] TypeKeywords =
     [
-        ("array", ["minItems", "maxItems"], ["items", "prefixItems", "additionalItems", "uniqueItems", "contains"]),
-        ("object", ["minProperties", "maxProperties"],
+        (JsonKind.Array, ["minItems", "maxItems"],
+            ["items", "prefixItems", "additionalItems", "uniqueItems", "contains"]),
+        (JsonKind.Object, ["minProperties", "maxProperties"],
         [
             "properties", "required", "dependencies", "dependentRequired", "dependentSchemas", "patternProperties",
             "additionalProperties", "propertyNames",
         ]),
-        ("number", ["minimum", "maximum", "multipleOf"], ["exclusiveMinimum", "exclusiveMaximum"]),
-        ("string", ["minLength", "maxLength"], ["pattern", "format"]),
+        (JsonKind.Number, ["minimum", "maximum", "multipleOf"], ["exclusiveMinimum", "exclusiveMaximum"]),
+        (JsonKind.String, ["minLength", "maxLength"], ["pattern", "format"]),
     ];
 
+    private static readonly (string Keyword, JsonKind Kind)[] Combinations =
+        [("allOf", JsonKind.AllOf), ("anyOf", JsonKind.AnyOf), ("oneOf", JsonKind.OneOf)];
+
     private readonly Dictionary<JsonMap, JsonShape> _loaded = [];
-    private readonly Queue<(JsonShape Shape, string Reference)> _unresolved = [];
+    private readonly Queue<(ReferenceShape Shape, string Reference)> _unresolved = [];
 
     public JsonShape LoadRoot(object? document)
     {
         JsonShape root = Load(document);
         while (_unresolved.TryDequeue(out var next))
         {
-            next.Shape.Children.Add(Load(resources.Resolve(next.Shape.Keywords, next.Reference)));
+            next.Shape.Target = Load(resources.Resolve(next.Shape.Keywords, next.Reference));
         }
 
         return root;
@@ -49,7 +53,7 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
         if (node is not JsonMap json)
         {
             return node is bool flag
-                ? new JsonShape(flag ? "true" : "false", [])
+                ? new TrivialShape(flag, [])
                 : throw new FormatException($"a schema must be an object or a boolean, not {JsonText.Describe(node)}");
         }
 
@@ -62,8 +66,9 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
         List<JsonShape> parts = [];
         if ((json.Get("$ref") ?? json.Get("$dynamicRef") ?? json.Get("$recursiveRef")) is string reference)
         {
-            parts.Add(new JsonShape("$ref", json));
-            _unresolved.Enqueue((parts[0], reference));
+            ReferenceShape shape = new(json);
+            parts.Add(shape);
+            _unresolved.Enqueue((shape, reference));
         }
 
         // Up to draft 7, the keywords beside $ref are ignored.
@@ -73,9 +78,12 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
             AddTypes(json, parts);
         }
 
-        return _loaded[json] = parts is [var only]
-            ? only
-            : new JsonShape(parts.Count == 0 ? "true" : "allOf", json) { Children = parts };
+        return _loaded[json] = parts switch
+        {
+            [] => new TrivialShape(accepts: true, json),
+            [var only] => only,
+            _ => new CombinationShape(JsonKind.AllOf, json, parts),
+        };
     }
 
     private JsonShape? Optional(JsonMap json, string keyword) =>
@@ -85,33 +93,31 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
     {
         if (json.List("enum") is { } values)
         {
-            parts.Add(new JsonShape("enum", json) { Names = [.. values.Select(JsonShape.KeyOf)] });
+            parts.Add(new EnumShape(JsonKind.Enum, json, values));
         }
 
         if (json.TryGetValue("const", out object? constant))
         {
-            parts.Add(new JsonShape("const", json) { Names = [JsonShape.KeyOf(constant)] });
+            parts.Add(new EnumShape(JsonKind.Const, json, [constant]));
         }
 
-        foreach (string keyword in (string[])["allOf", "anyOf", "oneOf"])
+        foreach ((string keyword, JsonKind kind) in Combinations)
         {
             if (json.List(keyword) is { } branches)
             {
-                parts.Add(new JsonShape(keyword, json) { Children = branches.ConvertAll(Load) });
+                parts.Add(new CombinationShape(kind, json, branches.ConvertAll(Load)));
             }
         }
 
         if (Optional(json, "not") is { } negated)
         {
-            parts.Add(new JsonShape("not", json) { Children = [negated] });
+            parts.Add(new NegationShape(json, negated));
         }
 
         if (Optional(json, "if") is { } condition)
         {
-            parts.Add(new JsonShape("if", json)
-            {
-                Children = [condition, Load(json.Get("then") ?? true), Load(json.Get("else") ?? true)],
-            });
+            parts.Add(
+                new ConditionShape(json, condition, Load(json.Get("then") ?? true), Load(json.Get("else") ?? true)));
         }
     }
 
@@ -120,60 +126,64 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
         List<JsonShape> declared = [];
         if (json.TryGetValue("type", out object? given))
         {
-            declared = [.. (given as List<object?> ?? [given]).Distinct().Select(type => LoadType(json, type, false))];
-            parts.Add(given is string ? declared[0] : new JsonShape("anyOf", json) { Children = declared });
+            declared = [.. (given as List<object?> ?? [given]).Distinct().Select(type => LoadType(json, type))];
+            parts.Add(given is string ? declared[0] : new CombinationShape(JsonKind.AnyOf, json, declared));
         }
 
-        foreach ((string type, string[] numeric, string[] others) in TypeKeywords)
+        foreach ((JsonKind type, string[] numeric, string[] others) in TypeKeywords)
         {
             Expect<JsonNumber>(json, "a number", numeric);
             if (!declared.Exists(shape => shape.Kind == type) && numeric.Concat(others).Any(json.ContainsKey))
             {
-                parts.Add(LoadType(json, type, true));
+                TypeShape implied = LoadType(json, type.Lower());
+                implied.IsImplied = true;
+                parts.Add(implied);
             }
         }
     }
 
-    private JsonShape LoadType(JsonMap json, object? type, bool isImplied)
+    private TypeShape LoadType(JsonMap json, object? type) => type switch
     {
-        if (type is not ("null" or "boolean" or "string" or "number" or "integer" or "array" or "object"))
-        {
-            throw new FormatException($"{JsonText.Describe(type)} is not a type of JSON Schema");
-        }
+        "null" => new TypeShape(JsonKind.Null, json),
+        "boolean" => new TypeShape(JsonKind.Boolean, json),
+        "number" => new NumberShape(json, isInteger: false),
+        "integer" => new NumberShape(json, isInteger: true),
+        "string" => LoadString(json),
+        "array" => LoadArray(json),
+        "object" => LoadObject(json),
+        _ => throw new FormatException($"{JsonText.Describe(type)} is not a type of JSON Schema"),
+    };
 
-        JsonShape shape = new(type is "integer" ? "number" : (string)type, json)
-        {
-            IsImplied = isImplied,
-            IsInteger = type is "integer",
-        };
-        if (type is "string")
-        {
-            Expect<string>(json, "a string", "pattern", "format");
-            shape.Pattern = json.String("pattern") is { } pattern ? Compile(pattern) : null;
-        }
-        else if (type is "array")
-        {
-            Expect<bool>(json, "true or false", "uniqueItems");
-            List<object?>? prefix = resources.IsModern(json) ? json.List("prefixItems") : null;
-            List<object?>? tuple = prefix ?? json.Get("items") as List<object?>;
-            shape.Children.AddRange(tuple?.ConvertAll(Load) ?? []);
-            shape.Items = tuple is null ? Optional(json, "items") : null;
-            shape.Probe = Optional(json, "contains");
-            LoadUnlisted(shape, prefix is null ? "additionalItems" : "items", "unevaluatedItems");
-        }
-        else if (type is "object")
-        {
-            LoadObject(json, shape);
-        }
-
-        return shape;
+    private StringShape LoadString(JsonMap json)
+    {
+        Expect<string>(json, "a string", "pattern", "format");
+        return new StringShape(json, json.String("pattern") is { } pattern ? Compile(pattern) : null);
     }
 
-    private void LoadObject(JsonMap json, JsonShape shape)
+    private ArrayShape LoadArray(JsonMap json)
     {
-        shape.Names.UnionWith(json.Strings("required"));
-        shape.Probe = Optional(json, "propertyNames");
-        LoadUnlisted(shape, "additionalProperties", "unevaluatedProperties");
+        Expect<bool>(json, "true or false", "uniqueItems");
+        List<object?>? prefix = resources.IsModern(json) ? json.List("prefixItems") : null;
+        List<object?>? tuple = prefix ?? json.Get("items") as List<object?>;
+        return new ArrayShape(json)
+        {
+            Tuple = tuple?.ConvertAll(Load) ?? [],
+            Items = tuple is null ? Optional(json, "items") : null,
+            Contains = Optional(json, "contains"),
+            Additional = UnlessTrue(json, prefix is null ? "additionalItems" : "items"),
+            Unevaluated = resources.IsModern(json) ? UnlessTrue(json, "unevaluatedItems") : null,
+        };
+    }
+
+    private ObjectShape LoadObject(JsonMap json)
+    {
+        ObjectShape shape = new(json)
+        {
+            Required = [.. json.Strings("required")],
+            PropertyNames = Optional(json, "propertyNames"),
+            Additional = UnlessTrue(json, "additionalProperties"),
+            Unevaluated = resources.IsModern(json) ? UnlessTrue(json, "unevaluatedProperties") : null,
+        };
         foreach ((string name, object? property) in json.Map("properties") ?? [])
         {
             shape.Properties[name] = Load(property);
@@ -199,15 +209,12 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
                 }
             }
         }
+
+        return shape;
     }
 
-    private void LoadUnlisted(JsonShape shape, string additional, string unevaluated)
-    {
-        shape.Additional = Rule(additional);
-        shape.Unevaluated = resources.IsModern(shape.Keywords) ? Rule(unevaluated) : null;
-
-        JsonShape? Rule(string keyword) => shape.Keywords.Get(keyword) is { } value and not true ? Load(value) : null;
-    }
+    private JsonShape? UnlessTrue(JsonMap json, string keyword) =>
+        json.Get(keyword) is { } value and not true ? Load(value) : null;
 
     private Regex Compile(string pattern)
     {

@@ -12,28 +12,16 @@ internal sealed class JsonValidator
     public string? Check(JsonShape shape, object? value)
     {
         _limit.Step();
-        List<JsonShape> children = shape.Children;
-        return (shape.Kind, value) switch
+        return shape switch
         {
-            ("true", _) or ("null", null) or ("boolean", bool) => null,
-            ("false", _) => "the schema does not allow it",
-            ("$ref" or "allOf", _) => First(children.Select(child => Check(child, value))),
-            ("anyOf", _) => Unless(children.Exists(IsValid), "anyOf", value),
-            ("oneOf", _) => Unless(children.Count(IsValid) == 1, "oneOf", value),
-            ("not", _) => Unless(!IsValid(children[0]), "not", value),
-            ("if", _) => Check(children[IsValid(children[0]) ? 1 : 2], value),
-            ("enum" or "const", _) => Unless(shape.Names.Contains(JsonShape.KeyOf(value)), shape.Kind, value),
-            ("string", string text) => CheckRange(shape, "minLength", "maxLength", text.EnumerateRunes().Count(), text)
-                ?? Unless(shape.Pattern is null || JsonShape.Matches(shape.Pattern, text), "pattern", text),
-            ("number", JsonNumber number) => CheckNumber(shape, number),
-            ("array", List<object?> items) => CheckArray(shape, items),
-            ("object", JsonMap map) => CheckRange(shape, "minProperties", "maxProperties", map.Count, map)
-                ?? CheckPresent(shape.Names, map) ?? First(map.Keys.Select(name => CheckProperty(shape, map, name))),
-            _ when shape.IsImplied => null,
-            _ => $"{JsonText.Describe(value)} is not of type {(shape.IsInteger ? "integer" : shape.Kind)}",
+            TrivialShape => shape.Kind == JsonKind.True ? null : "the schema does not allow it",
+            ReferenceShape reference => Check(reference.Target, value),
+            CombinationShape combination => CheckBranches(combination, value),
+            NegationShape negation => Unless(!Accepts(negation.Negated, value), "not", value),
+            ConditionShape choice => Check(choice.Branch(Accepts(choice.Condition, value)), value),
+            EnumShape listed => Unless(listed.Keys.Contains(JsonShape.KeyOf(value)), shape.Kind.Lower(), value),
+            _ => CheckType((TypeShape)shape, value),
         };
-
-        bool IsValid(JsonShape child) => Check(child, value) is null;
     }
 
     private static string? First(IEnumerable<string?> errors) => errors.FirstOrDefault(error => error is not null);
@@ -47,7 +35,11 @@ internal sealed class JsonValidator
     private static string? CheckPresent(IEnumerable<string>? names, JsonMap map) =>
         names?.FirstOrDefault(name => !map.ContainsKey(name)) is { } missing ? $"property {missing} is missing" : null;
 
-    private static string? CheckNumber(JsonShape shape, JsonNumber number)
+    private static string? CheckString(StringShape shape, string text) =>
+        CheckRange(shape, "minLength", "maxLength", text.EnumerateRunes().Count(), text)
+        ?? Unless(shape.Pattern is null || JavaPatterns.Matches(shape.Pattern, text), "pattern", text);
+
+    private static string? CheckNumber(NumberShape shape, JsonNumber number)
     {
         double value = number.Value;
         return Unless(!shape.IsInteger || double.IsInteger(value), "type", number)
@@ -63,32 +55,62 @@ internal sealed class JsonValidator
             shape.Bound(shape.Keywords.Get(keyword) is true ? inclusive : keyword);
     }
 
-    private string? CheckArray(JsonShape shape, List<object?> items)
+    private bool Accepts(JsonShape shape, object? value) => Check(shape, value) is null;
+
+    private string? CheckBranches(CombinationShape shape, object? value) => shape.Kind switch
     {
-        bool isTuple = shape.Children.Count > 0;
-        bool isUnique = shape.Keywords.Get("uniqueItems") is true;
-        return CheckRange(shape, "minItems", "maxItems", items.Count, items)
-            ?? Unless(!isUnique || items.DistinctBy(JsonShape.KeyOf).Count() == items.Count, "uniqueItems", items)
-            ?? Unless(
-                shape.Probe is null || (items.Count(item => Check(shape.Probe, item) is null) is var found
-                    && found >= (shape.Bound("minContains") ?? 1) && !(found > shape.Bound("maxContains"))),
-                "contains", items)
-            ?? First(items.Select((item, index) =>
-                (isTuple ? shape.Children.ElementAtOrDefault(index) ?? shape.Additional : shape.Items) is { } rule
-                && Check(rule, item) is { } error ? $"item {index}: {error}" : null));
+        JsonKind.AnyOf => Unless(shape.Branches.Exists(branch => Accepts(branch, value)), "anyOf", value),
+        JsonKind.OneOf => Unless(shape.Branches.Count(branch => Accepts(branch, value)) == 1, "oneOf", value),
+        _ => First(shape.Branches.Select(branch => Check(branch, value))),
+    };
+
+    private string? CheckType(TypeShape shape, object? value) => (shape, value) switch
+    {
+        ({ Kind: JsonKind.Null }, null) or ({ Kind: JsonKind.Boolean }, bool) => null,
+        (StringShape type, string text) => CheckString(type, text),
+        (NumberShape type, JsonNumber number) => CheckNumber(type, number),
+        (ArrayShape type, List<object?> items) => CheckArray(type, items),
+        (ObjectShape type, JsonMap map) => CheckObject(type, map),
+        ({ IsImplied: true }, _) => null,
+        (NumberShape { IsInteger: true }, _) => $"{JsonText.Describe(value)} is not of type integer",
+        _ => $"{JsonText.Describe(value)} is not of type {shape.Kind.Lower()}",
+    };
+
+    private string? CheckArray(ArrayShape shape, List<object?> items) =>
+        CheckRange(shape, "minItems", "maxItems", items.Count, items)
+        ?? Unless(!shape.IsUnique || items.DistinctBy(JsonShape.KeyOf).Count() == items.Count, "uniqueItems", items)
+        ?? (shape.Contains is { } wanted ? CheckContains(shape, wanted, items) : null)
+        ?? First(items.Select((item, index) => CheckItem(shape, item, index)));
+
+    private string? CheckContains(ArrayShape shape, JsonShape wanted, List<object?> items)
+    {
+        int found = items.Count(item => Accepts(wanted, item));
+        bool isInRange = found >= (shape.Bound("minContains") ?? 1) && !(found > shape.Bound("maxContains"));
+        return Unless(isInRange, "contains", items);
     }
 
-    private string? CheckProperty(JsonShape shape, JsonMap map, string name)
+    private string? CheckItem(ArrayShape shape, object? item, int index)
     {
-        List<JsonShape> rules =
-            [.. from entry in shape.PatternProperties where JsonShape.Matches(entry.Pattern, name) select entry.Shape];
+        JsonShape? rule =
+            shape.Tuple.Count > 0 ? shape.Tuple.ElementAtOrDefault(index) ?? shape.Additional : shape.Items;
+        return rule is not null && Check(rule, item) is { } error ? $"item {index}: {error}" : null;
+    }
+
+    private string? CheckObject(ObjectShape shape, JsonMap map) =>
+        CheckRange(shape, "minProperties", "maxProperties", map.Count, map)
+        ?? CheckPresent(shape.Required, map)
+        ?? First(map.Keys.Select(name => CheckProperty(shape, map, name)));
+
+    private string? CheckProperty(ObjectShape shape, JsonMap map, string name)
+    {
+        List<JsonShape> rules = [.. shape.ByPattern(name)];
         if ((shape.Properties.GetValueOrDefault(name) ?? (rules.Count == 0 ? shape.Additional : null)) is { } own)
         {
             rules.Add(own);
         }
 
         string? error = First(rules.Select(rule => Check(rule, map[name])))
-            ?? (shape.Probe is null ? null : Check(shape.Probe, name))
+            ?? (shape.PropertyNames is null ? null : Check(shape.PropertyNames, name))
             ?? CheckPresent(shape.DependentNames.GetValueOrDefault(name), map)
             ?? (shape.DependentShapes.TryGetValue(name, out JsonShape? dependent) ? Check(dependent, map) : null);
         return error is null ? null : $"property {name}: {error}";

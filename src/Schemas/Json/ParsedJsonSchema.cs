@@ -26,7 +26,7 @@ internal sealed class ParsedJsonSchema : ParsedSchema
 
     public override string? Name => _root.Keywords.String("title");
 
-    public override IEnumerable<string> TopLevelFields => _root.Properties.Keys;
+    public override IEnumerable<string> TopLevelFields => (_root as ObjectShape)?.Properties.Keys.ToList() ?? [];
 
     public override IEnumerable<TagTarget> TagTargets => TargetsOf(_document, "", new WorkLimit());
 
@@ -38,9 +38,15 @@ internal sealed class ParsedJsonSchema : ParsedSchema
 
     public override object? Decode(ReadOnlySpan<byte> payload, int[] messagePath) => JsonText.Parse(payload);
 
-    public override void Encode(object? value, int[] messagePath, IBufferWriter<byte> output) => output.Write(
-        new JsonValidator().Check(_root, value) is { } error ? throw new FormatException(error)
-            : JsonText.ToBytes(value));
+    public override void Encode(object? value, int[] messagePath, IBufferWriter<byte> output)
+    {
+        if (new JsonValidator().Check(_root, value) is { } error)
+        {
+            throw new FormatException(error);
+        }
+
+        output.Write(JsonText.ToBytes(value));
+    }
 
     /// <summary>Lists objects and properties under paths such as <c>object.lines.array.object.price</c>.</summary>
     private static List<TagTarget> TargetsOf(object? node, string prefix, WorkLimit limit)

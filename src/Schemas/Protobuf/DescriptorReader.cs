@@ -25,12 +25,13 @@ internal sealed class DescriptorReader
 
     private static List<ProtoOption> OptionsOf(JsonMap json) => [.. ProtoOptionValues.Split(json.Map("options") ?? [])];
 
-    private static ProtoBlock Block(string kind, JsonMap json)
+    private static ProtoBlock Block(BlockKind kind, JsonMap json)
     {
         ProtoBlock block = new(kind, NameOf(json)) { Options = OptionsOf(json) };
-        AddRanges("reserved", "reserved_range");
-        AddRanges("extensions", "extension_range");
-        json.Strings("reserved_name").ForEach(name => block.Ranges.Add(("reserved", [new ProtoRange(0, 0, name)])));
+        AddRanges(RangeKind.Reserved, "reserved_range");
+        AddRanges(RangeKind.Extensions, "extension_range");
+        block.Ranges.AddRange(json.Strings("reserved_name")
+            .Select(name => (RangeKind.Reserved, new List<ProtoRange> { new(0, 0, name) })));
         block.Fields.AddRange(json.Maps("value").Select(value =>
             new ProtoField(null, "", NameOf(value), value.Int("number") ?? 0) { Options = OptionsOf(value) }));
         block.Methods.AddRange(json.Maps("method").Select(method => new ProtoMethod(
@@ -38,8 +39,14 @@ internal sealed class DescriptorReader
             method.String("output_type") ?? "", method.Get("server_streaming") is true, OptionsOf(method))));
         return block;
 
-        void AddRanges(string keyword, string key) => json.Maps(key).ForEach(range => block.Ranges.Add(
-            (keyword, [new ProtoRange(range.Int("start") ?? 0, (range.Int("end") ?? 0) - (kind == "enum" ? 0 : 1))])));
+        void AddRanges(RangeKind rangeKind, string key)
+        {
+            foreach (JsonMap range in json.Maps(key))
+            {
+                (int first, int end) = (range.Int("start") ?? 0, range.Int("end") ?? 0);
+                block.Ranges.Add((rangeKind, [new ProtoRange(first, end - DescriptorWriter.EndOffset(block))]));
+            }
+        }
     }
 
     private ProtoFile Read(JsonMap json)
@@ -49,31 +56,34 @@ internal sealed class DescriptorReader
         _file.Syntax = json.String("syntax") is { Length: > 0 } syntax && _file.Edition is null ? syntax : null;
         HashSet<object?> open = [.. json.List("public_dependency") ?? []];
         HashSet<object?> weak = [.. json.List("weak_dependency") ?? []];
-        _file.Imports.AddRange(json.Strings("dependency").Select((path, index) => index switch
-        {
-            _ when open.Contains(index) => ("public", path),
-            _ when weak.Contains(index) => ("weak", path),
-            _ => ("", path),
-        }));
+        _file.Imports.AddRange(json.Strings("dependency").Select((path, index) => (KindOf(index), path)));
         _file.Root.Options.AddRange(OptionsOf(json));
-        _file.Root.Blocks.AddRange(json.Maps("service").Select(service => Block("service", service)));
+        _file.Root.Blocks.AddRange(json.Maps("service").Select(service => Block(BlockKind.Service, service)));
         Fill(_file.Root, json);
         return json.Count > 0 ? _file : throw new FormatException("the text is no .proto file and no descriptor");
+
+        ImportKind KindOf(int index) => index switch
+        {
+            _ when open.Contains(index) => ImportKind.Public,
+            _ when weak.Contains(index) => ImportKind.Weak,
+            _ => ImportKind.Plain,
+        };
     }
 
     private void Fill(ProtoBlock scope, JsonMap json)
     {
         HashSet<string?> groupNames = [.. json.Maps("field").Concat(json.Maps("extension")).Select(GroupName)];
         Dictionary<string, ProtoBlock> groups = [];
-        foreach (JsonMap nested in json.Maps(scope.Kind == "file" ? "message_type" : "nested_type"))
+        foreach (JsonMap nested in json.Maps(scope.Kind == BlockKind.File ? "message_type" : "nested_type"))
         {
-            ProtoBlock message = Block(groupNames.Contains(NameOf(nested)) ? "group" : "message", nested);
+            BlockKind kind = groupNames.Contains(NameOf(nested)) ? BlockKind.Group : BlockKind.Message;
+            ProtoBlock message = Block(kind, nested);
             Fill(message, nested);
             scope.Blocks.Add(groups[message.Name] = message);
         }
 
-        scope.Blocks.AddRange(json.Maps("enum_type").Select(type => Block("enum", type)));
-        List<ProtoBlock> oneofs = json.Maps("oneof_decl").ConvertAll(oneof => Block("oneof", oneof));
+        scope.Blocks.AddRange(json.Maps("enum_type").Select(type => Block(BlockKind.Enum, type)));
+        List<ProtoBlock> oneofs = json.Maps("oneof_decl").ConvertAll(oneof => Block(BlockKind.Oneof, oneof));
         foreach (JsonMap field in json.Maps("field"))
         {
             ProtoBlock? oneof =
@@ -85,19 +95,20 @@ internal sealed class DescriptorReader
         scope.Blocks.AddRange(oneofs.Where(oneof => oneof.Fields.Count > 0));
         foreach (var same in json.Maps("extension").GroupBy(field => field.String("extendee") ?? ""))
         {
-            scope.Blocks.Add(new ProtoBlock("extend", same.Key));
+            scope.Blocks.Add(new ProtoBlock(BlockKind.Extend, same.Key));
             scope.Blocks[^1].Fields.AddRange(same.Select(field => Field(field, null, groups)));
         }
     }
 
     private static string? GroupName(JsonMap field) =>
-        field.Int("type") == DescriptorWriter.GroupType ? field.String("type_name")?.Split('.')[^1] : null;
+        field.Int("type") == (int)FieldKind.Group ? field.String("type_name")?.Split('.')[^1] : null;
 
     private ProtoField Field(JsonMap json, ProtoBlock? oneof, Dictionary<string, ProtoBlock> groups)
     {
-        string type = json.String("type_name") ?? ProtoField.Scalars.ElementAtOrDefault(json.Int("type") ?? 0) ?? "";
-        string? label = DescriptorWriter.Labels.ElementAtOrDefault(json.Int("label") ?? 1);
-        bool showsOptional = _file is { Syntax: not "proto3", Edition: null } || json.Get("proto3_optional") is true;
+        var kind = (FieldKind)(json.Int("type") ?? 0);
+        string type = json.String("type_name") ?? (ProtoField.IsScalar(kind) ? kind.Lower() : "");
+        var label = (FieldLabel)(json.Int("label") ?? 1);
+        bool showsOptional = _file.IsProto2 || json.Get("proto3_optional") is true;
         List<ProtoOption> options = OptionsOf(json);
         if (json.String("default_value") is { } value)
         {
@@ -109,8 +120,8 @@ internal sealed class DescriptorReader
             options.Add(new ProtoOption("json_name", name));
         }
 
-        label = oneof is not null || (label == "optional" && !showsOptional) ? null : label;
-        return new ProtoField(label, type, NameOf(json), json.Int("number") ?? 0)
+        bool showsLabel = oneof is null && Enum.IsDefined(label) && (label != FieldLabel.Optional || showsOptional);
+        return new ProtoField(showsLabel ? label : null, type, NameOf(json), json.Int("number") ?? 0)
         {
             Oneof = oneof,
             Options = options,

@@ -7,16 +7,12 @@ namespace KRaftSharp.Schemas.Protobuf;
 internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
 {
     public const string FileType = ".google.protobuf.FileDescriptorProto";
-    public const int GroupType = 10;
 
     /// <summary>The difference between the year of an edition and its number in a descriptor.</summary>
     public const int EditionOffset = 1023;
 
-    /// <summary>The labels, indexed by their number in a descriptor.</summary>
-    public static readonly string?[] Labels = [null, "optional", "required", "repeated"];
-
-    private const int MessageType = 11;
-    private const int EnumType = 14;
+    /// <summary>Returns the distance from the last number of a range to its end, which only an enum includes.</summary>
+    public static int EndOffset(ProtoBlock block) => block.Kind == BlockKind.Enum ? 0 : 1;
 
     public string ToBase64()
     {
@@ -24,26 +20,23 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
         JsonMap json = Scope(file.Root).Set("name", "default").Set("package", file.Package)
             .SetList("dependency", file.Imports.Select(import => import.Path))
             .SetList("message_type", file.Root.Messages.Select(Message))
-            .SetList("service", file.Root.All("service").Select(Service))
+            .SetList("service", file.Root.All(BlockKind.Service).Select(Service))
             .Set("syntax", file.Edition is null ? file.Syntax : "editions")
-            .Set("edition", file.Edition is null ? null : ProtoLexer.IntegerOf(file.Edition) - EditionOffset);
-        foreach (string modifier in (string[])["public", "weak"])
-        {
-            json.SetList(
-                modifier + "_dependency",
-                file.Imports.Index().Where(one => one.Item.Modifier == modifier).Select(one => (object)one.Index));
-        }
-
+            .Set("edition", file.Edition is null ? null : ProtoLexer.IntegerOf(file.Edition) - EditionOffset)
+            .SetList("public_dependency", IndexesOf(ImportKind.Public))
+            .SetList("weak_dependency", IndexesOf(ImportKind.Weak));
         ArrayBufferWriter<byte> output = new();
         new ProtoEncoder(isForOptions: true).Write(pool.Type(FileType, ""), json, output);
         return Convert.ToBase64String(output.WrittenSpan);
     }
 
-    // The end of a range is exclusive in a message and inclusive in an enum.
-    private static IEnumerable<JsonMap> Ranges(ProtoBlock block, string keyword) =>
-        from range in block.RangesOf(keyword)
+    private static IEnumerable<JsonMap> Ranges(ProtoBlock block, RangeKind kind) =>
+        from range in block.RangesOf(kind)
         where range.Name is null
-        select new JsonMap { ["start"] = range.First, ["end"] = range.Last + (block.Kind == "enum" ? 0 : 1) };
+        select new JsonMap { ["start"] = range.First, ["end"] = range.Last + EndOffset(block) };
+
+    private IEnumerable<object> IndexesOf(ImportKind kind) =>
+        from import in file.Imports.Index() where import.Item.Kind == kind select (object)import.Index;
 
     private JsonMap Named(string name, IEnumerable<ProtoOption> options, ProtoBlock scope)
     {
@@ -58,18 +51,19 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
     }
 
     private JsonMap Scope(ProtoBlock block) => Named(block.Name, block.Options, block)
-        .SetList("reserved_range", Ranges(block, "reserved")).SetList("extension_range", Ranges(block, "extensions"))
-        .SetList("reserved_name", block.RangesOf("reserved").Select(range => range.Name).OfType<string>())
-        .SetList("enum_type", block.All("enum").Select(type => Scope(type).SetList(
+        .SetList("reserved_range", Ranges(block, RangeKind.Reserved))
+        .SetList("extension_range", Ranges(block, RangeKind.Extensions))
+        .SetList("reserved_name", block.RangesOf(RangeKind.Reserved).Select(range => range.Name).OfType<string>())
+        .SetList("enum_type", block.All(BlockKind.Enum).Select(type => Scope(type).SetList(
             "value", type.Fields.Select(value => Named(value.Name, value.Options, type).Set("number", value.Number)))))
-        .SetList("extension", block.All("extend").SelectMany(extend =>
+        .SetList("extension", block.All(BlockKind.Extend).SelectMany(extend =>
             extend.Fields.Select(field => Field(field, block).Set("extendee", extend.FullName))));
 
     private JsonMap Message(ProtoBlock message)
     {
         List<JsonMap> oneofs = [];
         List<JsonMap> fields = [];
-        foreach (ProtoBlock oneof in message.All("oneof"))
+        foreach (ProtoBlock oneof in message.All(BlockKind.Oneof))
         {
             fields.AddRange(oneof.Fields.Select(field => Field(field, message).Set("oneof_index", oneofs.Count)));
             oneofs.Add(Named(oneof.Name, oneof.Options, message));
@@ -78,7 +72,7 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
         foreach (ProtoField field in message.Fields.Where(field => field.Oneof is null))
         {
             fields.Add(Field(field, message));
-            if (field.Label == "optional" && file.Syntax == "proto3")
+            if (field.Label == FieldLabel.Optional && file.IsProto3)
             {
                 fields[^1].Set("proto3_optional", true).Set("oneof_index", oneofs.Count);
                 oneofs.Add(Named("_" + field.Name, [], message));
@@ -93,20 +87,15 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
 
     private JsonMap Field(ProtoField field, ProtoBlock scope)
     {
-        string? label = field switch
+        FieldLabel? label = field switch
         {
-            { IsRepeated: true } => "repeated",
-            { Oneof: not null } => "optional",
+            { IsRepeated: true } => FieldLabel.Repeated,
+            { Oneof: not null } => FieldLabel.Optional,
             _ => field.Label,
         };
-        int type = field.Target?.Kind switch
-        {
-            null => Array.IndexOf(ProtoField.Scalars, field.Type),
-            "enum" => EnumType,
-            _ => field.Group is null ? MessageType : GroupType,
-        };
+        FieldKind? kind = field is { Kind: FieldKind.Group, Group: null } ? FieldKind.Message : field.Kind;
         return Named(field.Name, field.Options, scope).Set("number", field.Number)
-            .Set("label", label is null ? null : Array.IndexOf(Labels, label)).Set("type", type)
+            .Set("label", (int?)label).Set("type", (int?)kind)
             .Set("type_name", field.Target?.FullName).Set("default_value", field.Option("default"))
             .Set("json_name", field.Option("json_name"));
     }

@@ -11,7 +11,7 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
 
     protected override void CompareTypes(ProtoBlock reader, ProtoBlock writer, string path)
     {
-        if (reader.Kind == "file")
+        if (reader.Kind == BlockKind.File)
         {
             AddLocals(reader);
             AddLocals(writer);
@@ -22,7 +22,7 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
             }
         }
 
-        foreach (ProtoBlock oneof in reader.All("oneof"))
+        foreach (ProtoBlock oneof in reader.All(BlockKind.Oneof))
         {
             CompareOneof(oneof, writer, Limit.Charge($"{path}/{oneof.Name}"));
         }
@@ -30,7 +30,7 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
         CompareNumbers(reader, writer, path);
         var (read, written) = (reader.Messages.ToLookup(one => one.Name), writer.Messages.ToLookup(one => one.Name));
         foreach (ProtoBlock message in MessageOrder.Of(written.Concat(read).Select(same => same.Key))
-            .SelectMany(name => written[name]).Where(one => one is { Kind: "message", IsMapEntry: false }))
+            .SelectMany(name => written[name]).Where(one => one is { Kind: BlockKind.Message, IsMapEntry: false }))
         {
             string at = $"{path}/{message.Name}";
             if (read[message.Name].FirstOrDefault() is { } same)
@@ -49,8 +49,9 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
         // A oneof may be removed as a whole, but not in part.
         HashSet<string> keptOneofs =
         [
-            .. writer.All("oneof").Where(oneof => oneof.Fields.Exists(one => reader.ByNumber.ContainsKey(one.Number)))
-                .Concat(reader.All("oneof")).Select(oneof => oneof.Name),
+            .. writer.All(BlockKind.Oneof)
+                .Where(oneof => oneof.Fields.Exists(one => reader.ByNumber.ContainsKey(one.Number)))
+                .Concat(reader.All(BlockKind.Oneof)).Select(oneof => oneof.Name),
         ];
         foreach (int number in reader.ByNumber.Keys.Union(writer.ByNumber.Keys).Order())
         {
@@ -68,12 +69,12 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
                 Report("ONEOF_FIELD_REMOVED",
                     $"The {_reader} is missing a oneof field at path '#{at}' in the {_writer}");
             }
-            else if (read?.Label == "required")
+            else if (read?.Label == FieldLabel.Required)
             {
                 Report("REQUIRED_FIELD_ADDED",
                     $"A required field  at path '#{at}' in the {_reader} is missing in the {_writer}");
             }
-            else if (written?.Label == "required")
+            else if (written?.Label == FieldLabel.Required)
             {
                 Report("REQUIRED_FIELD_REMOVED",
                     $"The {_reader} is missing a required field at path: '#{at}' in the {_writer}");
@@ -81,15 +82,16 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
         }
     }
 
-    /// <summary>Returns a name that is the same for scalars that can read each other; null for a message.</summary>
-    private static string? ScalarKind(ProtoField field) => field switch
+    /// <summary>Returns one kind for all scalars that can read each other; null for a message.</summary>
+    private static FieldKind? ScalarKind(ProtoField field) => field.Kind switch
     {
-        { Target.Kind: "enum" } => "varint",
-        { Target: not null } => null,
-        { Type: "int32" or "int64" or "uint32" or "uint64" or "bool" } => "varint",
-        { Type: "sint32" or "sint64" } => "zigzag",
-        { Type: "string" } => "bytes",
-        _ => field.Type.TrimStart('s'),
+        FieldKind.Message or FieldKind.Group => null,
+        FieldKind.Enum or FieldKind.Int32 or FieldKind.Uint32 or FieldKind.Uint64 or FieldKind.Bool => FieldKind.Int64,
+        FieldKind.Sint32 => FieldKind.Sint64,
+        FieldKind.Sfixed32 => FieldKind.Fixed32,
+        FieldKind.Sfixed64 => FieldKind.Fixed64,
+        FieldKind.String => FieldKind.Bytes,
+        var other => other,
     };
 
     private void AddLocals(ProtoBlock scope)
@@ -128,14 +130,14 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
     private void CompareFields(ProtoField reader, ProtoField writer, string path)
     {
         string mismatch = Limit.Charge($"field at path '#{path}' in the {_reader} does not match");
-        (string? read, string? written) = (ScalarKind(reader), ScalarKind(writer));
+        (FieldKind? read, FieldKind? written) = (ScalarKind(reader), ScalarKind(writer));
         if (read is not null && written is not null)
         {
             if (read != written)
             {
                 Report("FIELD_SCALAR_KIND_CHANGED", $"The kind of a SCALAR {mismatch} its kind in the {_writer}");
             }
-            else if (read != "bytes" && reader.Label is not null && (writer.Label ?? reader.Label) != reader.Label)
+            else if (read != FieldKind.Bytes && (reader.Label, writer.Label) is ({ } now, { } before) && now != before)
             {
                 Report("FIELD_NUMERIC_LABEL_CHANGED", $"The label for a NUMERIC {mismatch} its label in the {_writer}");
             }
@@ -158,7 +160,7 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
     /// <summary>Compares names, and the content of imported messages. Local ones are compared where declared.</summary>
     private bool IsSameMessage(ProtoBlock reader, ProtoBlock writer, string path) =>
         (reader.Kind, reader.LocalName) == (writer.Kind, writer.LocalName)
-        && ((reader.Kind == "message" && _locals.Contains(reader) && _locals.Contains(writer))
+        && ((reader.Kind == BlockKind.Message && _locals.Contains(reader) && _locals.Contains(writer))
             || Compare(reader, writer, path));
 
     private void Report(string type, string description) =>

@@ -10,29 +10,18 @@ namespace KRaftSharp.Schemas.Protobuf;
 /// <param name="isForOptions">Keeps maps as lists of entries and bytes as text, as option values have them.</param>
 internal sealed class ProtoDecoder(bool isForOptions)
 {
-    public const int Varint = 0, Fixed64 = 1, Sized = 2, GroupStart = 3, GroupEnd = 4, Fixed32 = 5;
-
-    private static readonly ProtoBlock UnknownGroup = new("group", "");
+    private static readonly ProtoBlock UnknownGroup = new(BlockKind.Group, "");
 
     private readonly WorkLimit _limit = new();
-
-    public static int WireTypeOf(ProtoField field) => (field.Target?.Kind ?? field.Type) switch
-    {
-        "double" or "fixed64" or "sfixed64" => Fixed64,
-        "float" or "fixed32" or "sfixed32" => Fixed32,
-        "string" or "bytes" or "message" => Sized,
-        "group" => GroupStart,
-        _ => Varint,
-    };
 
     public JsonMap Read(ProtoBlock type, ReadOnlySpan<byte> input, int depth = 0) =>
         ReadFields(type, ref input, depth);
 
-    private static object DefaultOf(ProtoField field) => (field.Target?.Kind ?? field.Type) switch
+    private static object DefaultOf(ProtoField field) => field.Kind switch
     {
-        "message" or "group" => new JsonMap(),
-        "string" or "bytes" => "",
-        "bool" => false,
+        FieldKind.Message or FieldKind.Group => new JsonMap(),
+        FieldKind.String or FieldKind.Bytes => "",
+        FieldKind.Bool => false,
         _ => 0,
     };
 
@@ -45,20 +34,20 @@ internal sealed class ProtoDecoder(bool isForOptions)
         while (!input.IsEmpty)
         {
             ulong tag = ReadVarint(ref input);
-            int wire = tag is < 8 or > uint.MaxValue ? -1 : (int)(tag & 7);
-            if (wire == GroupEnd && type.Kind == "group")
+            WireType? wire = tag is < 8 or > uint.MaxValue ? null : (WireType)(tag & 7);
+            if (wire == WireType.GroupEnd && type.Kind == BlockKind.Group)
             {
                 break;
             }
 
             ProtoField? field = type.ByNumber.GetValueOrDefault((int)(tag >> 3));
-            if (field is not null && wire == WireTypeOf(field))
+            if (field is not null && wire == field.Wire)
             {
                 Store(message, field, ReadValue(field, ref input, depth));
             }
-            else if (field is { IsRepeated: true } && wire == Sized)
+            else if (field is { IsRepeated: true } && wire == WireType.Sized)
             {
-                ReadOnlySpan<byte> packed = Take(ref input, (long)ReadVarint(ref input));
+                ReadOnlySpan<byte> packed = TakeSized(ref input);
                 while (!packed.IsEmpty)
                 {
                     Store(message, field, ReadValue(field, ref packed, depth));
@@ -76,13 +65,13 @@ internal sealed class ProtoDecoder(bool isForOptions)
             : message;
     }
 
-    private void Skip(int wire, ref ReadOnlySpan<byte> input, int depth) => _ = wire switch
+    private void Skip(WireType? wire, ref ReadOnlySpan<byte> input, int depth) => _ = wire switch
     {
-        Varint => (int)ReadVarint(ref input),
-        Fixed64 => Take(ref input, 8).Length,
-        Fixed32 => Take(ref input, 4).Length,
-        Sized => Take(ref input, (long)ReadVarint(ref input)).Length,
-        GroupStart => ReadFields(UnknownGroup, ref input, depth).Count,
+        WireType.Varint => (int)ReadVarint(ref input),
+        WireType.Fixed64 => Take(ref input, 8).Length,
+        WireType.Fixed32 => Take(ref input, 4).Length,
+        WireType.Sized => TakeSized(ref input).Length,
+        WireType.GroupStart => ReadFields(UnknownGroup, ref input, depth).Count,
         _ => throw new FormatException("the data has an invalid Protobuf tag"),
     };
 
@@ -108,25 +97,25 @@ internal sealed class ProtoDecoder(bool isForOptions)
     }
 
     private object ReadValue(ProtoField field, ref ReadOnlySpan<byte> input, int depth) =>
-        (field.Target?.Kind ?? field.Type) switch
+        field.Kind switch
         {
-            "message" => Read(field.Target!, Take(ref input, (long)ReadVarint(ref input)), depth),
-            "group" => ReadFields(field.Target!, ref input, depth),
-            "enum" => EnumValue(field.Target!, (int)ReadVarint(ref input)),
-            "bytes" when !isForOptions => Convert.ToBase64String(Take(ref input, (long)ReadVarint(ref input))),
-            "string" or "bytes" => Encoding.UTF8.GetString(Take(ref input, (long)ReadVarint(ref input))),
-            "bool" => ReadVarint(ref input) != 0,
-            "float" => ReadFloat(ref input),
-            "double" => ReadDouble(ref input),
-            "int32" => (int)ReadVarint(ref input),
-            "uint32" => (uint)ReadVarint(ref input),
-            "sint32" => (int)ReadZigZag(ref input),
-            "fixed32" => BinaryPrimitives.ReadUInt32LittleEndian(Take(ref input, 4)),
-            "sfixed32" => BinaryPrimitives.ReadInt32LittleEndian(Take(ref input, 4)),
-            "int64" => Word((long)ReadVarint(ref input)),
-            "uint64" => Word(ReadVarint(ref input)),
-            "sint64" => Word(ReadZigZag(ref input)),
-            "fixed64" => Word(BinaryPrimitives.ReadUInt64LittleEndian(Take(ref input, 8))),
+            FieldKind.Message => Read(field.Target!, TakeSized(ref input), depth),
+            FieldKind.Group => ReadFields(field.Target!, ref input, depth),
+            FieldKind.Enum => EnumValue(field.Target!, (int)ReadVarint(ref input)),
+            FieldKind.Bytes when !isForOptions => Convert.ToBase64String(TakeSized(ref input)),
+            FieldKind.String or FieldKind.Bytes => Encoding.UTF8.GetString(TakeSized(ref input)),
+            FieldKind.Bool => ReadVarint(ref input) != 0,
+            FieldKind.Float => ReadFloat(ref input),
+            FieldKind.Double => ReadDouble(ref input),
+            FieldKind.Int32 => (int)ReadVarint(ref input),
+            FieldKind.Uint32 => (uint)ReadVarint(ref input),
+            FieldKind.Sint32 => (int)ReadZigZag(ref input),
+            FieldKind.Fixed32 => BinaryPrimitives.ReadUInt32LittleEndian(Take(ref input, 4)),
+            FieldKind.Sfixed32 => BinaryPrimitives.ReadInt32LittleEndian(Take(ref input, 4)),
+            FieldKind.Int64 => Word((long)ReadVarint(ref input)),
+            FieldKind.Uint64 => Word(ReadVarint(ref input)),
+            FieldKind.Sint64 => Word(ReadZigZag(ref input)),
+            FieldKind.Fixed64 => Word(BinaryPrimitives.ReadUInt64LittleEndian(Take(ref input, 8))),
             _ => Word(BinaryPrimitives.ReadInt64LittleEndian(Take(ref input, 8))),
         };
 

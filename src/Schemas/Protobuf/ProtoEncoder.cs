@@ -34,8 +34,7 @@ internal sealed class ProtoEncoder(bool isForOptions)
             }
         }
 
-        if (!isForOptions
-            && type.Fields.Find(one => one.Label == "required" && !given.ContainsKey(one.Number)) is { } missing)
+        if (!isForOptions && type.Fields.Find(IsMissing) is { } missing)
         {
             throw new FormatException($"field {missing.Name} is missing");
         }
@@ -44,9 +43,11 @@ internal sealed class ProtoEncoder(bool isForOptions)
         {
             WriteField(field, content, output);
         }
+
+        bool IsMissing(ProtoField field) => field.Label == FieldLabel.Required && !given.ContainsKey(field.Number);
     }
 
-    private static void WriteTag(ProtoField field, int wire, IBufferWriter<byte> output) =>
+    private static void WriteTag(ProtoField field, WireType wire, IBufferWriter<byte> output) =>
         WriteVarint(output, ((uint)field.Number << 3) | (uint)wire);
 
     private static void WriteSized(ReadOnlySpan<byte> bytes, IBufferWriter<byte> output)
@@ -58,13 +59,21 @@ internal sealed class ProtoEncoder(bool isForOptions)
     private static FormatException Mismatch(ProtoField field, object? value) =>
         new($"field {field.Name}: {JsonText.Describe(value)} is not of type {field.Type}");
 
-    private static ulong? IntegerBits(string type, string text)
+    private static ulong? IntegerBits(FieldKind? kind, string text)
     {
-        int bits = type.EndsWith("64", StringComparison.Ordinal) ? 64 : 32;
-        Int128 min = type[0] is 'u' or 'f' ? 0 : -(Int128.One << (bits - 1));
-        return ProtoLexer.IntegerOf(text) is { } number && number >= min && number < min + (Int128.One << bits)
-            ? (ulong)(type is "sint32" or "sint64" ? (number << 1) ^ (number >> 127) : number)
-            : null;
+        (Int128 min, Int128 max) = kind switch
+        {
+            FieldKind.Int64 or FieldKind.Sint64 or FieldKind.Sfixed64 => ((Int128)long.MinValue, (Int128)long.MaxValue),
+            FieldKind.Uint64 or FieldKind.Fixed64 => (0, ulong.MaxValue),
+            FieldKind.Uint32 or FieldKind.Fixed32 => (0, uint.MaxValue),
+            _ => (int.MinValue, int.MaxValue),
+        };
+        if (ProtoLexer.IntegerOf(text) is not { } number || number < min || number > max)
+        {
+            return null;
+        }
+
+        return (ulong)(kind is FieldKind.Sint32 or FieldKind.Sint64 ? (number << 1) ^ (number >> 127) : number);
     }
 
     private static double? RealOf(string text) => double.TryParse(
@@ -91,51 +100,48 @@ internal sealed class ProtoEncoder(bool isForOptions)
             List<object?> list when field.IsRepeated => list,
             _ => [value],
         };
-        int wire = ProtoDecoder.WireTypeOf(field);
-        ArrayBufferWriter<byte>? packed =
-            field.IsRepeated && field.IsPacked && wire is not (ProtoDecoder.Sized or ProtoDecoder.GroupStart)
-                ? new()
-                : null;
+        bool packs = field is { IsRepeated: true, IsPacked: true, Wire: not (WireType.Sized or WireType.GroupStart) };
+        ArrayBufferWriter<byte>? packed = packs ? new() : null;
         foreach (object? item in items)
         {
             if (packed is null)
             {
-                WriteTag(field, wire, output);
+                WriteTag(field, field.Wire, output);
             }
 
-            WriteValue(field, wire, item, packed ?? output);
+            WriteValue(field, item, packed ?? output);
         }
 
         if (packed is { WrittenCount: > 0 })
         {
-            WriteTag(field, ProtoDecoder.Sized, output);
+            WriteTag(field, WireType.Sized, output);
             WriteSized(packed.WrittenSpan, output);
         }
     }
 
-    private void WriteValue(ProtoField field, int wire, object? value, IBufferWriter<byte> output)
+    private void WriteValue(ProtoField field, object? value, IBufferWriter<byte> output)
     {
-        switch (wire)
+        switch (field.Wire)
         {
-            case ProtoDecoder.GroupStart:
+            case WireType.GroupStart:
                 Write(field.Target!, value, output);
-                WriteTag(field, ProtoDecoder.GroupEnd, output);
+                WriteTag(field, WireType.GroupEnd, output);
                 break;
-            case ProtoDecoder.Sized when field.Target is { } type:
+            case WireType.Sized when field.Target is { } type:
                 ArrayBufferWriter<byte> nested = new();
                 Write(type, value, nested);
                 WriteSized(nested.WrittenSpan, output);
                 break;
-            case ProtoDecoder.Sized:
+            case WireType.Sized:
                 string text = value as string ?? throw Mismatch(field, value);
-                bool isBase64 = field.Type == "bytes" && !isForOptions;
+                bool isBase64 = field.Kind == FieldKind.Bytes && !isForOptions;
                 WriteSized(isBase64 ? Convert.FromBase64String(text) : Encoding.UTF8.GetBytes(text), output);
                 break;
-            case ProtoDecoder.Varint:
+            case WireType.Varint:
                 WriteVarint(output, BitsOf(field, value));
                 break;
             default:
-                WriteFixed(output, BitsOf(field, value), wire == ProtoDecoder.Fixed32 ? 4 : 8);
+                WriteFixed(output, BitsOf(field, value), field.Wire == WireType.Fixed32 ? 4 : 8);
                 break;
         }
     }
@@ -143,14 +149,13 @@ internal sealed class ProtoEncoder(bool isForOptions)
     private ulong BitsOf(ProtoField field, object? value)
     {
         string text = JsonText.ScalarText(value) ?? "";
-        string type = field.Target?.Kind ?? field.Type;
-        ulong? bits = type switch
+        ulong? bits = field.Kind switch
         {
-            "enum" when Find(field.Target!, text) is { } named => (ulong)named.Number,
-            "bool" => text switch { "true" => 1, "false" => 0, _ => null },
-            "float" => RealOf(text) is { } real ? BitConverter.SingleToUInt32Bits((float)real) : null,
-            "double" => RealOf(text) is { } real ? BitConverter.DoubleToUInt64Bits(real) : null,
-            _ => IntegerBits(type, text),
+            FieldKind.Enum when Find(field.Target!, text) is { } named => (ulong)named.Number,
+            FieldKind.Bool => text switch { "true" => 1, "false" => 0, _ => null },
+            FieldKind.Float => RealOf(text) is { } real ? BitConverter.SingleToUInt32Bits((float)real) : null,
+            FieldKind.Double => RealOf(text) is { } real ? BitConverter.DoubleToUInt64Bits(real) : null,
+            _ => IntegerBits(field.Kind, text),
         };
         return bits ?? throw Mismatch(field, value);
     }

@@ -11,17 +11,19 @@ internal sealed class ProtoFile
 
     public string? Package { get; set; }
 
-    /// <summary>The imports. A modifier is empty, "public" or "weak".</summary>
-    public List<(string Modifier, string Path)> Imports { get; } = [];
+    public bool IsProto3 => Syntax == "proto3";
 
-    public ProtoBlock Root { get; } = new("file", "");
+    public bool IsProto2 => !IsProto3 && Edition is null;
+
+    public List<(ImportKind Kind, string Path)> Imports { get; } = [];
+
+    public ProtoBlock Root { get; } = new(BlockKind.File, "");
 }
 
 /// <summary>A declaration with a body in braces.</summary>
-/// <param name="kind">Its keyword: message, group, enum, oneof, extend or service.</param>
-internal sealed class ProtoBlock(string kind, string name)
+internal sealed class ProtoBlock(BlockKind kind, string name)
 {
-    public string Kind => kind;
+    public BlockKind Kind => kind;
 
     public string Name => name;
 
@@ -40,8 +42,8 @@ internal sealed class ProtoBlock(string kind, string name)
 
     public List<ProtoMethod> Methods { get; } = [];
 
-    /// <summary>The "reserved" and "extensions" statements.</summary>
-    public List<(string Keyword, List<ProtoRange> Ranges)> Ranges { get; } = [];
+    /// <summary>The ranges, statement by statement.</summary>
+    public List<(RangeKind Kind, List<ProtoRange> Ranges)> Ranges { get; } = [];
 
     /// <summary>The fields and known extensions by number. Filled by linking.</summary>
     public Dictionary<int, ProtoField> ByNumber { get; } = [];
@@ -49,29 +51,24 @@ internal sealed class ProtoBlock(string kind, string name)
     /// <summary>True for the message that represents an entry of a map. Set by linking.</summary>
     public bool IsMapEntry { get; set; }
 
-    public int MaxNumber => kind == "enum" ? int.MaxValue : ProtoField.MaxNumber;
+    public int MaxNumber => kind == BlockKind.Enum ? int.MaxValue : ProtoField.MaxNumber;
 
-    public IEnumerable<ProtoBlock> Messages => Blocks.Where(block => block.Kind is "message" or "group");
+    public IEnumerable<ProtoBlock> Messages => Blocks.Where(one => one.Kind is BlockKind.Message or BlockKind.Group);
 
-    public IEnumerable<ProtoBlock> All(string keyword) => Blocks.Where(block => block.Kind == keyword);
+    public IEnumerable<ProtoBlock> All(BlockKind wanted) => Blocks.Where(block => block.Kind == wanted);
 
-    public IEnumerable<ProtoRange> RangesOf(string keyword) =>
-        Ranges.Where(statement => statement.Keyword == keyword).SelectMany(statement => statement.Ranges);
+    public IEnumerable<ProtoRange> RangesOf(RangeKind wanted) =>
+        Ranges.Where(statement => statement.Kind == wanted).SelectMany(statement => statement.Ranges);
 }
 
 /// <summary>A field, or an enum value (with an empty type).</summary>
-internal sealed class ProtoField(string? label, string type, string name, int number)
+internal sealed class ProtoField(FieldLabel? label, string type, string name, int number)
 {
     public const int MaxNumber = (1 << 29) - 1;
 
-    /// <summary>The type names, indexed by their number in a descriptor. Named types are empty.</summary>
-    public static readonly string[] Scalars =
-    [
-        "", "double", "float", "int64", "uint64", "int32", "fixed64", "fixed32", "bool", "string", "", "", "bytes",
-        "uint32", "", "sfixed32", "sfixed64", "sint32", "sint64",
-    ];
+    private readonly FieldKind? _scalar = ScalarOf(type);
 
-    public string? Label => label;
+    public FieldLabel? Label => label;
 
     /// <summary>The type as written. For a map, the type of its values.</summary>
     public string Type => type;
@@ -92,14 +89,38 @@ internal sealed class ProtoField(string? label, string type, string name, int nu
     /// <summary>The message, enum or map entry that the field holds. Set by linking.</summary>
     public ProtoBlock? Target { get; set; }
 
+    /// <summary>The kind of the linked type. Null for an enum value.</summary>
+    public FieldKind? Kind => Target?.Kind switch
+    {
+        null => _scalar,
+        BlockKind.Enum => FieldKind.Enum,
+        BlockKind.Group => FieldKind.Group,
+        _ => FieldKind.Message,
+    };
+
+    public WireType Wire => Kind switch
+    {
+        FieldKind.Double or FieldKind.Fixed64 or FieldKind.Sfixed64 => WireType.Fixed64,
+        FieldKind.Float or FieldKind.Fixed32 or FieldKind.Sfixed32 => WireType.Fixed32,
+        FieldKind.String or FieldKind.Bytes or FieldKind.Message => WireType.Sized,
+        FieldKind.Group => WireType.GroupStart,
+        _ => WireType.Varint,
+    };
+
     /// <summary>The key in JSON: the name, or the full name in brackets for an extension.</summary>
     public string Key { get; set; } = "";
 
     public bool IsPacked { get; set; }
 
-    public bool IsRepeated => label == "repeated" || MapKey is not null;
+    public bool IsRepeated => label == FieldLabel.Repeated || MapKey is not null;
 
     public string CamelName => string.Concat(name.Split('_').Select((part, index) => index > 0 ? Capital(part) : part));
+
+    public static bool IsScalar(FieldKind kind) =>
+        Enum.IsDefined(kind) && kind is not (FieldKind.Group or FieldKind.Message or FieldKind.Enum);
+
+    public static FieldKind? ScalarOf(string type) =>
+        EnumNames.FromLower<FieldKind>(type) is { } kind && IsScalar(kind) ? kind : null;
 
     public static string Capital(string word) => word.Length == 0 ? "" : char.ToUpperInvariant(word[0]) + word[1..];
 

@@ -22,16 +22,14 @@ internal static class ProtoOptionValues
         JsonMap merged = [];
         foreach ((string name, object? value) in options)
         {
-            string[] path =
-            [
-                .. name.Split('(', ')').SelectMany((part, index) => index % 2 == 0
-                    ? part.Split('.', StringSplitOptions.RemoveEmptyEntries)
-                    : [index == 1 && name[0] == '(' ? $"({part})" : $"[{part}]"]).DefaultIfEmpty(name),
-            ];
+            string[] path = [.. PartsOf(name).DefaultIfEmpty(name)];
+            if (path.Length > ProtoParser.MaxDepth)
+            {
+                throw new FormatException("the name of an option has too many parts");
+            }
+
             JsonMap map = merged;
-            foreach (string key in path.Length <= ProtoParser.MaxDepth
-                ? path[..^1]
-                : throw new FormatException("the name of an option has too many parts"))
+            foreach (string key in path[..^1])
             {
                 map = (JsonMap)(map[key] = map.Map(key) ?? []);
             }
@@ -47,4 +45,13 @@ internal static class ProtoOptionValues
         from entry in values
         from item in entry.Value as List<object?> ?? [entry.Value]
         select new ProtoOption(entry.Key is ['[', .. var name, ']'] ? $"({name})" : entry.Key, item);
+
+    /// <summary>Splits <c>(a).b.(c)</c> into <c>(a)</c>, <c>b</c> and <c>[c]</c>.</summary>
+    private static IEnumerable<string> PartsOf(string name) => name.Split('(', ')').SelectMany((part, index) =>
+        index switch
+        {
+            _ when index % 2 == 0 => part.Split('.', StringSplitOptions.RemoveEmptyEntries),
+            1 when name[0] == '(' => [$"({part})"],
+            _ => [$"[{part}]"],
+        });
 }

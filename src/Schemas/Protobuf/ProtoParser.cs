@@ -66,32 +66,34 @@ internal sealed class ProtoParser(string text)
         }
 
         string word = _input.Word();
-        switch (block.Kind == "group" ? "message" : block.Kind, word)
+        switch (block.Kind == BlockKind.Group ? BlockKind.Message : block.Kind, word)
         {
-            case (not "extend", "option"):
+            case (not BlockKind.Extend, "option"):
                 block.Options.Add(Option());
                 break;
-            case ("file", "package") when _file.Package is null:
+            case (BlockKind.File, "package") when _file.Package is null:
                 _file.Package = _input.Word();
                 break;
-            case ("file", "import"):
-                string modifier = Array.Find<string>(["public", "weak"], _input.Accept) ?? "";
-                _file.Imports.Add((modifier, _input.String()));
+            case (BlockKind.File, "import"):
+                _file.Imports.Add((ImportModifier(), _input.String()));
                 break;
-            case ("file" or "message", "message" or "enum" or "extend") or ("file", "service") or ("message", "oneof"):
-                Body(new ProtoBlock(word, word == "extend" ? _input.Word() : _input.Identifier()), block, depth);
+            case (BlockKind.File or BlockKind.Message, "message" or "enum" or "extend"):
+            case (BlockKind.File, "service") or (BlockKind.Message, "oneof"):
+                BlockKind kind = EnumNames.FromLower<BlockKind>(word)!.Value;
+                string name = kind == BlockKind.Extend ? _input.Word() : _input.Identifier();
+                Body(new ProtoBlock(kind, name), block, depth);
                 return;
-            case ("message" or "enum", "reserved") or ("message", "extensions"):
-                block.Ranges.Add((word, Ranges(block.MaxNumber)));
+            case (BlockKind.Message or BlockKind.Enum, "reserved") or (BlockKind.Message, "extensions"):
+                block.Ranges.Add((EnumNames.FromLower<RangeKind>(word)!.Value, Ranges(block.MaxNumber)));
                 break;
-            case ("service", "rpc"):
+            case (BlockKind.Service, "rpc"):
                 block.Methods.Add(Method());
                 return;
-            case ("enum", _):
+            case (BlockKind.Enum, _):
                 _input.Expect('=');
                 block.Fields.Add(new ProtoField(null, "", word, _input.Integer()) { Options = FieldOptions() });
                 break;
-            case ("message" or "oneof" or "extend", _):
+            case (BlockKind.Message or BlockKind.Oneof or BlockKind.Extend, _):
                 Field(word, block, parent!, depth);
                 return;
             default:
@@ -101,9 +103,19 @@ internal sealed class ProtoParser(string text)
         _input.Expect(';');
     }
 
+    private ImportKind ImportModifier()
+    {
+        if (_input.Accept("public"))
+        {
+            return ImportKind.Public;
+        }
+
+        return _input.Accept("weak") ? ImportKind.Weak : ImportKind.Plain;
+    }
+
     private void Field(string word, ProtoBlock block, ProtoBlock parent, int depth)
     {
-        string? label = word is "optional" or "required" or "repeated" ? word : null;
+        FieldLabel? label = EnumNames.FromLower<FieldLabel>(word);
         string type = label is null ? word : _input.Word();
         string? key = null;
         if (type == "map" && _input.Accept('<'))
@@ -114,13 +126,16 @@ internal sealed class ProtoParser(string text)
             _input.Expect('>');
         }
 
-        ProtoBlock? oneof = block.Kind == "oneof" ? block : null;
-        bool isProto2 = _file is { Syntax: not "proto3", Edition: null };
-        if (key is not null || oneof is not null ? label is not null : label == (isProto2 ? null : "required"))
+        ProtoBlock? oneof = block.Kind == BlockKind.Oneof ? block : null;
+        bool takesLabel = key is null && oneof is null;
+        if (label is null && takesLabel && _file.IsProto2)
         {
-            throw _input.Error(label is null
-                ? "a proto2 field must be optional, required or repeated"
-                : $"'{label}' is not allowed here");
+            throw _input.Error("a proto2 field must be optional, required or repeated");
+        }
+
+        if ((label is not null && !takesLabel) || (label == FieldLabel.Required && !_file.IsProto2))
+        {
+            throw _input.Error($"'{word}' is not allowed here");
         }
 
         string name = _input.Identifier();
@@ -132,7 +147,8 @@ internal sealed class ProtoParser(string text)
         ProtoBlock? group = null;
         if (type == "group" && key is null && _input.Peek() == '{')
         {
-            group = Body(new ProtoBlock("group", name), block.Kind is "oneof" or "extend" ? parent : block, depth);
+            ProtoBlock scope = block.Kind is BlockKind.Oneof or BlockKind.Extend ? parent : block;
+            group = Body(new ProtoBlock(BlockKind.Group, name), scope, depth);
             (type, name) = (name, name.ToLowerInvariant());
         }
         else
@@ -179,7 +195,7 @@ internal sealed class ProtoParser(string text)
         (bool streamsInput, string input) = Argument();
         (bool streamsOutput, string output) =
             _input.Accept("returns") ? Argument() : throw _input.Error("expected 'returns'");
-        List<ProtoOption> options = _input.Accept(';') ? [] : Body(new ProtoBlock("rpc", name), null, 0).Options;
+        List<ProtoOption> options = _input.Accept(';') ? [] : Body(new(BlockKind.Rpc, name), null, 0).Options;
         return new ProtoMethod(name, input, streamsInput, output, streamsOutput, options);
     }
 

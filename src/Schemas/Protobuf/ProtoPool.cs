@@ -44,7 +44,7 @@ internal sealed class ProtoPool
         file.Imports.ForEach(import => Import(import.Path));
         file.Root.FullName = file.Package is null ? "" : "." + file.Package;
         Declare(file.Root);
-        Link(file.Root, file.Syntax == "proto3" || file.Edition is not null);
+        Link(file.Root, packs: !file.IsProto2);
     }
 
     public ProtoBlock Type(string name, string scope) => Find(_types, name, scope)
@@ -81,18 +81,18 @@ internal sealed class ProtoPool
     private void Declare(ProtoBlock scope)
     {
         HashSet<string> names = [];
-        foreach (ProtoBlock block in scope.Blocks.Where(block => block.Kind != "extend"))
+        foreach (ProtoBlock block in scope.Blocks.Where(block => block.Kind != BlockKind.Extend))
         {
             block.FullName = _limit.Charge($"{scope.FullName}.{block.Name}");
-            block.LocalName = scope.Kind == "file" ? block.Name : $"{scope.LocalName}.{block.Name}";
+            block.LocalName = scope.Kind == BlockKind.File ? block.Name : $"{scope.LocalName}.{block.Name}";
             if (!names.Add(block.Name))
             {
                 throw new FormatException($"{block.FullName[1..]} is defined twice");
             }
 
-            if (block.Kind is "message" or "group" or "enum")
+            if (block.Kind is BlockKind.Message or BlockKind.Group or BlockKind.Enum)
             {
-                block.IsMapEntry = block is { Kind: "message", Fields: [{ Number: 1 }, { Number: 2 }] }
+                block.IsMapEntry = block is { Kind: BlockKind.Message, Fields: [{ Number: 1 }, { Number: 2 }] }
                     && block.Options.Exists(option => option is ("map_entry", BareWord("true")));
                 _types[block.FullName] = block;
                 Declare(block);
@@ -103,12 +103,12 @@ internal sealed class ProtoPool
     private void Link(ProtoBlock scope, bool packs)
     {
         scope.Fields.ForEach(field => Link(field, scope, scope.FullName, packs));
-        foreach (ProtoBlock block in scope.Blocks.Where(block => block.Kind is not ("extend" or "oneof")))
+        foreach (ProtoBlock block in scope.Blocks.Where(one => one.Kind is not (BlockKind.Extend or BlockKind.Oneof)))
         {
             Link(block, packs);
         }
 
-        foreach (ProtoBlock extend in scope.All("extend"))
+        foreach (ProtoBlock extend in scope.All(BlockKind.Extend))
         {
             ProtoBlock extended = Type(extend.Name, scope.FullName);
             extend.FullName = extended.FullName;
@@ -134,17 +134,19 @@ internal sealed class ProtoPool
         field.IsPacked = field.Option("packed") is { } packed ? packed == "true" : packs;
         if (field.MapKey is not { } key)
         {
-            field.Target = ProtoField.Scalars.Contains(field.Type) ? null : Type(field.Type, scope);
+            field.Target = field.Type.Length == 0 || ProtoField.ScalarOf(field.Type) is not null
+                ? null
+                : Type(field.Type, scope);
             return;
         }
 
-        if (key is "float" or "double" or "bytes" || !ProtoField.Scalars.Contains(key))
+        if (ProtoField.ScalarOf(key) is null or FieldKind.Float or FieldKind.Double or FieldKind.Bytes)
         {
             throw new FormatException($"the key of map {field.Name} must be an integer, bool or string");
         }
 
         string name = ProtoField.Capital(field.CamelName) + "Entry";
-        field.Target = new ProtoBlock("message", name)
+        field.Target = new ProtoBlock(BlockKind.Message, name)
         {
             FullName = _limit.Charge($"{scope}.{name}"),
             IsMapEntry = true,

@@ -20,15 +20,17 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
         var imports = Normalizes
             ? file.Imports.Distinct().OrderBy(import => import.Path, StringComparer.Ordinal)
             : file.Imports.AsEnumerable();
-        return (file.Syntax is null || (Normalizes && file.Syntax == "proto2") ? ""
-            : $"syntax = {Quote(file.Syntax)};\n")
-            + (file.Edition is null ? "" : $"edition = \"{file.Edition}\";\n")
-            + (file.Package is null ? "" : $"package {file.Package};\n")
-            + Sections(
-                imports.OrderBy(import => import.Modifier, StringComparer.Ordinal)
-                    .Select(import => $"import {Prefix(import.Modifier)}{Quote(import.Path)};\n"),
-                Statements(root.Options, root), Types(root), Extends(root), root.All("service").Select(Service));
+        bool showsSyntax = file.Syntax is not null && !(Normalizes && file.IsProto2);
+        string syntax = showsSyntax ? $"syntax = {Quote(file.Syntax!)};\n" : "";
+        string edition = file.Edition is null ? "" : $"edition = \"{file.Edition}\";\n";
+        string package = file.Package is null ? "" : $"package {file.Package};\n";
+        return syntax + edition + package + Sections(
+            imports.OrderBy(import => import.Kind).Select(import => Import(import.Kind, import.Path)),
+            Statements(root.Options, root), Types(root), Extends(root), root.All(BlockKind.Service).Select(Service));
     }
+
+    private static string Import(ImportKind kind, string path) =>
+        $"import {Prefix(kind == ImportKind.Plain ? null : kind.Lower())}{Quote(path)};\n";
 
     private static string Prefix(string? word) => string.IsNullOrEmpty(word) ? "" : word + " ";
 
@@ -79,46 +81,48 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
     private string Suffix(IEnumerable<ProtoOption> options, ProtoBlock scope) =>
         Options(options, scope).ToArray() is [_, ..] printed ? " " + Bracketed(printed) : "";
 
-    private IEnumerable<string> Types(ProtoBlock scope) => scope.All("message")
+    private IEnumerable<string> Types(ProtoBlock scope) => scope.All(BlockKind.Message)
         .Where(message => !(Normalizes && message.IsMapEntry))
         .Select(message => Message($"message {message.Name}", message))
-        .Concat(scope.All("enum").Select(type => Braces(
+        .Concat(scope.All(BlockKind.Enum).Select(type => Braces(
             $"enum {type.Name}",
-            Ranges(type, "reserved").Concat(Statements(type.Options, type)).Concat(Fields(type.Fields, type)))));
+            Ranges(type, RangeKind.Reserved).Concat(Statements(type.Options, type))
+                .Concat(Fields(type.Fields, type)))));
 
     private string Message(string head, ProtoBlock message)
     {
         ILookup<bool, ProtoField> byGroup = message.Fields.Where(field => field.Oneof is null).ToLookup(IsGroup);
         IEnumerable<ProtoBlock> oneofs = Normalizes
-            ? message.All("oneof").OrderBy(oneof => oneof.Fields.Min(field => (int?)field.Number))
-            : message.All("oneof");
+            ? message.All(BlockKind.Oneof).OrderBy(oneof => oneof.Fields.Min(field => (int?)field.Number))
+            : message.All(BlockKind.Oneof);
         return Braces(
-            head, Ranges(message, "reserved"), Statements(message.Options, message), Fields(byGroup[false], message),
+            head, Ranges(message, RangeKind.Reserved), Statements(message.Options, message),
+            Fields(byGroup[false], message),
             oneofs.Select(oneof =>
                 Braces($"oneof {oneof.Name}", Statements(oneof.Options, message), Fields(oneof.Fields, message))),
-            Fields(byGroup[true], message), omitsExtensions ? [] : Ranges(message, "extensions"), Extends(message),
-            Types(message));
+            Fields(byGroup[true], message), omitsExtensions ? [] : Ranges(message, RangeKind.Extensions),
+            Extends(message), Types(message));
     }
 
     private static bool IsGroup(ProtoField field) => field.Group is not null;
 
     private IEnumerable<string> Extends(ProtoBlock scope)
     {
-        IEnumerable<ProtoBlock> extends = omitsExtensions ? [] : scope.All("extend");
+        IEnumerable<ProtoBlock> extends = omitsExtensions ? [] : scope.All(BlockKind.Extend);
         return Normalizes
             ? extends.GroupBy(extend => extend.FullName).Select(same =>
                 Braces($"extend {same.Key}", Fields(same.SelectMany(extend => extend.Fields), scope)))
             : extends.Select(extend => Braces($"extend {extend.Name}", Fields(extend.Fields, scope)));
     }
 
-    private IEnumerable<string> Ranges(ProtoBlock block, string keyword)
+    private IEnumerable<string> Ranges(ProtoBlock block, RangeKind kind)
     {
         IEnumerable<List<ProtoRange>> statements = Normalizes
-            ? block.RangesOf(keyword).OrderBy(range => range.Name, StringComparer.Ordinal).ThenBy(range => range.First)
+            ? block.RangesOf(kind).OrderBy(range => range.Name, StringComparer.Ordinal).ThenBy(range => range.First)
                 .Select(range => new List<ProtoRange> { range })
-            : block.Ranges.Where(statement => statement.Keyword == keyword).Select(statement => statement.Ranges);
+            : block.Ranges.Where(statement => statement.Kind == kind).Select(statement => statement.Ranges);
         return statements.Select(ranges =>
-            $"{keyword} {string.Join(", ", ranges.Select(range => Range(range, block.MaxNumber)))}"
+            $"{kind.Lower()} {string.Join(", ", ranges.Select(range => Range(range, block.MaxNumber)))}"
             + $"{Suffix(ranges[0].Options, block)};\n");
     }
 
@@ -130,7 +134,7 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
     {
         if (field.Group is { } group)
         {
-            return Message($"{Prefix(field.Label)}group {group.Name} = {field.Number}", group);
+            return Message($"{Prefix(field.Label?.Lower())}group {group.Name} = {field.Number}", group);
         }
 
         string type = field switch
@@ -138,7 +142,7 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
             { Target: { IsMapEntry: true, Fields: [var key, var value] } } when Normalizes =>
                 $"map<{key.Type}, {value.Target?.FullName ?? value.Type}>",
             { MapKey: { } key } => $"map<{key}, {field.Type}>",
-            _ => Prefix(field.Label) + (Normalizes ? field.Target?.FullName ?? field.Type : field.Type),
+            _ => Prefix(field.Label?.Lower()) + (Normalizes ? field.Target?.FullName ?? field.Type : field.Type),
         };
         string suffix =
             Suffix(field.Options.OrderBy(one => one.Name switch { "default" => 1, "json_name" => 2, _ => 0 }), scope);

@@ -36,6 +36,10 @@ internal sealed class JsonMap : OrderedDictionary<string, object?>
     public List<string> Strings(string key) =>
         List(key)?.ConvertAll(item => item as string ?? throw WrongType(key, "an array of strings")) ?? [];
 
+    /// <summary>Returns a copy with the same keys and new values.</summary>
+    public JsonMap Convert(Func<string, object?, object?> convert) =>
+        new(this.Select(entry => KeyValuePair.Create(entry.Key, convert(entry.Key, entry.Value))));
+
     /// <summary>Sets a key, or removes it if the value is null.</summary>
     public JsonMap Set(string key, object? value)
     {

@@ -6,7 +6,12 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas;
 
-internal enum SchemaLanguage { Json, Protobuf, Avro }
+internal enum SchemaLanguage
+{
+    Json,
+    Protobuf,
+    Avro,
+}
 
 /// <summary>The entry point to the three schema languages.</summary>
 internal static class SchemaLanguages

@@ -2,7 +2,11 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry.State;
 
-internal enum Lifecycle { Weak, Strong }
+internal enum Lifecycle
+{
+    Weak,
+    Strong,
+}
 
 /// <summary>The binding of the keys or values of a resource to a subject.</summary>
 /// <param name="Stored">The whole record. Its other fields are kept, and shown to clients.</param>

@@ -2,7 +2,16 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry.State;
 
-internal enum RecordType { Schema, DeleteSubject, ClearSubject, Config, Mode, Context, Assoc }
+internal enum RecordType
+{
+    Schema,
+    DeleteSubject,
+    ClearSubject,
+    Config,
+    Mode,
+    Context,
+    Assoc,
+}
 
 /// <summary>A record of the topic <c>_schemas</c>. A null value is a tombstone.</summary>
 /// <remarks>The order of the JSON fields is Confluent's: compaction compares the bytes of keys.</remarks>

@@ -2,11 +2,31 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry.State;
 
-public enum CompatibilityLevel { None, Backward, Forward, Full, BackwardTransitive, ForwardTransitive, FullTransitive }
+public enum CompatibilityLevel
+{
+    None,
+    Backward,
+    Forward,
+    Full,
+    BackwardTransitive,
+    ForwardTransitive,
+    FullTransitive,
+}
 
-internal enum CompatibilityPolicy { Strict, Lenient }
+internal enum CompatibilityPolicy
+{
+    Strict,
+    Lenient,
+}
 
-internal enum SubjectMode { Readwrite, Readonly, ReadonlyOverride, Import, Forward }
+internal enum SubjectMode
+{
+    Readwrite,
+    Readonly,
+    ReadonlyOverride,
+    Import,
+    Forward,
+}
 
 /// <summary>The config of a subject or context. A field that it does not set is null.</summary>
 /// <param name="Group">The metadata property whose value must be equal for two versions to be compared.</param>

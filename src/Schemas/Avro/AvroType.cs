@@ -5,10 +5,28 @@ namespace KRaftSharp.Schemas.Avro;
 /// <summary>The kinds of types. The primitive ones come first, and end with the string.</summary>
 internal enum AvroKind
 {
-    Null, Boolean, Int, Long, Float, Double, Bytes, String, Array, Map, Union, Record, Enum, Fixed,
+    Null,
+    Boolean,
+    Int,
+    Long,
+    Float,
+    Double,
+    Bytes,
+    String,
+    Array,
+    Map,
+    Union,
+    Record,
+    Enum,
+    Fixed,
 }
 
-internal enum FieldOrder { Ascending, Descending, Ignore }
+internal enum FieldOrder
+{
+    Ascending,
+    Descending,
+    Ignore,
+}
 
 /// <summary>A node of an Avro schema. All uses of a named type share one instance.</summary>
 /// <remarks>One class has all kinds, because a name can be used before its definition gives it a kind.</remarks>

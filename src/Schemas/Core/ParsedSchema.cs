@@ -36,7 +36,12 @@ internal abstract class ParsedSchema
 }
 
 /// <summary>The other forms in which a client can ask for a schema.</summary>
-internal enum SchemaFormat { Resolved, Serialized, IgnoreExtensions }
+internal enum SchemaFormat
+{
+    Resolved,
+    Serialized,
+    IgnoreExtensions,
+}
 
 /// <summary>The text of a referenced schema, with the name under which it is imported.</summary>
 internal sealed record SchemaImport(string Name, string Text);

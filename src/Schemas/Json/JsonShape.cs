@@ -5,7 +5,22 @@ namespace KRaftSharp.Schemas.Json;
 
 internal enum JsonKind
 {
-    True, False, Reference, AllOf, AnyOf, OneOf, Not, If, Enum, Const, Null, Boolean, String, Number, Array, Object,
+    True,
+    False,
+    Reference,
+    AllOf,
+    AnyOf,
+    OneOf,
+    Not,
+    If,
+    Enum,
+    Const,
+    Null,
+    Boolean,
+    String,
+    Number,
+    Array,
+    Object,
 }
 
 /// <summary>One constraint of a JSON Schema. A schema with several kinds of keywords is the "allOf" of them.</summary>

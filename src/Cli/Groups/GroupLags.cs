@@ -3,6 +3,9 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Cli.Groups;
 
+/// <summary>The progress of a group in one partition. A number that is not known is -1.</summary>
+internal sealed record GroupLag(TopicPartition Partition, long Committed, long LogEnd, long Lag, string? Member);
+
 /// <summary>Computes the lag of a group from its offsets, its assignments and the log end offsets.</summary>
 internal static class GroupLags
 {
@@ -19,47 +22,33 @@ internal static class GroupLags
             }
         }
 
-        return group.Type == GroupType.Share
-            ? await OfShareAsync(admin, group.Id, owners, cancellation)
-            : await OfCommitsAsync(admin, group.Id, owners, cancellation);
-    }
-
-    private static async Task<IReadOnlyList<GroupLag>> OfCommitsAsync(
-        KafkaAdmin admin, string group, Dictionary<TopicPartition, string> owners, CancellationToken cancellation)
-    {
-        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> committed = await admin.Groups.ListOffsetsAsync(
-            group, partitions: null, requireStable: false, cancellation);
-        TopicPartition[] partitions = Ordered(committed.Keys.Union(owners.Keys));
-        IReadOnlyDictionary<TopicPartition, Outcome<ListedOffset>> ends = await admin.Logs.ListOffsetsAsync(
-            partitions, OffsetSpec.Latest, readCommitted: false, cancellation);
+        bool isShare = group.Type == GroupType.Share;
+        Dictionary<TopicPartition, (long Offset, long Lag)> offsets = await OffsetsAsync(
+            admin, group.Id, isShare, cancellation);
+        TopicPartition[] partitions = [.. offsets.Keys.Union(isShare ? [] : owners.Keys)
+            .OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(partition => partition.Partition)];
+        var ends = await LogOffsets.FindAsync(admin, partitions, OffsetSpec.Latest, cancellation);
         return [.. partitions.Select(partition =>
         {
-            long offset = committed.TryGetValue(partition, out OffsetAndMetadata commit) ? commit.Offset : -1;
+            (long offset, long lag) = offsets.GetValueOrDefault(partition, (-1, -1));
             // Committed offsets can outlive their topic.
-            long end = ends[partition].IsOk ? ends[partition].Value.Offset : -1;
-            return new GroupLag(
-                partition, offset, end, offset < 0 || end < 0 ? -1 : Math.Max(end - offset, 0),
-                owners.GetValueOrDefault(partition));
+            long end = ends.GetValueOrDefault(partition) is { IsOk: true } found ? found.Value.Offset : -1;
+            lag = isShare || offset < 0 || end < 0 ? lag : Math.Max(end - offset, 0);
+            return new GroupLag(partition, offset, end, lag, owners.GetValueOrDefault(partition));
         })];
     }
 
-    private static async Task<IReadOnlyList<GroupLag>> OfShareAsync(
-        KafkaAdmin admin, string group, Dictionary<TopicPartition, string> owners, CancellationToken cancellation)
+    /// <summary>Returns a group's offsets. Only a share group knows its lags. An unknown number is -1.</summary>
+    public static async Task<Dictionary<TopicPartition, (long Offset, long Lag)>> OffsetsAsync(
+        KafkaAdmin admin, string group, bool isShare, CancellationToken cancellation)
     {
-        IReadOnlyDictionary<TopicPartition, Outcome<ShareOffset>> starts = await admin.ShareGroups.ListOffsetsAsync(
-            group, partitions: null, cancellation);
-        TopicPartition[] partitions = Ordered(starts.Keys);
-        IReadOnlyDictionary<TopicPartition, Outcome<ListedOffset>> ends = await admin.Logs.ListOffsetsAsync(
-            partitions, OffsetSpec.Latest, readCommitted: false, cancellation);
-        return [.. partitions.Select(partition =>
+        if (isShare)
         {
-            ShareOffset start = starts[partition].IsOk ? starts[partition].Value : new ShareOffset(-1, -1, -1);
-            long end = ends[partition].IsOk ? ends[partition].Value.Offset : -1;
-            return new GroupLag(partition, start.StartOffset, end, start.Lag, owners.GetValueOrDefault(partition));
-        })];
-    }
+            return (await admin.ShareGroups.ListOffsetsAsync(group, partitions: null, cancellation)).ToDictionary(
+                one => one.Key, one => one.Value.IsOk ? (one.Value.Value.StartOffset, one.Value.Value.Lag) : (-1, -1));
+        }
 
-    private static TopicPartition[] Ordered(IEnumerable<TopicPartition> partitions) =>
-        [.. partitions.OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(
-            partition => partition.Partition)];
+        return (await admin.Groups.ListOffsetsAsync(group, partitions: null, requireStable: false, cancellation))
+            .ToDictionary(one => one.Key, one => (one.Value.Offset, -1L));
+    }
 }

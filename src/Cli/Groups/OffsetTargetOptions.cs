@@ -3,6 +3,8 @@ using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -37,98 +39,48 @@ internal sealed class OffsetTargetOptions
         Description = "A CSV file with rows of topic,partition,offset or group,topic,partition,offset",
     };
 
-    public void AddTo(Command command)
-    {
-        command.Add(_earliest);
-        command.Add(_latest);
-        command.Add(_current);
-        command.Add(_offset);
-        command.Add(_time);
-        command.Add(_shift);
-        command.Add(_duration);
-        command.Add(_file);
-    }
+    private Option[] All => [_earliest, _latest, _current, _offset, _time, _shift, _duration, _file];
+
+    public void AddTo(Command command) => Array.ForEach(All, command.Add);
 
     /// <summary>Returns the target offset of each partition, clamped to the range of its log.</summary>
-    /// <param name="named">The partitions on the command line; null for all of the file or of the group.</param>
+    /// <param name="named">The partitions on the command line; none for all of the file or of the group.</param>
     public async Task<Dictionary<TopicPartition, long>> ResolveAsync(
-        ToolContext context, KafkaAdmin admin, string group, HashSet<TopicPartition>? named,
+        ToolContext context, KafkaAdmin admin, string group, HashSet<TopicPartition> named,
         IReadOnlyDictionary<TopicPartition, long> current, CancellationToken cancellation)
     {
-        RequireOne(context);
-        Dictionary<TopicPartition, long> wanted = context.Value(_file) is { } file
+        ResetTarget target = Parse(context);
+        Dictionary<TopicPartition, ResetTarget> targets = context.Value(_file) is { } file
             ? OffsetFile.Parse(file.Name, TextFile.Read(file.FullName), group, context.Warn)
-                .Where(pair => named?.Contains(pair.Key) ?? true).ToDictionary()
-            : await FindAsync(context, admin, named ?? [.. current.Keys], current, cancellation);
-        Dictionary<TopicPartition, long> starts = await OffsetsAsync(
-            admin, wanted.Keys, OffsetSpec.Earliest, cancellation);
-        Dictionary<TopicPartition, long> ends = await OffsetsAsync(admin, wanted.Keys, OffsetSpec.Latest, cancellation);
-        return wanted.ToDictionary(
-            pair => pair.Key, pair => Math.Clamp(pair.Value, starts[pair.Key], ends[pair.Key]));
+                .Where(pair => named.Count == 0 || named.Contains(pair.Key))
+                .ToDictionary(pair => pair.Key, pair => new ResetTarget(ResetKind.Offset, pair.Value))
+            : (named.Count == 0 ? current.Keys : named).ToDictionary(partition => partition, _ => target);
+        return await LogOffsets.PlanResetAsync(admin, targets, current, cancellation) switch
+        {
+            { Leaderless: [_, ..] offline } => throw new ToolException(
+                $"nothing was reset: there is no leader for {string.Join(", ", offline)}",
+                "start their brokers, or name only the other partitions", ErrorCode.LeaderNotAvailable),
+            { Uncommitted: [_, ..] missing } => throw new ToolException(
+                $"the group has no committed offset for {string.Join(", ", missing)}",
+                "use --to-earliest, --to-latest, --to-offset or --to-datetime instead"),
+            var plan => plan.Offsets.ToDictionary(pair => pair.Key, pair => pair.Value.Offset),
+        };
     }
 
-    private async Task<Dictionary<TopicPartition, long>> FindAsync(
-        ToolContext context, KafkaAdmin admin, IReadOnlyCollection<TopicPartition> partitions,
-        IReadOnlyDictionary<TopicPartition, long> current, CancellationToken cancellation)
-    {
-        if (context.Value(_offset) is { } offset)
+    private ResetTarget Parse(ToolContext context) =>
+        Array.FindAll(All, option => context.Arguments.GetResult(option) is { Implicit: false }) switch
         {
-            return partitions.ToDictionary(partition => partition, _ => offset);
-        }
+            [] => throw new ArgumentException($"no target: give one of {Names(All, ", ")}"),
+            [_, _, ..] given => throw new ArgumentException($"give one of {Names(given, " and ")}"),
+            _ when context.Value(_offset) is { } offset => new(ResetKind.Offset, offset),
+            _ when context.Value(_shift) is { } shift => new(ResetKind.Shift, shift),
+            _ when context.Value(_current) => new(ResetKind.Shift, 0),
+            _ when context.Value(_time) is { } time => ResetTarget.At(Quantities.ParseTime(time)),
+            _ when context.Value(_duration) is { } age =>
+                ResetTarget.At(DateTimeOffset.UtcNow, minus: Quantities.ParseDuration(age)),
+            _ => new(context.Value(_earliest) ? ResetKind.Earliest : ResetKind.Latest),
+        };
 
-        if (context.Value(_shift) is { } shift)
-        {
-            return partitions.ToDictionary(
-                partition => partition, partition => Committed(current, partition) + shift);
-        }
-
-        if (context.Value(_current))
-        {
-            return partitions.ToDictionary(partition => partition, partition => Committed(current, partition));
-        }
-
-        DateTimeOffset? time = context.Value(_time) is { } moment
-            ? Quantities.ParseTime(moment)
-            : context.Value(_duration) is { } duration
-                ? DateTimeOffset.UtcNow - Quantities.ParseDuration(duration)
-                : null;
-        if (time is not { } at)
-        {
-            return await OffsetsAsync(
-                admin, partitions, context.Value(_earliest) ? OffsetSpec.Earliest : OffsetSpec.Latest, cancellation);
-        }
-
-        Dictionary<TopicPartition, long> found = await OffsetsAsync(
-            admin, partitions, OffsetSpec.At(at), cancellation);
-        // If no record is at or after the time, use the end of the log.
-        return found.ToDictionary(pair => pair.Key, pair => pair.Value < 0 ? long.MaxValue : pair.Value);
-    }
-
-    private static long Committed(IReadOnlyDictionary<TopicPartition, long> current, TopicPartition partition) =>
-        current.TryGetValue(partition, out long offset)
-            ? offset
-            : throw new ToolException(
-                $"the group has no committed offset for {partition}",
-                "use --to-earliest, --to-latest, --to-offset or --to-datetime instead");
-
-    private static async Task<Dictionary<TopicPartition, long>> OffsetsAsync(
-        KafkaAdmin admin, IEnumerable<TopicPartition> partitions, OffsetSpec spec, CancellationToken cancellation) =>
-        (await admin.Logs.ListOffsetsAsync(partitions, spec, readCommitted: false, cancellation)).ToDictionary(
-            pair => pair.Key, pair => pair.Value.IsOk
-                ? pair.Value.Value.Offset
-                : throw new KafkaException(pair.Value.Error, $"partition '{pair.Key}': {pair.Value.Text}"));
-
-    private void RequireOne(ToolContext context)
-    {
-        Option[] options = [_earliest, _latest, _current, _offset, _time, _shift, _duration, _file];
-        string[] given = [.. options.Where(
-            option => context.Arguments.GetResult(option) is { Implicit: false }).Select(option => option.Name)];
-        if (given.Length != 1)
-        {
-            throw new ArgumentException(
-                given.Length == 0
-                    ? $"no target: give one of {string.Join(", ", options.Select(option => option.Name))}"
-                    : $"give one of {string.Join(" and ", given)}");
-        }
-    }
+    private static string Names(Option[] options, string separator) =>
+        string.Join(separator, options.Select(option => option.Name));
 }

@@ -8,15 +8,11 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Cli.Groups;
 
 /// <summary><c>groups reset-offsets</c>: shows the new offsets, and commits them with <c>--execute</c>.</summary>
-internal sealed class ResetOffsetsCommand
+internal sealed class ResetOffsetsCommand(ClusterOptions options)
 {
     private readonly Argument<string> _group = new("group") { Description = "Group id" };
 
-    private readonly Argument<string[]> _partitions = new("partitions")
-    {
-        Description = "topic (all its partitions), topic:3 or topic:0,1 (default: all with committed offsets)",
-        Arity = ArgumentArity.ZeroOrMore,
-    };
+    private readonly PartitionsArgument _partitions = new(options, "all with committed offsets");
 
     private readonly Option<bool> _execute = new("--execute") { Description = "Apply changes (default: dry run)" };
 
@@ -24,7 +20,7 @@ internal sealed class ResetOffsetsCommand
 
     public static Command Create(ClusterOptions options)
     {
-        ResetOffsetsCommand reset = new();
+        ResetOffsetsCommand reset = new(options);
         Command command = new("reset-offsets", "Reset the offsets of an empty group; a dry run by default")
         {
             reset._group, reset._partitions, reset._execute,
@@ -41,11 +37,9 @@ internal sealed class ResetOffsetsCommand
         await using KafkaAdmin admin = context.Admin();
         bool isShare = (await admin.Groups.ListAsync(cancellation: cancellation)).Any(
             one => one.Id == group && one.Type == GroupType.Share);
-        Dictionary<TopicPartition, long> current = await CurrentAsync(admin, group, isShare, cancellation);
-        string[] named = context.Value(_partitions) ?? [];
-        HashSet<TopicPartition>? partitions = named.Length > 0
-            ? [.. await TopicLookup.PartitionsAsync(admin, named, cancellation)]
-            : null;
+        Dictionary<TopicPartition, long> current = (await GroupLags.OffsetsAsync(admin, group, isShare, cancellation))
+            .Where(pair => pair.Value.Offset >= 0).ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
+        HashSet<TopicPartition> partitions = [.. await _partitions.FindAsync(context, admin, cancellation)];
         Dictionary<TopicPartition, long> target = await _target.ResolveAsync(
             context, admin, group, partitions, current, cancellation);
         if (target.Count == 0)
@@ -61,14 +55,6 @@ internal sealed class ResetOffsetsCommand
             : null;
         return Print(context, current, target, results);
     }
-
-    private static async Task<Dictionary<TopicPartition, long>> CurrentAsync(
-        KafkaAdmin admin, string group, bool isShare, CancellationToken cancellation) => isShare
-            ? (await admin.ShareGroups.ListOffsetsAsync(group, partitions: null, cancellation))
-                .Where(pair => pair.Value.IsOk && pair.Value.Value.StartOffset >= 0)
-                .ToDictionary(pair => pair.Key, pair => pair.Value.Value.StartOffset)
-            : (await admin.Groups.ListOffsetsAsync(group, partitions: null, requireStable: false, cancellation))
-                .ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
 
     private static Task<IReadOnlyDictionary<TopicPartition, Outcome>> ApplyAsync(
         KafkaAdmin admin, string group, bool isShare, Dictionary<TopicPartition, long> target,
@@ -90,9 +76,11 @@ internal sealed class ResetOffsetsCommand
                 partition.Topic, partition.Partition,
                 current.TryGetValue(partition, out long from) ? from : Cell.None, offset,
                 current.ContainsKey(partition) ? offset - from : Cell.None,
-                result is null
-                    ? ((Cell)false).As(Tone.Dim)
-                    : ((Cell)result.IsOk).As(result.IsOk ? Tone.Good : Tone.Bad));
+                result switch
+                {
+                    null => ((Cell)false).As(Tone.Dim),
+                    _ => ((Cell)result.IsOk).As(result.IsOk ? Tone.Good : Tone.Bad),
+                });
         }
 
         context.Screen.Show(report);

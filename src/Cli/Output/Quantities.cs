@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Cli.Output;
 
@@ -39,13 +40,13 @@ internal static class Quantities
     };
 
     /// <summary>Parses <c>90s</c>, <c>15m</c>, <c>2h</c>, <c>7d</c>, <c>250ms</c>, or ISO 8601 such as
-    /// <c>PT15M</c>.</summary>
+    /// <c>PT15M</c>. The result is limited to the range of <see cref="TimeSpan"/>.</summary>
     /// <exception cref="FormatException">The text is not a duration.</exception>
     public static TimeSpan ParseDuration(string text)
     {
         if (text.StartsWith('P') || text.StartsWith("-P", StringComparison.Ordinal))
         {
-            return System.Xml.XmlConvert.ToTimeSpan(text);
+            return JavaDuration.TryParse(text, out TimeSpan duration) ? duration : ParseCalendarDuration(text);
         }
 
         int unitAt = text.AsSpan().IndexOfAnyExcept(NumberLetters);
@@ -63,7 +64,7 @@ internal static class Quantities
         return perUnitMs > 0
             && double.TryParse(
                 text.AsSpan(0, unitAt), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double number)
-                ? TimeSpan.FromMilliseconds(number * perUnitMs)
+                ? new TimeSpan(long.CreateSaturating(number * perUnitMs * TimeSpan.TicksPerMillisecond))
                 : throw new FormatException($"invalid duration '{text}': use a value like 30s, 15m, 2h, 7d or PT15M");
     }
 
@@ -80,5 +81,18 @@ internal static class Quantities
             text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
             ? time
             : throw new FormatException($"invalid time '{text}': use Unix milliseconds or 2026-01-31T10:00Z");
+    }
+
+    // Java's format has no years and months.
+    private static TimeSpan ParseCalendarDuration(string text)
+    {
+        try
+        {
+            return System.Xml.XmlConvert.ToTimeSpan(text);
+        }
+        catch (OverflowException)
+        {
+            return text[0] == '-' ? -TimeSpan.MaxValue : TimeSpan.MaxValue;
+        }
     }
 }

@@ -11,17 +11,13 @@ internal static class CancelCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> where = new("partitions")
-        {
-            Description = "topic (all its partitions), topic:3 or topic:0,1 (default: all reassignments)",
-            Arity = ArgumentArity.ZeroOrMore,
-        };
+        PartitionsArgument where = new(options, "all reassignments");
         Command command = new("cancel", "Cancel reassignments and restore the previous replicas") { where };
         command.Run(options, async (context, cancellation) =>
         {
             await using KafkaAdmin admin = context.Admin();
-            IEnumerable<TopicPartition> partitions = context.Value(where) is { Length: > 0 } named
-                ? await TopicLookup.PartitionsAsync(admin, named, cancellation)
+            IEnumerable<TopicPartition> partitions = context.Value(where) is { Length: > 0 }
+                ? await where.FindAsync(context, admin, cancellation)
                 : (await admin.Partitions.ListReassignmentsAsync(partitions: null, cancellation)).Keys;
             ChangeReport changes = new();
             foreach ((TopicPartition partition, Outcome result) in await admin.Partitions.ReassignAsync(

@@ -12,25 +12,19 @@ internal static class ElectCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> where = new("partitions")
-        {
-            Description = "topic (all its partitions), topic:3 or topic:0,1 (default: all that need an election)",
-            Arity = ArgumentArity.ZeroOrMore,
-        };
+        PartitionsArgument where = new(options, "all that need an election");
         Option<bool> unclean = new("--unclean")
         {
             Description = "Elect the best live replica if none is in sync; acknowledged records may be lost",
         };
         Command command = new("elect", "Elect in-sync preferred replicas as leaders") { where, unclean };
-        where.CompleteWith(Completions.Topics(options));
         command.Run(options, async (context, cancellation) =>
         {
             await using KafkaAdmin admin = context.Admin();
-            List<TopicPartition>? partitions = context.Value(where) is { Length: > 0 } named
-                ? await TopicLookup.PartitionsAsync(admin, named, cancellation)
-                : null;
+            List<TopicPartition> named = await where.FindAsync(context, admin, cancellation);
             IReadOnlyDictionary<TopicPartition, Outcome> results = await admin.Partitions.ElectLeadersAsync(
-                context.Value(unclean) ? ElectionType.Unclean : ElectionType.Preferred, partitions, cancellation);
+                context.Value(unclean) ? ElectionType.Unclean : ElectionType.Preferred, named is [] ? null : named,
+                cancellation);
             ChangeReport changes = new();
             foreach ((TopicPartition partition, Outcome result) in results.OrderBy(
                 pair => pair.Key.Topic, StringComparer.Ordinal).ThenBy(pair => pair.Key.Partition))

@@ -11,24 +11,18 @@ internal static class OffsetsCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> where = new("partitions")
-        {
-            Description = "topic (all its partitions), topic:3 or topic:0,1",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        PartitionsArgument where = new(options);
         Option<string?> time = new("--time")
         {
             Description = "Also show the first offset at or after this time (Unix milliseconds or 2026-01-31T10:00Z)",
         };
         Option<bool> committed = new("--read-committed") { Description = "Show the last stable offset as the end" };
         Command command = new("offsets", "Show the start and end offsets of partitions") { where, time, committed };
-        where.CompleteWith(Completions.Topics(options));
         command.Run(options, async (context, cancellation) =>
         {
             DateTimeOffset? moment = context.Value(time) is { } text ? Quantities.ParseTime(text) : null;
             await using KafkaAdmin admin = context.Admin();
-            List<TopicPartition> partitions = await TopicLookup.PartitionsAsync(
-                admin, context.Required(where), cancellation);
+            List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, ListedOffset> starts = await FindAsync(OffsetSpec.Earliest);
             Dictionary<TopicPartition, ListedOffset> ends = await FindAsync(OffsetSpec.Latest);
             Dictionary<TopicPartition, ListedOffset>? found = moment is { } at

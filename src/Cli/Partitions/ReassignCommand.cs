@@ -5,23 +5,20 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Cli.Partitions;
 
 /// <summary><c>partitions reassign</c>: plans a reassignment, and applies it with <c>--execute</c>.</summary>
-internal sealed class ReassignCommand
+internal sealed class ReassignCommand(ClusterOptions options)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
-    private readonly Argument<string[]> _partitions = new("partitions")
-    {
-        Description = "topic (all its partitions), topic:3 or topic:0,1 (default: all topics)",
-        Arity = ArgumentArity.ZeroOrMore,
-    };
+    private readonly PartitionsArgument _partitions = new(options, "all topics");
 
     private readonly Option<string?> _brokers = new("--brokers")
     {
-        Description = "Target brokers, such as 1,2,3 (default: all live brokers)",
+        Description = "Target brokers, such as 1,2,3 (default: all live brokers that are not cordoned)",
     };
 
     private readonly Option<int?> _replication = new("--replication-factor", "-r")
@@ -40,13 +37,12 @@ internal sealed class ReassignCommand
 
     public static Command Create(ClusterOptions options)
     {
-        ReassignCommand reassign = new();
+        ReassignCommand reassign = new(options);
         Command command = new("reassign", "Spread replicas over brokers; a dry run by default")
         {
             reassign._partitions, reassign._brokers, reassign._replication, reassign._plan, reassign._execute,
             reassign._noWait,
         };
-        reassign._partitions.CompleteWith(Completions.Topics(options));
         command.Run(options, reassign.RunAsync);
         return command;
     }
@@ -54,10 +50,11 @@ internal sealed class ReassignCommand
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
         await using KafkaAdmin admin = context.Admin();
-        (Dictionary<TopicPartition, IReadOnlyList<int>> plan, Dictionary<TopicPartition, IReadOnlyList<int>> current) =
-            context.Value(_plan) is { } file
-                ? await ReadPlanAsync(context, admin, file, cancellation)
-                : await MakePlanAsync(context, admin, cancellation);
+        var plan = context.Value(_plan) is { } file ? ReassignmentPlan.Read(file, context.Warn) : null;
+        string[]? named = context.Value(_partitions) is { Length: > 0 } given ? given : null;
+        var current = await ReplicasAsync(
+            admin, plan?.Keys.Select(one => $"{one.Topic}:{one.Partition}") ?? named, cancellation);
+        plan ??= await PlanAsync(context, admin, current, cancellation);
         Dictionary<TopicPartition, IReadOnlyList<int>?> changes = plan.Where(
             pair => !pair.Value.SequenceEqual(current[pair.Key])).ToDictionary(
             pair => pair.Key, IReadOnlyList<int>? (pair) => pair.Value);
@@ -96,44 +93,43 @@ internal sealed class ReassignCommand
         return 0;
     }
 
-    private async Task<(Dictionary<TopicPartition, IReadOnlyList<int>> Plan,
-        Dictionary<TopicPartition, IReadOnlyList<int>> Current)> MakePlanAsync(
-        ToolContext context, KafkaAdmin admin, CancellationToken cancellation)
+    private async Task<Dictionary<TopicPartition, IReadOnlyList<int>>> PlanAsync(
+        ToolContext context, KafkaAdmin admin, Dictionary<TopicPartition, IReadOnlyList<int>> current,
+        CancellationToken cancellation)
     {
         ClusterDescription cluster = await admin.Cluster.DescribeAsync(includeFenced: false, cancellation);
-        int[] wanted = context.Value(_brokers) is { } list
-            ? [.. list.Split(',', StringSplitOptions.TrimEntries).Select(ParseBroker)]
-            : [.. cluster.Brokers.Select(broker => broker.Id)];
-        if (wanted.Except(cluster.Brokers.Select(broker => broker.Id)).ToArray() is { Length: > 0 } unknown)
+        int[]? wanted = context.Value(_brokers)?.Split(',').Select(ParseBroker).ToArray();
+        if (wanted?.Except(cluster.Brokers.Select(broker => broker.Id)).ToArray() is { Length: > 0 } unknown)
         {
             throw new ToolException(
-                $"there is no broker {string.Join(", ", unknown)}", "'kraftsharp cluster describe' shows the brokers",
-                ErrorCode.BrokerNotAvailable);
+                $"there is no broker {string.Join(", ", unknown)} among the live ones",
+                "'kraftsharp cluster describe' shows the brokers", ErrorCode.BrokerNotAvailable);
         }
 
-        string[] where = context.Value(_partitions) is { Length: > 0 } named
-            ? named
-            : [.. (await admin.Topics.ListAsync(includeInternal: false, cancellation)).Select(topic => topic.Name)];
-        Dictionary<TopicPartition, IReadOnlyList<int>> current = await ReplicasAsync(
-            admin, await TopicLookup.PartitionsAsync(admin, where, cancellation), cancellation);
-        ReassignmentPlanner planner = new(cluster.Brokers.Where(broker => wanted.Contains(broker.Id)).ToDictionary(
-            broker => broker.Id, broker => broker.Rack));
-        return (planner.Plan(current, context.Value(_replication)), current);
+        int? factor = context.Value(_replication) is not < 1
+            ? context.Value(_replication)
+            : throw new ArgumentException("--replication-factor must be 1 or more");
+        PlacementBroker[] brokers = await PlannerInput.BrokersAsync(
+            admin, [.. cluster.Brokers.Where(broker => wanted?.Contains(broker.Id) ?? true)], cancellation);
+        foreach (PlacementBroker broker in brokers.Where(broker => broker.IsCordoned))
+        {
+            context.Warn($"the plan leaves broker {broker.Id} empty, because all its log directories are cordoned");
+        }
+
+        var settled = await PlannerInput.SettledAsync(admin, current, cancellation);
+        var plan = Planner.Plan(brokers, settled, new Goal(factor));
+        return current.Keys.Except(plan.Keys).ToArray() is [var partition, ..]
+            ? throw new ArgumentException($"{partition} needs {factor ?? settled[partition].Count} replicas, but only "
+                + $"{brokers.Count(broker => !broker.IsCordoned)} brokers are selected")
+            : plan;
     }
 
-    private static async Task<(Dictionary<TopicPartition, IReadOnlyList<int>> Plan,
-        Dictionary<TopicPartition, IReadOnlyList<int>> Current)> ReadPlanAsync(
-        ToolContext context, KafkaAdmin admin, FileInfo file, CancellationToken cancellation)
-    {
-        Dictionary<TopicPartition, IReadOnlyList<int>> plan = ReassignmentPlan.Read(file, context.Warn);
-        List<TopicPartition> known = await TopicLookup.PartitionsAsync(
-            admin, plan.Keys.Select(partition => $"{partition.Topic}:{partition.Partition}"), cancellation);
-        return (plan, await ReplicasAsync(admin, known, cancellation));
-    }
-
+    /// <param name="where">Topics or partitions; null for all topics that are not internal.</param>
     private static async Task<Dictionary<TopicPartition, IReadOnlyList<int>>> ReplicasAsync(
-        KafkaAdmin admin, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+        KafkaAdmin admin, IEnumerable<string>? where, CancellationToken cancellation)
     {
+        where ??= (await admin.Topics.ListAsync(includeInternal: false, cancellation)).Select(topic => topic.Name);
+        List<TopicPartition> partitions = await TopicLookup.PartitionsAsync(admin, where, cancellation);
         Dictionary<string, TopicView> topics = (await TopicLookup.FindAsync(
             admin, [.. partitions.Select(partition => partition.Topic).Distinct()], cancellation)).ToDictionary(
             topic => topic.Name);

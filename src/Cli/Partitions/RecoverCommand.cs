@@ -10,13 +10,9 @@ namespace KRaftSharp.Cli.Partitions;
 
 /// <summary><c>partitions recover</c>: shows what the replicas of partitions without a leader hold, and elects the best
 /// ones with <c>--execute</c>.</summary>
-internal sealed class RecoverCommand
+internal sealed class RecoverCommand(ClusterOptions options)
 {
-    private readonly Argument<string[]> _partitions = new("partitions")
-    {
-        Description = "topic (all its partitions), topic:3 or topic:0,1 (default: all without a leader)",
-        Arity = ArgumentArity.ZeroOrMore,
-    };
+    private readonly PartitionsArgument _partitions = new(options, "all without a leader");
 
     private readonly Option<bool> _execute = new("--execute")
     {
@@ -25,12 +21,11 @@ internal sealed class RecoverCommand
 
     public static Command Create(ClusterOptions options)
     {
-        RecoverCommand recover = new();
+        RecoverCommand recover = new(options);
         Command command = new("recover", "Show why partitions have no leader, and elect their best replicas")
         {
             recover._partitions, recover._execute,
         };
-        recover._partitions.CompleteWith(Completions.Topics(options));
         command.Run(options, recover.RunAsync);
         return command;
     }
@@ -79,13 +74,8 @@ internal sealed class RecoverCommand
             ?? throw new ToolException(
                 "the active controller is Apache Kafka or an older release, and does not know what the replicas hold",
                 "'kraftsharp partitions elect --unclean' elects the first live replica", ErrorCode.UnsupportedVersion);
-        if (context.Value(_partitions) is not { Length: > 0 } named)
-        {
-            return all;
-        }
-
-        HashSet<TopicPartition> wanted = [.. await TopicLookup.PartitionsAsync(admin, named, cancellation)];
-        return all.FindAll(partition => wanted.Contains(NameOf(partition)));
+        HashSet<TopicPartition> wanted = [.. await _partitions.FindAsync(context, admin, cancellation)];
+        return all.FindAll(partition => wanted.Count == 0 || wanted.Contains(NameOf(partition)));
     }
 
     private static void Show(Screen screen, List<OfflinePartition> offline)

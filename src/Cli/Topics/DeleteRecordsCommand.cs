@@ -12,11 +12,7 @@ internal static class DeleteRecordsCommand
 
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> where = new("partitions")
-        {
-            Description = "topic (all its partitions), topic:3 or topic:0,1",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        PartitionsArgument where = new(options);
         Option<long?> before = new("--before-offset") { Description = "Delete the records before this offset" };
         Option<string?> time = new("--before-time")
         {
@@ -27,7 +23,6 @@ internal static class DeleteRecordsCommand
         {
             where, before, time, all,
         };
-        where.CompleteWith(Completions.Topics(options));
         command.Run(options, async (context, cancellation) =>
         {
             long? offset = context.Value(before);
@@ -38,8 +33,7 @@ internal static class DeleteRecordsCommand
             }
 
             await using KafkaAdmin admin = context.Admin();
-            List<TopicPartition> partitions = await TopicLookup.PartitionsAsync(
-                admin, context.Required(where), cancellation);
+            List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, long> limits = moment is null
                 ? partitions.ToDictionary(partition => partition, _ => offset ?? UntilHighWatermark)
                 // The lookup returns -1 if all records are older, and -1 deletes them all.

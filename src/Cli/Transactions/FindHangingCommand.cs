@@ -3,7 +3,6 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Client.Metadata;
 
 namespace KRaftSharp.Cli.Transactions;
 
@@ -12,11 +11,7 @@ internal static class FindHangingCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> where = new("partitions")
-        {
-            Description = "topic (all its partitions), topic:3 or topic:0,1 (default: all topics)",
-            Arity = ArgumentArity.ZeroOrMore,
-        };
+        PartitionsArgument where = new(options, "all topics");
         Option<string> age = new("--older-than")
         {
             Description = "Minimum time since the producer's last write; use at least transaction.max.timeout.ms",
@@ -26,18 +21,14 @@ internal static class FindHangingCommand
         {
             where, age,
         };
-        where.CompleteWith(Completions.Topics(options));
         command.Run(options, async (context, cancellation) =>
         {
             TimeSpan limit = Quantities.ParseDuration(context.Value(age)!);
             await using KafkaAdmin admin = context.Admin();
-            List<TopicPartition> partitions = await TopicLookup.PartitionsAsync(
-                admin,
-                context.Value(where) is { Length: > 0 } named
-                    ? named
-                    : (await admin.Topics.ListAsync(includeInternal: true, cancellation)).Select(
-                        (TopicView topic) => topic.Name),
-                cancellation);
+            List<TopicPartition> partitions = context.Value(where) is { Length: > 0 }
+                ? await where.FindAsync(context, admin, cancellation)
+                : [.. (await admin.Topics.ListAsync(includeInternal: true, cancellation)).SelectMany(
+                    topic => topic.Partitions.Select(one => new TopicPartition(topic.Name, one.Index)))];
             List<(TopicPartition Partition, ProducerDescription Producer)> open = await OpenAsync(
                 context, admin, partitions, limit, cancellation);
             HashSet<(long, TopicPartition)> known = await KnownAsync(
@@ -53,7 +44,7 @@ internal static class FindHangingCommand
         ToolContext context, KafkaAdmin admin, List<TopicPartition> partitions, TimeSpan limit,
         CancellationToken cancellation)
     {
-        long latest = (DateTimeOffset.UtcNow - limit).ToUnixTimeMilliseconds();
+        long latest = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)limit.TotalMilliseconds;
         return [.. from found in context.SkipFailed(
                        "partition", await admin.Transactions.DescribeProducersAsync(partitions, cancellation))
                    from producer in found.Value

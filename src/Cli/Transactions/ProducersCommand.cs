@@ -11,18 +11,12 @@ internal static class ProducersCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> where = new("partitions")
-        {
-            Description = "topic (all its partitions), topic:3 or topic:0,1",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        PartitionsArgument where = new(options);
         Command command = new("producers", "Show the producer state of partitions") { where };
-        where.CompleteWith(Completions.Topics(options));
         command.Run(options, async (context, cancellation) =>
         {
             await using KafkaAdmin admin = context.Admin();
-            List<TopicPartition> partitions = await TopicLookup.PartitionsAsync(
-                admin, context.Required(where), cancellation);
+            List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, IReadOnlyList<ProducerDescription>> found = context.SkipFailed(
                 "partition", await admin.Transactions.DescribeProducersAsync(partitions, cancellation));
             Report report = new(

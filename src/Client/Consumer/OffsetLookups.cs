@@ -100,8 +100,9 @@ internal sealed class OffsetLookups(
         return options.OffsetReset switch
         {
             OffsetReset.Earliest => EarliestTimestamp,
-            OffsetReset.ByDuration =>
-                (cluster.Runtime.Time.GetUtcNow() - options.OffsetResetDuration!.Value).ToUnixTimeMilliseconds(),
+            // A negative time would have a meaning of its own.
+            OffsetReset.ByDuration => Math.Max(0, cluster.Runtime.Time.GetUtcNow().ToUnixTimeMilliseconds()
+                - (long)options.OffsetResetDuration!.Value.TotalMilliseconds),
             _ => state.IsNewerThanSubscription ? EarliestTimestamp : LatestTimestamp,
         };
     }

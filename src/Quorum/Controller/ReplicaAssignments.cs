@@ -1,46 +1,19 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>Creates partitions from manual or automatic replica assignments.</summary>
 internal sealed class ReplicaAssignments(ControllerState state)
 {
-    private readonly ReplicaPlacer _placer = new(state.Prng);
-
     /// <summary>Validates a manual replica assignment.</summary>
     /// <param name="replicationFactor">The replication factor of the earlier partitions, or null for the first
     /// one.</param>
-    public ApiError CheckManual(IReadOnlyList<int> replicas, int? replicationFactor)
-    {
-        if (replicas.Count == 0)
-        {
-            return InvalidAssignment("The manual partition assignment includes an empty replica list.");
-        }
-
-        List<int> sorted = [.. replicas.Order()];
-        for (int i = 0; i < sorted.Count; i++)
-        {
-            if (!state.Image.Cluster.Brokers.ContainsKey(sorted[i]))
-            {
-                return InvalidAssignment(
-                    $"The manual partition assignment includes broker {sorted[i]}, but no such broker is "
-                    + "registered.");
-            }
-
-            if (i > 0 && sorted[i] == sorted[i - 1])
-            {
-                return InvalidAssignment(
-                    $"The manual partition assignment includes the broker {sorted[i]} more than once.");
-            }
-        }
-
-        return replicationFactor is { } factor && factor != sorted.Count
-            ? InvalidAssignment(
-                $"The manual partition assignment includes a partition with {sorted.Count} replica(s), but this is "
-                + $"not consistent with previous partitions, which have {factor} replica(s).")
+    public ApiError CheckManual(IReadOnlyList<int> replicas, int? replicationFactor) =>
+        ManualAssignment.Check(state.Image.Cluster, replicas, replicationFactor) is { } message
+            ? InvalidAssignment(message)
             : ApiError.None;
-    }
 
     /// <summary>Creates a partition, or returns null if no replica is on an active broker.</summary>
     public PartitionRegistration? NewPartition(IReadOnlyList<int> replicas)
@@ -88,7 +61,9 @@ internal sealed class ReplicaAssignments(ControllerState state)
     /// <summary>Places new partitions.</summary>
     public ApiError Place(int count, int replicationFactor, List<PartitionRegistration> partitions)
     {
-        (int[][] placed, string? reason) = _placer.Place(state.Image.Cluster, count, replicationFactor);
+        IEnumerable<PlacementBroker> brokers = state.Image.Cluster.Brokers.Values.Select(
+            broker => new PlacementBroker(broker.Id, broker.Rack, broker.IsFenced, !broker.TakesReplicas));
+        (int[][] placed, string? reason) = Planner.Place(brokers, count, replicationFactor, state.Prng);
         for (int i = 0; reason is null && i < placed.Length; i++)
         {
             if (NewPartition(placed[i]) is { } partition)

@@ -22,10 +22,12 @@ public sealed class LateTopicTests
     [InlineData(OffsetReset.Earliest, false)]
     [InlineData(OffsetReset.Latest, false)]
     [InlineData(OffsetReset.Earliest, true)]
+    [InlineData(OffsetReset.ByDuration, false)]
     public async Task Subscribe_BeforeTheTopicExists_ReadsItsFirstRecord(OffsetReset reset, bool byPattern)
     {
         await using KafkaTestCluster cluster = await StartAsync();
-        await using KafkaConsumer consumer = cluster.CreateConsumer(Options with { OffsetReset = reset });
+        await using KafkaConsumer consumer = cluster.CreateConsumer(
+            Options with { OffsetReset = reset, OffsetResetDuration = TimeSpan.MaxValue });
         if (byPattern)
         {
             consumer.Subscribe(new Regex("^la"));

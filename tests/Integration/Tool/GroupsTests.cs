@@ -33,6 +33,12 @@ public sealed class GroupsTests(ToolCluster cluster)
     [InlineData(0, "--to-datetime", "2020-01-31")]
     [InlineData(3, "--to-datetime", "2100-01-31T10:00Z")]
     [InlineData(0, "--by-duration", "1h")]
+    [InlineData(3, "--shift-by", "9223372036854775807")]
+    [InlineData(0, "--shift-by", "-9223372036854775808")]
+    [InlineData(0, "--by-duration", "9999999d")]
+    [InlineData(0, "--by-duration", "99999999999999d")]
+    [InlineData(0, "--by-duration", "P99999Y")]
+    [InlineData(3, "--by-duration", "-P99999999999D")]
     public async Task ResetOffsets_DryRunChangesNothing_ExecuteDoes(int expected, params string[] target)
     {
         string group = $"reset{string.Concat(target)}";

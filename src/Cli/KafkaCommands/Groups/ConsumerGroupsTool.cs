@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Groups.Consumer;
+using KRaftSharp.Cli.Groups;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
@@ -116,12 +117,7 @@ internal sealed class ConsumerGroupsTool() : GroupCommand("consumer")
             return;
         }
 
-        // A partition without a leader would delay the others until the timeout.
-        var topics = await Admin.Topics.DescribeAsync(rows.Select(row => row.Partition.Topic));
-        var ends = await Admin.Logs.ListOffsetsAsync(
-            rows.Select(row => row.Partition).Where(
-                one => topics[one.Topic].IsOk && topics[one.Topic].Value.Find(one.Partition)?.LeaderId >= 0),
-            OffsetSpec.Latest);
+        var ends = await LogOffsets.FindAsync(Admin, rows.ConvertAll(row => row.Partition), OffsetSpec.Latest);
         PrintTable(new TextTable<(TopicPartition Partition, GroupMember? Owner)>(rows)
             .Add("GROUP", _ => group.Id).Add("TOPIC", row => row.Partition.Topic)
             .Add("PARTITION", row => row.Partition.Partition)
@@ -134,7 +130,7 @@ internal sealed class ConsumerGroupsTool() : GroupCommand("consumer")
 
         OffsetAndMetadata? Commit(TopicPartition one) => committed.TryGetValue(one, out var found) ? found : null;
 
-        long? End(TopicPartition one) => ends.GetValueOrDefault(one)?.Value.Offset;
+        long? End(TopicPartition one) => ends.GetValueOrDefault(one) is { IsOk: true } end ? end.Value.Offset : null;
     }
 
     private async Task ResetAsync()

@@ -4,6 +4,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
@@ -34,26 +35,15 @@ internal sealed class ReassignTool : KafkaCommand
 
     protected override string ErrorPrefix => "Error: ";
 
+    private ReassignmentThrottles Throttles => new(Admin);
+
     protected override async Task RunAsync()
     {
         string action = Args.Action("generate", "execute", "verify", "cancel", "list");
         int addresses = Args.Count("bootstrap-server", "bootstrap-controller");
         Check(addresses < 2, "Please don't specify both --bootstrap-server and --bootstrap-controller");
         Check(addresses > 0, "Please specify either --bootstrap-server or --bootstrap-controller");
-        string[] required =
-            action == "list" ? [] : action == "generate" ? ["topics-to-move-json-file", "broker-list"] : [PlanOption];
-        string[] optional = action switch
-        {
-            "generate" => ["disable-rack-aware"],
-            "verify" => ["preserve-throttles"],
-            "cancel" => ["bootstrap-controller", "preserve-throttles", "timeout"],
-            "list" => ["bootstrap-controller"],
-            _ =>
-            [
-                "additional", "throttle", "replica-alter-log-dirs-throttle", "timeout",
-                "disallow-replication-factor-change",
-            ],
-        };
+        (string[] required, string[] optional) = OptionsOf(action);
         Args.Require(required);
         string? wrong = Args.Given.Select(one => one.Name)
             .Except([action, "bootstrap-server", "command-config", .. required, .. optional]).FirstOrDefault();
@@ -67,6 +57,18 @@ internal sealed class ReassignTool : KafkaCommand
             _ => ListAsync(),
         });
     }
+
+    private static (string[] Required, string[] Optional) OptionsOf(string action) => action switch
+    {
+        "generate" => (["topics-to-move-json-file", "broker-list"], ["disable-rack-aware"]),
+        "verify" => ([PlanOption], ["preserve-throttles"]),
+        "cancel" => ([PlanOption], ["bootstrap-controller", "preserve-throttles", "timeout"]),
+        "list" => ([], ["bootstrap-controller"]),
+        _ => ([PlanOption], [
+            "additional", "throttle", "replica-alter-log-dirs-throttle", "timeout",
+            "disallow-replication-factor-change",
+        ]),
+    };
 
     private static IEnumerable<TopicPartitionReplica> Ordered(IEnumerable<TopicPartitionReplica> replicas) =>
         replicas.OrderBy(one => one.BrokerId).ThenBy(one => one.Partition.Topic, StringComparer.Ordinal)
@@ -89,20 +91,19 @@ internal sealed class ReassignTool : KafkaCommand
             KafkaJson.ReadList(Args["topics-to-move-json-file"]!, "topics", one => one.Field("topic").GetString()!);
         topics.RejectDuplicates("List of topics to reassign contains duplicate entries");
         ReassignmentFile current = await CurrentAsync(topics, _ => true);
-        Dictionary<int, string?> racks = (await Admin.Cluster.DescribeAsync()).Brokers
-            .Where(broker => brokers.Contains(broker.Id))
-            .ToDictionary(broker => broker.Id, broker => Args.Has("disable-rack-aware") ? null : broker.Rack);
+        PlacementBroker[] targets = await PlannerInput.BrokersAsync(Admin, [.. (await Admin.Cluster.DescribeAsync())
+            .Brokers.Where(broker => brokers.Contains(broker.Id))
+            .Select(broker => Args.Has("disable-rack-aware") ? broker with { Rack = null } : broker)]);
         FailIf(
-            racks.Values.DistinctBy(rack => rack is null).Count() > 1,
+            targets.DistinctBy(broker => broker.Rack is null).Count() > 1,
             "Not all brokers have rack information. Add --disable-rack-aware in command line to make replica "
             + "assignment without rack information.");
-        int factor = current.Replicas.Values.Select(replicas => replicas.Count).DefaultIfEmpty(1).Max();
-        FailIf(
-            factor > racks.Count,
-            $"The target replication factor of {factor} cannot be reached because only {racks.Count} broker(s) are "
-            + "registered and in --broker-list.");
+        var settled = await PlannerInput.SettledAsync(Admin, current.Replicas);
+        var plan = Planner.Plan(targets, settled, new Goal());
+        int factor = settled.Values.Select(replicas => replicas.Count).DefaultIfEmpty().Max();
+        FailIf(plan.Count < settled.Count, Planner.TooFewBrokers(factor, targets.Count(broker => !broker.IsCordoned)));
         Print($"Current partition replica assignment\n{current}\n\nProposed partition reassignment configuration");
-        Print($"{new ReassignmentFile(new ReassignmentPlanner(racks).Plan(current.Replicas, null), [])}");
+        Print($"{new ReassignmentFile(plan, [])}");
     }
 
     private async Task StartAsync(ReassignmentFile plan)
@@ -137,13 +138,13 @@ internal sealed class ReassignTool : KafkaCommand
 
         if (rate >= 0)
         {
-            await new ReassignmentThrottles(Admin).LimitBrokersAsync(rate.Value, current, plan, active);
+            await Throttles.LimitBrokersAsync(rate.Value, current, plan, active);
             Print($"The inter-broker throttle limit was set to {rate} B/s");
         }
 
         if (directoryRate >= 0)
         {
-            await new ReassignmentThrottles(Admin).LimitDirectoriesAsync(directoryRate.Value, plan);
+            await Throttles.LimitDirectoriesAsync(directoryRate.Value, plan);
             Print($"The replica-alter-dir throttle limit was set to {directoryRate} B/s");
         }
 
@@ -164,10 +165,13 @@ internal sealed class ReassignTool : KafkaCommand
                 ? []
                 : topics[one.Topic].Value.Find(one.Partition)?.Replicas
                     ?? throw new CommandException($"Too few partitions found for {one}");
-            Print(active.ContainsKey(one) ? $"Reassignment of partition {one} is still in progress."
-                : replicas.SequenceEqual(plan.Replicas[one]) ? $"Reassignment of partition {one} is completed."
-                : $"There is no active reassignment of partition {one}, but replica set is {replicas.Joined()} "
-                    + $"rather than {plan.Replicas[one].Joined()}.");
+            Print((active.ContainsKey(one), replicas.SequenceEqual(plan.Replicas[one])) switch
+            {
+                (true, _) => $"Reassignment of partition {one} is still in progress.",
+                (_, true) => $"Reassignment of partition {one} is completed.",
+                _ => $"There is no active reassignment of partition {one}, but replica set is {replicas.Joined()} "
+                    + $"rather than {plan.Replicas[one].Joined()}.",
+            });
         }
 
         var current = await DirectoriesAsync(plan.Directories.Keys.Select(one => one.BrokerId), isFuture: false);
@@ -176,19 +180,22 @@ internal sealed class ReassignTool : KafkaCommand
             one, current.GetValueOrDefault(one), future.GetValueOrDefault(one), plan.Directories[one])).Joined("\n"));
         if (active.Count == 0 && !plan.Directories.Keys.Any(future.ContainsKey) && !Args.Has("preserve-throttles"))
         {
-            await new ReassignmentThrottles(Admin).ClearAsync(plan, Print);
+            await Throttles.ClearAsync(plan, Print);
         }
     }
 
     private static string MoveStatus(TopicPartitionReplica replica, string? current, string? future, string target)
     {
         (TopicPartition partition, int broker) = replica;
-        return current is null ? $"Partition {partition} cannot be found in any live log directory on broker {broker}."
-            : future == target ? $"Reassignment of replica {partition}-{broker} is still in progress."
-            : future is not null
-                ? $"Partition {partition} on broker {broker} is being moved to log dir {future} instead of {target}."
-            : current == target ? $"Reassignment of replica {partition}-{broker} completed successfully."
-            : $"Partition {partition} on broker {broker} is not being moved from log dir {current} to {target}.";
+        return (current, future) switch
+        {
+            (null, _) => $"Partition {partition} cannot be found in any live log directory on broker {broker}.",
+            _ when future == target => $"Reassignment of replica {partition}-{broker} is still in progress.",
+            (_, not null) =>
+                $"Partition {partition} on broker {broker} is being moved to log dir {future} instead of {target}.",
+            _ when current == target => $"Reassignment of replica {partition}-{broker} completed successfully.",
+            _ => $"Partition {partition} on broker {broker} is not being moved from log dir {current} to {target}.",
+        };
     }
 
     private async Task CancelAsync(ReassignmentFile plan)
@@ -212,7 +219,7 @@ internal sealed class ReassignTool : KafkaCommand
         await MoveAsync(moving);
         if (!Args.Has("preserve-throttles"))
         {
-            await new ReassignmentThrottles(Admin).ClearAsync(plan, Print);
+            await Throttles.ClearAsync(plan, Print);
         }
     }
 

@@ -28,6 +28,50 @@ public sealed class DirectoryTests
         Assert.Equal(ErrorCode.None, bench.CreateTopic("v", partitions: 1, factor: 3).ErrorCode);
     }
 
+    /// <summary>Kafka 4.4 gives these responses, also for a replica that is on the broker already.</summary>
+    [Fact]
+    public void ManualAssignment_BrokerWithAllDirectoriesCordoned_IsRejected()
+    {
+        ControllerBench bench = ControllerBench.WithBrokers(3);
+        bench.CreateTopicOn("t", 0, 1);
+        bench.CreateTopicOn("held", 0, 2);
+        Beat(bench, 2, cordoned: [new Uuid(3, 777)]);
+        (ErrorCode, string?) rejected = (
+            ErrorCode.InvalidReplicaAssignment,
+            "The manual partition assignment includes broker 2, but all its log directories are cordoned.");
+
+        CreateTopicsRequest.CreatableTopic topic = new()
+        {
+            Name = "u",
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { BrokerIds = [0, 2] }],
+        };
+        var created = bench.Call<CreateTopicsResponse>(new CreateTopicsRequest { Topics = [topic] }, 7).Topics[0];
+        CreatePartitionsRequest growth = new()
+        {
+            TimeoutMs = 1000,
+            Topics = [new() { Name = "t", Count = 2, Assignments = [new() { BrokerIds = [0, 2] }] }],
+        };
+        var grown = bench.Call<CreatePartitionsResponse>(growth, 3).Results[0];
+
+        Assert.Equal(rejected, (created.ErrorCode, created.ErrorMessage));
+        Assert.Equal(rejected, (grown.ErrorCode, grown.ErrorMessage));
+        Assert.Equal(rejected, Reassign("t", [0, 2]));
+        Assert.Equal(rejected, Reassign("held", [1, 2]));
+        Assert.Equal((ErrorCode.None, null), Reassign("held", [0, 1]));
+
+        (ErrorCode, string?) Reassign(string name, List<int> replicas)
+        {
+            AlterPartitionReassignmentsRequest request = new()
+            {
+                Topics = [new() { Name = name, Partitions = [new() { Replicas = replicas }] }],
+            };
+            var moved = bench.Call<AlterPartitionReassignmentsResponse>(request, 1).Responses[0].Partitions[0];
+            return (moved.ErrorCode, moved.ErrorMessage);
+        }
+    }
+
     [Fact]
     public void Unfence_PartitionWhoseDirectoryFailed_StaysWithoutLeader()
     {

@@ -5,6 +5,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Clients;
 
@@ -72,11 +73,7 @@ internal sealed class GroupAdminRoutes(AdminServices services)
     {
         string group = call.Route("group_id");
         ResetOffsetsBody body = await call.ReadAsync(AdminJson.Default.ResetOffsetsBody);
-        foreach (string topic in body.Topics ?? [])
-        {
-            call.Caller.Require(AclOperation.Read, AclResourceType.Topic, topic);
-        }
-
+        ResetTarget target = TargetOf(body);
         ListedGroup? listed = await services.Groups.FindAsync(group);
         if (listed is null && body.Topics is not { Count: > 0 })
         {
@@ -93,20 +90,11 @@ internal sealed class GroupAdminRoutes(AdminServices services)
         }
 
         var committed = isShare
-            ? (await services.Shares.DescribeAsync(group)).Where(state => state.Value.Start >= 0).ToDictionary(
-                state => state.Key, state => new CommittedPosition(state.Value.Start, -1, null))
-            : await services.Groups.CommittedAsync(group);
-        List<(string Topic, int Partition)> partitions = SelectPartitions(body, committed.Keys);
-        var first = await services.Offsets.ListAsync(partitions, OffsetCalls.Earliest);
-        var last = await services.Offsets.ListAsync(partitions, OffsetCalls.Latest);
-        var wanted = await TargetOffsetsAsync(body, partitions, committed, first, last);
-        IReadOnlyList<OffsetChange> changes = [.. partitions
-            .Where(partition => wanted.ContainsKey(partition) && first.ContainsKey(partition)
-                && last.ContainsKey(partition))
-            .Select(partition => new OffsetChange(
-                partition.Topic, partition.Partition,
-                committed.TryGetValue(partition, out CommittedPosition before) ? before.Offset : null,
-                Math.Clamp(wanted[partition], first[partition], last[partition])))];
+            ? (await services.Shares.DescribeAsync(group)).Where(one => one.Value.Start >= 0)
+                .ToDictionary(one => one.Key, one => one.Value.Start)
+            : (await services.Groups.CommittedAsync(group)).ToDictionary(one => one.Key, one => one.Value.Offset);
+        IReadOnlyList<OffsetChange> changes =
+            await PlanAsync(SelectPartitions(call, body, committed.Keys), target, committed);
         if (!call.IsDryRun && changes.Count > 0)
         {
             var offsets = changes.Select(change => ((change.Topic, change.Partition), change.After));
@@ -116,46 +104,59 @@ internal sealed class GroupAdminRoutes(AdminServices services)
         return AdminResponse.Ok(changes, AdminJson.Default.IReadOnlyListOffsetChange);
     }
 
-    private List<(string Topic, int Partition)> SelectPartitions(
-        ResetOffsetsBody body, IEnumerable<(string Topic, int Partition)> committed)
+    private static ResetTarget TargetOf(ResetOffsetsBody body) => (body.To, body.Value) switch
     {
-        if (body.Topics is not { } topics)
+        ("earliest", _) => new(ResetKind.Earliest),
+        ("latest", _) => new(ResetKind.Latest),
+        ("offset", { } offset) => new(ResetKind.Offset, offset),
+        ("shift", { } shift) => new(ResetKind.Shift, shift),
+        ("timestamp", { } time) => new(ResetKind.Time, time),
+        _ => throw AdminHttpException.BadRequest(
+            "'to' must be earliest, latest, or one of offset, shift, timestamp (milliseconds) with a value"),
+    };
+
+    private List<(string Topic, int Partition)> SelectPartitions(
+        AdminCall call, ResetOffsetsBody body, ICollection<(string Topic, int Partition)> committed)
+    {
+        List<(string, int)> partitions = [];
+        foreach (string name in body.Topics ?? [.. committed.Order().Select(one => one.Topic).Distinct()])
         {
-            return [.. committed.Order()];
+            call.Caller.Require(AclOperation.Read, AclResourceType.Topic, name);
+            if (services.Image.Topics.TryGet(name, out TopicImage? topic))
+            {
+                partitions.AddRange(topic.Partitions.Keys.Where(id => body.Partitions?.Contains(id) ?? true)
+                    .Select(id => (name, id)).Where(one => body.Topics is not null || committed.Contains(one)));
+            }
+            else if (body.Topics is not null)
+            {
+                throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {name}");
+            }
         }
 
-        MetadataImage image = services.Image;
-        return [.. from name in topics
-                   let topic = image.Topics.TryGet(name, out TopicImage? found)
-                       ? found
-                       : throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {name}")
-                   from partition in topic.Partitions.Keys
-                   where body.Partitions is null || body.Partitions.Contains(partition)
-                   select (name, partition)];
+        return [.. partitions.Distinct()];
     }
 
-    private async Task<IReadOnlyDictionary<(string, int), long>> TargetOffsetsAsync(
-        ResetOffsetsBody body, IReadOnlyList<(string, int)> partitions,
-        IReadOnlyDictionary<(string, int), CommittedPosition> committed,
-        IReadOnlyDictionary<(string, int), long> first, IReadOnlyDictionary<(string, int), long> last)
+    private async Task<List<OffsetChange>> PlanAsync(
+        List<(string Topic, int Partition)> partitions, ResetTarget target, Dictionary<(string, int), long> committed)
     {
-        switch (body.To)
+        var atTime = target.Timestamp is { } time ? await services.Offsets.ListAsync(partitions, time) : null;
+        ResetPlan<(string Topic, int Partition)> plan = OffsetReset.Plan(
+            partitions.ToDictionary(one => one, _ => target), committed,
+            await services.Offsets.ListAsync(partitions, OffsetCalls.Earliest),
+            await services.Offsets.ListAsync(partitions, OffsetCalls.Latest), atTime);
+        Reject(plan.Leaderless, ErrorCode.LeaderNotAvailable, "no leader that responds");
+        Reject(plan.Uncommitted, ErrorCode.InvalidRequest, "no committed offset to shift");
+        return partitions.ConvertAll(one => new OffsetChange(
+            one.Topic, one.Partition, committed.TryGetValue(one, out long before) ? before : null,
+            plan.Offsets[one].Offset));
+
+        static void Reject(IReadOnlyList<(string Topic, int Partition)> partitions, ErrorCode error, string lack)
         {
-            case "earliest":
-                return first;
-            case "latest":
-                return last;
-            case "offset" when body.Value is { } offset:
-                return partitions.ToDictionary(partition => partition, _ => offset);
-            case "shift" when body.Value is { } shift:
-                return committed.ToDictionary(entry => entry.Key, entry => entry.Value.Offset + shift);
-            case "timestamp" when body.Value is { } time:
-                // Kafka returns -1 for a time after the last record. Use the log end then.
-                return (await services.Offsets.ListAsync(partitions, time))
-                    .ToDictionary(entry => entry.Key, entry => entry.Value < 0 ? long.MaxValue : entry.Value);
-            default:
-                throw AdminHttpException.BadRequest(
-                    "'to' must be earliest, latest, or one of offset, shift, timestamp (milliseconds) with a value");
+            if (partitions.Count > 0)
+            {
+                string names = string.Join(", ", partitions.Select(one => $"{one.Topic}-{one.Partition}"));
+                throw AdminHttpException.Of(error, $"No offset was reset, because there is {lack} for {names}");
+            }
         }
     }
 }

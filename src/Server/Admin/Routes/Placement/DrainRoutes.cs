@@ -1,4 +1,5 @@
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
@@ -20,7 +21,7 @@ internal sealed class DrainRoutes(AdminServices services)
     {
         MetadataImage image = services.Image;
         int broker = V3.ClusterRoutes.Broker(call, image).Id;
-        IReadOnlyList<DrainMove> plan = DrainPlan.Of(image, broker);
+        IReadOnlyList<DrainMove> plan = Plan(image, broker);
         if (!call.IsDryRun && plan.Any(move => move.To is not null))
         {
             IReadOnlyList<PartitionOpResult> results = await services.Topics.ReassignAsync(
@@ -34,5 +35,30 @@ internal sealed class DrainRoutes(AdminServices services)
         }
 
         return AdminResponse.Ok(plan, AdminJson.Default.IReadOnlyListDrainMove);
+    }
+
+    private static List<DrainMove> Plan(MetadataImage image, int broker)
+    {
+        var partitions = (from topic in image.Topics.InNameOrder
+                          from partition in topic.Partitions
+                          select (Key: (Topic: topic.Name, Id: partition.Key), State: partition.Value)).ToList();
+        // A partition that is being reassigned only counts as load of the other brokers.
+        var plan = Planner.Plan(
+            [.. image.Cluster.Brokers.Values.Select(
+                one => new PlacementBroker(one.Id, one.Rack, !one.IsActive, !one.TakesReplicas))],
+            partitions.ToDictionary(one => one.Key, IReadOnlyList<int> (one) =>
+                [.. one.State.Replicas.Where(id => id != broker || !one.State.IsReassigning)]),
+            new Goal(Drained: broker));
+        List<DrainMove> moves = [];
+        foreach ((var key, PartitionRegistration state) in partitions.Where(one => one.State.Replicas.Contains(broker)))
+        {
+            IReadOnlyList<int>? to = state.IsReassigning ? null : plan.GetValueOrDefault(key);
+            string reason = state.IsReassigning
+                ? "A reassignment is already in progress"
+                : "Every available broker already has a replica";
+            moves.Add(new DrainMove(key.Topic, key.Id, state.Replicas, to, to is null ? reason : null));
+        }
+
+        return moves;
     }
 }

@@ -1,6 +1,7 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
@@ -107,11 +108,8 @@ internal sealed class PlacementRoutes(AdminServices services)
         {
             (null, _) => (ErrorCode.UnknownTopicOrPartition, null),
             ({ IsReassigning: false }, null) => (ErrorCode.NoReassignmentInProgress, null),
-            (_, { Count: 0 }) => (ErrorCode.InvalidReplicaAssignment, "The replicas must not be empty"),
-            (_, { } replicas) when replicas.Distinct().Count() != replicas.Count =>
-                (ErrorCode.InvalidReplicaAssignment, "The replicas contain a duplicate broker"),
-            (_, { } replicas) when replicas.Any(id => image.Cluster.Broker(id) is null) =>
-                (ErrorCode.InvalidReplicaAssignment, "A broker is not registered"),
+            (_, { } replicas) when ManualAssignment.Check(image.Cluster, replicas) is { } wrong =>
+                (ErrorCode.InvalidReplicaAssignment, wrong),
             _ => (ErrorCode.None, (string?)null),
         };
         return TopicCalls.ResultOf(move.Topic, move.Partition, error, message);

@@ -5,6 +5,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Placement;
 
@@ -13,10 +14,6 @@ namespace KRaftSharp.Server.Admin.Routes.Placement;
 internal sealed class ThrottleRoutes(AdminServices services)
 {
     private const string Path = "/v1/reassignments/throttle";
-    private const string LeaderRate = "leader.replication.throttled.rate";
-    private const string FollowerRate = "follower.replication.throttled.rate";
-    private const string LeaderReplicas = "leader.replication.throttled.replicas";
-    private const string FollowerReplicas = "follower.replication.throttled.replicas";
 
     public IEnumerable<AdminRoute> Routes =>
     [
@@ -38,76 +35,71 @@ internal sealed class ThrottleRoutes(AdminServices services)
         MetadataImage image = services.Image;
         return new(Respond(
             image.Cluster.Brokers.Keys.Select(id => new BrokerThrottle(
-                id, Rate(image, id, LeaderRate), Rate(image, id, FollowerRate))),
-            call.Caller.VisibleTopics(image, AclOperation.DescribeConfigs).Select(topic => new TopicThrottle(
-                topic.Name, Value(image, ConfigResource.Topic(topic.Name), LeaderReplicas),
-                Value(image, ConfigResource.Topic(topic.Name), FollowerReplicas)))));
+                id, Rate(image, id, ReassignmentThrottle.LeaderRate),
+                Rate(image, id, ReassignmentThrottle.FollowerRate))),
+            Throttled(image, call.Caller.VisibleTopics(image, AclOperation.DescribeConfigs))));
     }
 
     private async ValueTask<AdminResponse> SetAsync(AdminCall call)
     {
-        ThrottleBody body = await call.ReadAsync(AdminJson.Default.ThrottleBody);
-        if (body.BytesPerSecond < 1)
+        long rate = (await call.ReadAsync(AdminJson.Default.ThrottleBody)).BytesPerSecond;
+        if (rate < 1)
         {
             throw AdminHttpException.BadRequest("bytes_per_second must be at least 1");
         }
 
         MetadataImage image = services.Image;
-        List<TopicThrottle> topics = [.. image.Topics.InNameOrder
-            .Where(topic => topic.Partitions.Values.Any(partition => partition.IsReassigning))
-            .Select(Throttle)];
-        string rate = $"{body.BytesPerSecond}";
-        await AlterAsync(
-            call, image, [new ConfigValueUpdate(LeaderRate, rate), new ConfigValueUpdate(FollowerRate, rate)], topics);
-        return Respond(
-            image.Cluster.Brokers.Keys.Where(image.Cluster.IsActive).Select(id =>
-                new BrokerThrottle(id, body.BytesPerSecond, body.BytesPerSecond)), topics);
+        List<TopicThrottle> topics = [];
+        int[] brokers = await SetRateAsync(call, image, rate);
+        foreach (TopicImage topic in image.Topics.InNameOrder)
+        {
+            ThrottledMove[] moves = [.. topic.Partitions.Where(one => one.Value.IsReassigning)
+                .Select(one => new ThrottledMove(one.Key, one.Value.Replicas, one.Value.AddingReplicas))];
+            if (moves.Length > 0)
+            {
+                var configs = ReassignmentThrottle.OfTopic(moves);
+                await AlterAsync(call, ConfigResourceType.Topic, topic.Name, configs);
+                topics.Add(Show(topic.Name, configs.ToDictionary().GetValueOrDefault));
+            }
+        }
+
+        return Respond(brokers.Select(id => new BrokerThrottle(id, rate, rate)), topics);
     }
 
     private async ValueTask<AdminResponse> ClearAsync(AdminCall call)
     {
         MetadataImage image = services.Image;
-        IEnumerable<TopicThrottle> topics = image.Topics.InNameOrder
-            .Where(topic => Value(image, ConfigResource.Topic(topic.Name), LeaderReplicas) is not null
-                || Value(image, ConfigResource.Topic(topic.Name), FollowerReplicas) is not null)
-            .Select(topic => new TopicThrottle(topic.Name, null, null));
-        await AlterAsync(
-            call, image, [new ConfigValueUpdate(LeaderRate, null), new ConfigValueUpdate(FollowerRate, null)],
-            [.. topics]);
+        await SetRateAsync(call, image, rate: null);
+        foreach (TopicThrottle topic in Throttled(image, image.Topics.InNameOrder))
+        {
+            await AlterAsync(call, ConfigResourceType.Topic, topic.Topic, ReassignmentThrottle.OfTopic([]));
+        }
+
         return Respond([], []);
     }
 
-    private async Task AlterAsync(
-        AdminCall call, MetadataImage image, ConfigValueUpdate[] rates, IReadOnlyList<TopicThrottle> topics)
+    private async Task<int[]> SetRateAsync(AdminCall call, MetadataImage image, long? rate)
     {
         // Skip stopped brokers. They move no data, and a broker must validate its own configs.
-        foreach (int broker in image.Cluster.Brokers.Keys.Where(image.Cluster.IsActive))
+        int[] brokers = [.. image.Cluster.Brokers.Keys.Where(image.Cluster.IsActive)];
+        foreach (int broker in brokers)
         {
-            await services.Configs.AlterAsync(ConfigResourceType.Broker, $"{broker}", rates, call.IsDryRun);
+            await AlterAsync(call, ConfigResourceType.Broker, $"{broker}", ReassignmentThrottle.OfBroker(rate));
         }
 
-        foreach (TopicThrottle topic in topics)
-        {
-            await services.Configs.AlterAsync(
-                ConfigResourceType.Topic, topic.Topic,
-                [
-                    new ConfigValueUpdate(LeaderReplicas, topic.LeaderReplicas),
-                    new ConfigValueUpdate(FollowerReplicas, topic.FollowerReplicas),
-                ],
-                call.IsDryRun);
-        }
+        return brokers;
     }
 
-    /// <summary>Throttles the existing replicas as leaders and the new replicas as followers.</summary>
-    private static TopicThrottle Throttle(TopicImage topic)
-    {
-        var moves = topic.Partitions.Where(partition => partition.Value.IsReassigning).ToList();
-        return new TopicThrottle(
-            topic.Name,
-            string.Join(',', moves.SelectMany(move => move.Value.Replicas
-                .Except(move.Value.AddingReplicas).Select(id => $"{move.Key}:{id}"))),
-            string.Join(',', moves.SelectMany(move => move.Value.AddingReplicas.Select(id => $"{move.Key}:{id}"))));
-    }
+    private Task AlterAsync(AdminCall call, ConfigResourceType type, string name, (string Key, string? Value)[] all) =>
+        services.Configs.AlterAsync(
+            type, name, all.Select(one => new ConfigValueUpdate(one.Key, one.Value)), call.IsDryRun);
+
+    private static IEnumerable<TopicThrottle> Throttled(MetadataImage image, IEnumerable<TopicImage> topics) => topics
+        .Select(topic => Show(topic.Name, key => Value(image, ConfigResource.Topic(topic.Name), key)))
+        .Where(topic => topic.LeaderReplicas is not null || topic.FollowerReplicas is not null);
+
+    private static TopicThrottle Show(string topic, Func<string, string?> config) =>
+        new(topic, config(ReassignmentThrottle.LeaderReplicas), config(ReassignmentThrottle.FollowerReplicas));
 
     private static long? Rate(MetadataImage image, int broker, string key) =>
         Value(image, ConfigResource.Broker(broker), key) is { } text
@@ -123,6 +115,6 @@ internal sealed class ThrottleRoutes(AdminServices services)
             new ThrottleData(
                 [.. brokers.Where(broker => broker.LeaderBytesPerSecond is not null
                     || broker.FollowerBytesPerSecond is not null)],
-                [.. topics.Where(topic => topic.LeaderReplicas is not null || topic.FollowerReplicas is not null)]),
+                [.. topics]),
             AdminJson.Default.ThrottleData);
 }

@@ -209,6 +209,7 @@ migration() (
   cd "$work"
   printf '#!/usr/bin/env bash\nexec %q/"${0##*/}" "$@"\n' "$root/scripts" | install -D /dev/stdin scripts/kraftsharp
   cp scripts/kraftsharp scripts/cluster.sh
+  PATH=$PWD/scripts:$PATH
   cluster up --fresh --nodes 3
   scripts/kraftsharp topics create orders --partitions 3 >/dev/null
   load_as -b "$(node_addresses 3)"

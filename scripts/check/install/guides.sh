@@ -48,9 +48,8 @@ wait_for served tea
 stop served || [ $? = 143 ]
 eval "$(doc_block docs/kafka-commands.md sh 2)"
 [[ $(kafka-topics.sh --bootstrap-server localhost:9092 --list) == *orders* ]]
-for name in client-metrics configs features; do ln -s kraftsharp bin/kafka-$name.sh; done
-run docs/admin.md 1 all-producers
-run docs/operations.md 1 Completed
+run docs/monitoring.md 1 all-producers
+run docs/operations.md 1 DEBUG
 run docs/quorum.md 2 'upgraded to 1'
 
 echo 'order-42|{"customer":{"id":17},"total":101,"state":"refunded"}' | kcat -b localhost -P -t orders -K '|'

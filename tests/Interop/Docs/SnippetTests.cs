@@ -59,6 +59,24 @@ public sealed class SnippetTests
         await (Task)test.Invoke(Activator.CreateInstance(test.DeclaringType!), null)!;
     }
 
+    [Theory]
+    [InlineData("README.md", "KafkaTestCluster")]
+    [InlineData("docs/client.md", "KafkaAdmin")]
+    public async Task Statements_WithTheirUsings_Run(string name, string type)
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
+        string code = MarkdownPage.Read(Repository.Root, name).Blocks("csharp").First(it => it.Contains(type));
+        Assembly program = Compile($"""
+            using KRaftSharp.Client.Admin;
+            using KRaftSharp.Testing;
+            using Xunit;
+            const string servers = "{cluster.BootstrapServers}";
+            {code}
+            """, OutputKind.ConsoleApplication);
+
+        await Task.Run(() => program.EntryPoint!.Invoke(null, [null])).WaitAsync(TimeSpan.FromMinutes(2));
+    }
+
     private static Assembly Compile(string code, OutputKind kind)
     {
         CSharpCompilation compilation = CSharpCompilation.Create(

@@ -20,7 +20,7 @@ public sealed partial class DocsTests
 
     // These pages name things that are foreign, forbidden or removed.
     private static readonly string[] PagesWithOtherNames =
-        ["docs/from-confluent-kafka.md", "docs/glossary.md", "CHANGELOG.md"];
+        ["docs/from-confluent-kafka.md", "docs/internals/writing.md", "CHANGELOG.md"];
 
     private static readonly string[] Files = [.. FilesIn(SourceTree.Root)];
     private static readonly HashSet<string> Names = FindNames();

@@ -4,10 +4,10 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace KRaftSharp.Tests.Unit.Architecture;
 
-/// <summary>Holds code and docs to the last two tables of docs/glossary.md.</summary>
+/// <summary>Holds code and docs to the last two tables of docs/internals/writing.md.</summary>
 public sealed partial class WordingTests
 {
-    private const string Glossary = "docs/glossary.md";
+    private const string StyleGuide = "docs/internals/writing.md";
 
     // These texts are Kafka's, word for word.
     private const string KafkaTexts = "src/Protocol/Errors/KafkaMessages.cs";
@@ -22,7 +22,7 @@ public sealed partial class WordingTests
 
         AssertNone(
             from file in Sources.Concat(Files("docs", "*.md")).Concat(Files("scripts", "*.sh")).Append("README.md")
-            where file is not (Glossary or KafkaTexts)
+            where file is not (StyleGuide or KafkaTexts)
             from line in SourceTree.Lines(file).Index()
             where forbidden.IsMatch(line.Item)
             select $"{file}:{line.Index + 1}: {line.Item.Trim()}");
@@ -60,8 +60,8 @@ public sealed partial class WordingTests
         _ => null,
     };
 
-    /// <summary>Returns the first column of a glossary table as the alternatives of a regular expression.</summary>
-    private static string Forbidden(string heading) => string.Join('|', SourceTree.Lines(Glossary)
+    /// <summary>Returns the first column of a table of the guide as the alternatives of a regular expression.</summary>
+    private static string Forbidden(string heading) => string.Join('|', SourceTree.Lines(StyleGuide)
         .SkipWhile(line => !line.StartsWith($"| {heading} |", StringComparison.Ordinal)).Skip(2)
         .TakeWhile(line => line.StartsWith('|'))
         .SelectMany(line => line.Split('|')[1].Split(',')).Select(word => word.Trim(' ', '`')));

@@ -1,0 +1,103 @@
+using System.Text.RegularExpressions;
+using KRaftSharp.Tests.Interop.Cluster;
+
+namespace KRaftSharp.Tests.Interop.Docs;
+
+/// <summary>Follows the pages for tasks. They expect a healthy cluster, so no other class shares this one.</summary>
+public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<ThreeNodes>
+{
+    private readonly GuideShell _shell = new(cluster);
+
+    [Theory]
+    [InlineData("docs/everyday-commands.md")]
+    [InlineData("docs/troubleshooting.md")]
+    [InlineData("docs/sizing.md")]
+    [InlineData("docs/quotas.md")]
+    public Task ConsoleBlocks_RunInOrder_PrintTheShownOutput(string name) => _shell.FollowAsync(name);
+
+    [Fact]
+    public async Task Brokers_AddedReplacedAndRemoved_KeepTheRecords()
+    {
+        string[] steps = [.. GuideShell.Page("docs/brokers.md").Blocks("sh").Select(block => block.TrimEnd())];
+        for (int node = 1; node <= 3; node++)
+        {
+            await _shell.WriteMachineAsync(node, "offsets.topic.num.partitions=8\n");
+        }
+
+        await _shell.WriteMachineAsync(4, GuideShell.Page("docs/brokers.md").Blocks("properties")[0]);
+
+        string output = await _shell.RunAsync(_shell.OnLoopback($$"""
+            export KRAFTSHARP_BOOTSTRAP=192.0.2.1:9092 ID=$(kraftsharp storage random-uuid)
+            replicas() { kraftsharp cluster describe | grep "^$1" | cut -f6; }
+            for n in 1 2 3 4; do
+              cd "$KRAFTSHARP_DATA/machine$n"
+              {{steps[0]}} &>out &
+              pids[n]=$!
+            done
+            for n in 1 2 3 4; do ready ../machine$n/out ${pids[n]}; done
+            kraftsharp topics create orders --partitions 4
+            seq 1000 | kraftsharp produce orders
+            kraftsharp consume orders --group readers --from-beginning --max-messages 1
+            {{steps[2]}}
+            [ "$(replicas 4)" = 0 ]
+
+            {{steps[1]}}
+            [[ $(kraftsharp topics describe __consumer_offsets | cut -sf4) == *4* ]]
+
+            kill -9 ${pids[4]} && wait ${pids[4]} || rm -r data out
+            {{steps[4]}} &>out &
+            pids[4]=$!
+            ready out ${pids[4]} && green
+
+            {{steps[2]}}
+            [ "$(replicas 4)" = 0 ]
+            kill ${pids[4]} && wait ${pids[4]}
+            {{steps[3]}}
+            green
+            kraftsharp consume orders --from-beginning --until-end | wc -l
+            """));
+
+        Assert.EndsWith("\n1000\n", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("one-node", 1)]
+    [InlineData("three-nodes", 3)]
+    public async Task ComposeFile_NodesAsProcesses_ServeAGroupOnBothListeners(string name, int count)
+    {
+        string file = await File.ReadAllTextAsync(Repository.PathOf("packaging", "compose", $"{name}.yaml"));
+        string[] parts = file.Split("image:");
+        Assert.Equal(count, parts.Length - 1);
+        List<string> starts = [];
+        for (int node = 1; node <= count; node++)
+        {
+            string folder = cluster.PathOf($"{name}{node}");
+            string variables = VariablesOf(parts[0] + parts[node], node).Replace("/var/lib/kafka/data", folder);
+            starts.Add($"env {variables} kraftsharp server &>{folder}.out & pids[{node}]=$!");
+        }
+
+        string output = await _shell.RunAsync(_shell.OnLoopback($$"""
+            {{string.Join('\n', starts)}}
+            for n in ${!pids[@]}; do ready "$KRAFTSHARP_DATA/{{name}}$n.out" ${pids[n]}; done
+            echo hello | kraftsharp produce check -b 192.0.2.1:9092
+            kraftsharp consume check --group readers --from-beginning --max-messages 1 -b 192.0.2.1:9094
+            """));
+
+        Assert.Equal("hello\n", output);
+    }
+
+    /// <summary>Returns the variables of a service as NAME=VALUE, with one address for each container.</summary>
+    private static string VariablesOf(string yaml, int node)
+    {
+        string variables = string.Join(
+            ' ', Variable().Matches(yaml).Select(match => $"{match.Groups[1].Value}={match.Groups[2].Value}"));
+        return OwnAddress().Replace(variables, $"192.0.2.{node}:$1")
+            .Replace("kafka:", "192.0.2.1:").Replace("kafka-", "192.0.2.");
+    }
+
+    [GeneratedRegex(@"^ +(KAFKA_\w+): (\S+)", RegexOptions.Multiline)]
+    private static partial Regex Variable();
+
+    [GeneratedRegex(@"(?:0\.0\.0\.0|127\.0\.0\.1):\d?(\d{4})")]
+    private static partial Regex OwnAddress();
+}

@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Broker.SharePartitions;
@@ -129,23 +130,13 @@ internal static class ShareLogReader
         ReadOnlySpan<byte> records, IReadOnlyList<AbortedTransaction> transactions)
     {
         List<LogBatch> aborted = [];
-        Queue<AbortedTransaction> coming = new(transactions.OrderBy(transaction => transaction.FirstOffset));
-        HashSet<long> producers = [];
+        AbortedRanges ranges = new(transactions.Select(static one =>
+            new FetchResponse.AbortedTransaction { ProducerId = one.ProducerId, FirstOffset = one.FirstOffset }));
         var enumerator = new RecordBatchEnumerator(records);
         while (enumerator.MoveNext())
         {
             RecordBatchView batch = enumerator.Current;
-            while (coming.TryPeek(out AbortedTransaction next) && next.FirstOffset <= batch.LastOffset)
-            {
-                producers.Add(coming.Dequeue().ProducerId);
-            }
-
-            if (batch.IsControl)
-            {
-                // A producer's first marker after its aborted records is the abort marker.
-                producers.Remove(batch.ProducerId);
-            }
-            else if (batch.IsTransactional && producers.Contains(batch.ProducerId))
+            if (ranges.IsAborted(batch))
             {
                 aborted.Add(new LogBatch(batch.BaseOffset, batch.LastOffset));
             }

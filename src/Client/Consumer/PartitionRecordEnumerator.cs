@@ -93,7 +93,7 @@ public ref struct PartitionRecordEnumerator : IDisposable
             return false;
         }
 
-        if (_aborted?.ShouldSkip(batch) is true || batch.IsControl || batch.NextOffset <= _firstOffset)
+        if (_aborted?.IsAborted(batch) is true || batch.IsControl || batch.NextOffset <= _firstOffset)
         {
             return true;
         }

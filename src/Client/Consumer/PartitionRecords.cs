@@ -1,3 +1,5 @@
+using KRaftSharp.Protocol.Records;
+
 namespace KRaftSharp.Client.Consumer;
 
 /// <summary>The fetched records of one partition, read in place. Valid until the poll result is disposed.</summary>

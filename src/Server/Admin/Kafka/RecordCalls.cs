@@ -123,33 +123,15 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
     private static RecordPage Read(FetchResponse.PartitionData data, long offset, int max)
     {
         List<ReadRecord> records = [];
-        HashSet<long> aborted = [];
-        List<FetchResponse.AbortedTransaction> open = [.. data.AbortedTransactions ?? []];
+        AbortedRanges aborted = new(data.AbortedTransactions ?? []);
         (long next, long bytesLeft) = (offset, MaxPageBytes);
         var batches = new RecordBatchEnumerator((data.Records ?? default).Span);
         while (records.Count < max && bytesLeft > 0 && batches.MoveNext())
         {
             RecordBatchView batch = batches.Current;
-            long last = batch.LastOffset;
-            aborted.UnionWith(from transaction in open
-                              where transaction.FirstOffset <= last
-                              select transaction.ProducerId);
-            open.RemoveAll(transaction => transaction.FirstOffset <= last);
-            if (batch.IsControl)
-            {
-                // A marker ends its producer's open transaction.
-                aborted.Remove(batch.ProducerId);
-                next = batch.NextOffset;
-                continue;
-            }
-
-            if (batch.IsTransactional && aborted.Contains(batch.ProducerId))
-            {
-                next = batch.NextOffset;
-                continue;
-            }
-
-            next = ReadBatch(batch, offset, max, records, next, ref bytesLeft);
+            next = aborted.IsAborted(batch) || batch.IsControl
+                ? batch.NextOffset
+                : ReadBatch(batch, offset, max, records, next, ref bytesLeft);
         }
 
         return new RecordPage(records, next, data.LogStartOffset, data.HighWatermark, data.LastStableOffset);

@@ -113,25 +113,15 @@ internal sealed class FetchScan(
 
     private static Chunk Read(FetchResponse.PartitionData data, long end)
     {
-        Queue<FetchResponse.AbortedTransaction> pending =
-            new((data.AbortedTransactions ?? []).OrderBy(transaction => transaction.FirstOffset));
-        HashSet<long> producers = [], aborted = [];
+        AbortedRanges ranges = new(data.AbortedTransactions ?? []);
+        HashSet<long> aborted = [];
         ReadOnlySpan<byte> records = (data.Records ?? default).Span;
         RecordBatchEnumerator batches = new(records);
         while (batches.MoveNext())
         {
             RecordBatchView batch = batches.Current;
             end = batch.NextOffset;
-            while (pending.TryPeek(out var transaction) && transaction.FirstOffset < end)
-            {
-                producers.Add(pending.Dequeue().ProducerId);
-            }
-
-            if (batch.IsControl)
-            {
-                producers.Remove(batch.ProducerId);
-            }
-            else if (producers.Contains(batch.ProducerId))
+            if (ranges.IsAborted(batch))
             {
                 aborted.Add(batch.BaseOffset);
             }

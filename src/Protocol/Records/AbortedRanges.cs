@@ -1,20 +1,16 @@
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Records;
 
-namespace KRaftSharp.Client.Consumer;
+namespace KRaftSharp.Protocol.Records;
 
-/// <summary>Tracks the aborted transactions while the batches of a fetch are scanned.</summary>
-internal sealed class AbortedRanges
+/// <summary>Finds the batches of aborted transactions in the result of a <c>read_committed</c> read (KIP-98).</summary>
+public sealed class AbortedRanges(IEnumerable<FetchResponse.AbortedTransaction> aborted)
 {
-    private readonly FetchResponse.AbortedTransaction[] _byOffset;
+    private readonly FetchResponse.AbortedTransaction[] _byOffset = [.. aborted.OrderBy(one => one.FirstOffset)];
     private readonly HashSet<long> _open = [];
     private int _next;
 
-    public AbortedRanges(IEnumerable<FetchResponse.AbortedTransaction> aborted) =>
-        _byOffset = [.. aborted.OrderBy(one => one.FirstOffset)];
-
-    /// <summary>True for an aborted batch or a control batch. Pass each batch once, in order.</summary>
-    public bool ShouldSkip(RecordBatchView batch)
+    /// <summary>True for aborted records, and false for every marker. Pass each batch once, in order.</summary>
+    public bool IsAborted(RecordBatchView batch)
     {
         while (_next < _byOffset.Length && _byOffset[_next].FirstOffset <= batch.LastOffset)
         {
@@ -26,6 +22,7 @@ internal sealed class AbortedRanges
             return batch.IsTransactional && _open.Contains(batch.ProducerId);
         }
 
+        // As in Kafka's consumer, no other control batch ends the range.
         using RecordReader records = new(batch);
         if (records.MoveNext() && ControlRecords.TryReadKey(records.Current.Key, out ControlRecordType type)
             && type == ControlRecordType.Abort)
@@ -33,6 +30,6 @@ internal sealed class AbortedRanges
             _open.Remove(batch.ProducerId);
         }
 
-        return true;
+        return false;
     }
 }

@@ -5,14 +5,14 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller;
 
-/// <summary>Decides the requests with a <see cref="HandoverTag"/>.</summary>
+/// <summary>Decides the requests with a <see cref="HandoverData"/>.</summary>
 /// <remarks>Each change is one that fencing or a preferred election could make, so it is safe in any epoch. That
 /// matters, because the sender's metadata may hang on the same disk.</remarks>
 internal sealed class HandoverControl(ControllerState state)
 {
     /// <summary>Returns the error, and the change unless there is none to make.</summary>
     public (ErrorCode Error, VersionedRecord? Change) Decide(
-        int brokerId, TopicImage topic, AlterPartitionRequest.PartitionData data, HandoverTag request)
+        int brokerId, TopicImage topic, AlterPartitionRequest.PartitionData data, HandoverData request)
     {
         PartitionRegistration partition = topic.Partitions[data.PartitionIndex];
         if (data.LeaderEpoch > partition.LeaderEpoch)

@@ -87,7 +87,8 @@ public sealed class GoldenVectorsMessagesTests
 
     [Fact]
     public void Vectors_NameEveryMessageOfKafka() => Assert.Equal(
-        [nameof(LogReportsData), nameof(OfflinePartitionsData)], MessageTypes.Names.Except(Vectors.Value.Keys).Order());
+        [nameof(HandoverData), nameof(LogReportsData), nameof(OfflinePartitionsData), nameof(WriteCheckData)],
+        MessageTypes.Names.Except(Vectors.Value.Keys).Order());
 
     private static void Each(string message, Action<JsonElement> check)
     {

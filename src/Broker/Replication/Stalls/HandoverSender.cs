@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
-using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
@@ -41,7 +40,7 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
         PartitionIndex = handover.Partition.TopicPartition.Partition,
         LeaderEpoch = handover.View.LeaderEpoch,
         PartitionEpoch = handover.View.PartitionEpoch,
-        UnknownTags = handover.Tag.ToFields(),
+        UnknownTags = TaggedMessages.ToFields(handover.Data),
     };
 
     private void OnResult(
@@ -72,5 +71,5 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
 
     /// <summary>The request for one replica.</summary>
     /// <param name="View">Its role when the request was made.</param>
-    internal sealed record Handover(Partition Partition, ReplicaView View, HandoverTag Tag);
+    internal sealed record Handover(Partition Partition, ReplicaView View, HandoverData Data);
 }

@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Quorum.Controller;
 using static KRaftSharp.Broker.Replication.Stalls.HandoverSender;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
@@ -48,7 +47,8 @@ internal sealed class Reclaims(StallServices services, HandoverSender sender)
 
         List<Handover> ready =
         [
-            .. _handedOver.Select(static one => new Handover(one.Partition, one.Partition.View, HandoverTag.Reclaim))
+            .. _handedOver
+                .Select(static one => new Handover(one.Partition, one.Partition.View, new() { IsReclaim = true }))
                 .Where(one => one.View.Isr.Contains(services.BrokerId)).Take(MaxPartitions),
         ];
         if (ready.Count > 0)

@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
-using KRaftSharp.Quorum.Controller;
 using static KRaftSharp.Broker.Replication.Stalls.HandoverSender;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
@@ -45,7 +44,7 @@ internal sealed class Withdrawals(
         List<Handover> handovers =
         [
             .. due.Where(stall => stall.Ticks >= _timeoutTicks).Select(stall => HandoverOf(stall.Partition))
-                .Where(static handover => handover.Tag.Writable.Count > 0)
+                .Where(static handover => handover.Data.Writable.Count > 0)
                 .OrderByDescending(static handover => handover.View.IsLeader).Take(MaxPartitions),
         ];
         if (handovers.Count > 0 && sender.IsReady)
@@ -79,12 +78,12 @@ internal sealed class Withdrawals(
     private Handover HandoverOf(Partition partition)
     {
         ReplicaView view = partition.View;
-        int[] writable =
+        List<int> writable =
         [
             .. view.Replicas.Where(replica => _answers.TryGetValue(replica, out var answer)
                 && table.Tick - answer.Tick <= ResponseTicks && answer.Writable.Contains(KeyOf(partition))),
         ];
-        return new Handover(partition, view, new HandoverTag(IsReclaim: false, writable));
+        return new Handover(partition, view, new HandoverData { Writable = writable });
     }
 
     private void OnDecided(Handover handover, AlterPartitionResponse.PartitionData? result)

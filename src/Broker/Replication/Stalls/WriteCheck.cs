@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
@@ -13,43 +13,18 @@ namespace KRaftSharp.Broker.Replication.Stalls;
 /// <param name="Replicas">The replicas in question; in an answer, those that can be written.</param>
 internal sealed record WriteCheck(LeaderAndEpoch Controller, IReadOnlyList<(Uuid TopicId, int Index)> Replicas)
 {
-    /// <summary>Far above Kafka's tags, which count from 0.</summary>
-    private const int Tag = 10_000;
-    private const int HeaderBytes = 2 * sizeof(int);
-    private const int ReplicaBytes = Uuid.Size + sizeof(int);
-
     /// <summary>Returns null if the fields hold no valid check.</summary>
-    public static WriteCheck? Read(TaggedFields? fields)
+    public static WriteCheck? Read(TaggedFields? fields) => TaggedMessages.Read<WriteCheckData>(fields) is { } data
+        ? new WriteCheck(
+            new LeaderAndEpoch(data.ControllerId < 0 ? null : data.ControllerId, data.ControllerEpoch),
+            data.Replicas.ConvertAll(static one => (one.TopicId, one.PartitionIndex)))
+        : null;
+
+    public TaggedFields ToFields() => TaggedMessages.ToFields(new WriteCheckData
     {
-        ReadOnlySpan<byte> bytes = TaggedFields.DataOf(fields, Tag);
-        if (bytes.Length < HeaderBytes || (bytes.Length - HeaderBytes) % ReplicaBytes != 0)
-        {
-            return null;
-        }
-
-        List<(Uuid, int)> replicas = [];
-        for (ReadOnlySpan<byte> rest = bytes[HeaderBytes..]; !rest.IsEmpty; rest = rest[ReplicaBytes..])
-        {
-            replicas.Add((Uuid.ReadFrom(rest), BinaryPrimitives.ReadInt32BigEndian(rest[Uuid.Size..])));
-        }
-
-        int leader = BinaryPrimitives.ReadInt32BigEndian(bytes);
-        int epoch = BinaryPrimitives.ReadInt32BigEndian(bytes[sizeof(int)..]);
-        return new WriteCheck(new LeaderAndEpoch(leader < 0 ? null : leader, epoch), replicas);
-    }
-
-    public TaggedFields ToFields()
-    {
-        byte[] bytes = new byte[HeaderBytes + (Replicas.Count * ReplicaBytes)];
-        BinaryPrimitives.WriteInt32BigEndian(bytes, Controller.LeaderId ?? -1);
-        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(sizeof(int)), Controller.Epoch);
-        for (int i = 0; i < Replicas.Count; i++)
-        {
-            Span<byte> replica = bytes.AsSpan(HeaderBytes + (i * ReplicaBytes));
-            Replicas[i].TopicId.WriteTo(replica);
-            BinaryPrimitives.WriteInt32BigEndian(replica[Uuid.Size..], Replicas[i].Index);
-        }
-
-        return new TaggedFields { { Tag, bytes } };
-    }
+        ControllerId = Controller.LeaderId ?? -1,
+        ControllerEpoch = Controller.Epoch,
+        Replicas = [.. Replicas.Select(
+            static one => new WriteCheckData.Replica { TopicId = one.TopicId, PartitionIndex = one.Index })],
+    });
 }

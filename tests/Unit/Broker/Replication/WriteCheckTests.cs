@@ -5,20 +5,26 @@ namespace KRaftSharp.Tests.Unit.Broker.Replication;
 
 public sealed class WriteCheckTests
 {
-    [Fact]
-    public void Read_RandomBytes_GivesNothingOrTheSameBytes()
+    [Theory]
+    [InlineData(null)]
+    [InlineData(0)]
+    public void Read_OwnFields_GivesTheCheck(int? controller)
     {
-        Random random = new(1);
-        var tag = new WriteCheck(default, []).ToFields()[0].Tag;
-        for (int length = 1; length < 200; length++)
+        WriteCheck sent = new(new(controller, 5), [(new Uuid(1, 2), 3), (new Uuid(4, 5), 0)]);
+
+        WriteCheck read = WriteCheck.Read(sent.ToFields())!;
+
+        Assert.Equal(sent.Controller, read.Controller);
+        Assert.Equal(sent.Replicas, read.Replicas);
+    }
+
+    [Fact]
+    public void Read_TruncatedField_GivesNothing()
+    {
+        TaggedField whole = new WriteCheck(default, [(new Uuid(1, 2), 3)]).ToFields()[0];
+        for (int length = 0; length < whole.Data.Length; length++)
         {
-            byte[] bytes = new byte[length];
-            random.NextBytes(bytes);
-            bytes[0] &= 0x7F; // every negative id means no controller
-
-            WriteCheck? check = WriteCheck.Read(new TaggedFields { { tag, bytes } });
-
-            Assert.Equal(length % 20 == 8 ? bytes : null, check?.ToFields()[0].Data.ToArray());
+            Assert.Null(WriteCheck.Read(new TaggedFields { { whole.Tag, whole.Data[..length] } }));
         }
     }
 }

@@ -53,7 +53,7 @@ public sealed class HandoverTests
 
         Assert.Equal(
             ErrorCode.IneligibleReplica,
-            Send(topic.Id, partition.Replicas[1], 0, new HandoverTag(false, [partition.Leader])).ErrorCode);
+            Send(topic.Id, partition.Replicas[1], 0, new() { Writable = [partition.Leader] }).ErrorCode);
     }
 
     [Fact]
@@ -70,38 +70,23 @@ public sealed class HandoverTests
     public void Reclaim_OfAFormerLeader_NeedsTheIsrAndTheCurrentEpoch()
     {
         Leave(0, writable: 2);
-        Assert.Equal(ErrorCode.IneligibleReplica, Send(_topicId, 0, 1, HandoverTag.Reclaim).ErrorCode);
+        Assert.Equal(ErrorCode.IneligibleReplica, Send(_topicId, 0, 1, new() { IsReclaim = true }).ErrorCode);
 
         _bench.AlterIsr("t", 2, 1, 2, 0);
-        Assert.Equal(ErrorCode.FencedLeaderEpoch, Send(_topicId, 0, 0, HandoverTag.Reclaim).ErrorCode);
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, Send(_topicId, 0, 0, new() { IsReclaim = true }).ErrorCode);
         Assert.Equal(2, Partition.Leader);
 
-        Assert.Equal(ErrorCode.None, Send(_topicId, 0, 1, HandoverTag.Reclaim).ErrorCode);
+        Assert.Equal(ErrorCode.None, Send(_topicId, 0, 1, new() { IsReclaim = true }).ErrorCode);
         Assert.Equal((0, 2, 3), (Partition.Leader, Partition.LeaderEpoch, Partition.Isr.Length));
     }
 
-    [Fact]
-    public void Read_RandomBytes_GivesNothingOrTheSameBytes()
-    {
-        Random random = new(1);
-        for (int length = 1; length < 200; length++)
-        {
-            byte[] bytes = new byte[length];
-            random.NextBytes(bytes);
-            bytes[0] %= 3;
-
-            HandoverTag? tag = HandoverTag.Read(new TaggedFields { { HandoverTag.Reclaim.ToFields()[0].Tag, bytes } });
-
-            Assert.Equal(bytes[0] < 2 && length % 4 == 1 ? bytes : null, tag?.ToFields()[0].Data.ToArray());
-        }
-    }
-
     private AlterPartitionResponse.PartitionData Leave(int broker, int writable) =>
-        Send(_topicId, broker, 0, new HandoverTag(IsReclaim: false, [writable]));
+        Send(_topicId, broker, 0, new() { Writable = [writable] });
 
-    private AlterPartitionResponse.PartitionData Send(Uuid topicId, int broker, int leaderEpoch, HandoverTag tag)
+    private AlterPartitionResponse.PartitionData Send(Uuid topicId, int broker, int leaderEpoch, HandoverData tag)
     {
-        AlterPartitionRequest.PartitionData data = new() { LeaderEpoch = leaderEpoch, UnknownTags = tag.ToFields() };
+        AlterPartitionRequest.PartitionData data =
+            new() { LeaderEpoch = leaderEpoch, UnknownTags = TaggedMessages.ToFields(tag) };
         AlterPartitionRequest request = new()
         {
             BrokerId = broker,

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
@@ -123,8 +124,8 @@ internal sealed class DeadLetters(
         long next = firstOffset;
         while (next <= lastOffset && size < maxBytes)
         {
-            using LogReadResult read = partition.Log.Read(
-                next, ReadBytes, partition.HighWatermark, minOneBatch: true);
+            using LogReadResult read = PartitionReader.ForConsumer(partition, isReadCommitted: false)
+                .Read(next, ReadBytes, minOneBatch: true);
             long before = next;
             var batches = new RecordBatchEnumerator(read.Records.Span);
             while (read.Error == ErrorCode.None && batches.MoveNext() && next <= lastOffset)

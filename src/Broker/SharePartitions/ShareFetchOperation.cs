@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
@@ -174,13 +175,13 @@ internal sealed class ShareFetchOperation : IWaiter
         for (int i = 0; i < open.Count; i++)
         {
             long offset = open[i].State.NextOffset;
-            if (offset < open[i].Partition.Log.LogStartOffset)
+            PartitionReader reader = PartitionReader.ForConsumer(open[i].Partition, options.IsReadCommitted);
+            if (offset < reader.StartOffset)
             {
                 return true;
             }
 
-            total += ShareLogReader.Measure(
-                open[i].Partition.Log, offset, Budget(i, open.Count), options.IsReadCommitted);
+            total += reader.Measure(offset, Budget(i, open.Count));
             if (total >= _fetch.MinBytes && total > 0)
             {
                 return true;

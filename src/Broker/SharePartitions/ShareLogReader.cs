@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.SharePartitions.Core;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
@@ -12,34 +13,24 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// <summary>Reads a partition's log for a share group.</summary>
 internal static class ShareLogReader
 {
-    /// <summary>Returns the exclusive upper bound of the deliverable offsets.</summary>
-    public static long EndOffset(PartitionLog log, bool isReadCommitted) =>
-        isReadCommitted ? log.LastStableOffset : log.HighWatermark;
-
     /// <summary>Returns the start offset for a group that has never read the partition. Returns null while a new
     /// leader's high watermark may be stale.</summary>
     /// <exception cref="Log.Storage.StorageException">The disk failed.</exception>
     public static long? BeginOffset(Partition partition, ShareGroupOptions options, long wallClockMs)
     {
-        PartitionLog log = partition.Log;
+        PartitionReader reader = PartitionReader.ForConsumer(partition, isReadCommitted: false);
         if (options.ResetsToEarliest)
         {
-            return log.LogStartOffset;
+            return reader.StartOffset;
         }
 
-        long end = EndOffset(log, isReadCommitted: false);
-        return options.ResetDuration is { } before
-            && log.FindOffsetByTimestamp(wallClockMs - (long)before.TotalMilliseconds) is { } found
-            && found.Offset < end
-            ? found.Offset
-            : partition.View.IsBehind(end) ? null : end;
-    }
+        if (options.ResetDuration is { } before
+            && reader.FindOffset(wallClockMs - (long)before.TotalMilliseconds) is { } found)
+        {
+            return found.Offset;
+        }
 
-    /// <summary>Returns the size of a read in bytes, without reading the records.</summary>
-    public static int Measure(PartitionLog log, long offset, int maxBytes, bool isReadCommitted)
-    {
-        using LogSlice slice = log.Locate(offset, maxBytes, EndOffset(log, isReadCommitted), minOneBatch: true);
-        return slice.Length;
+        return partition.View.IsBehind(reader.EndOffset) ? null : reader.EndOffset;
     }
 
     /// <summary>Reads the log once and acquires records for a member. The result owns the read buffer.</summary>
@@ -49,16 +40,15 @@ internal static class ShareLogReader
         int maxRecords)
     {
         TopicIdPartition name = new(from.Key.TopicId, from.Key.Partition);
-        PartitionLog log = from.Partition.Log;
+        PartitionReader reader = PartitionReader.ForConsumer(from.Partition, options.IsReadCommitted);
         long offset = from.State.NextOffset;
-        long end = EndOffset(log, options.IsReadCommitted);
-        LogReadResult read = log.Read(offset, maxBytes, end, minOneBatch);
+        LogReadResult read = reader.Read(offset, maxBytes, minOneBatch);
         if (read.Error != ErrorCode.None || !from.IsLeader)
         {
             read.Dispose();
-            if (read.Error == ErrorCode.OffsetOutOfRange && offset < log.LogStartOffset)
+            if (read.Error == ErrorCode.OffsetOutOfRange && offset < reader.StartOffset)
             {
-                from.State.Records.MoveStart(log.LogStartOffset);
+                from.State.Records.MoveStart(reader.StartOffset);
                 return SharePartResult.Empty(name);
             }
 
@@ -73,7 +63,7 @@ internal static class ShareLogReader
         if (options.IsReadCommitted && acquired.Count > 0)
         {
             acquired = from.State.WithoutAborted(
-                acquired, AbortedOf(read.Records.Span, log.AbortedTransactions(offset, read)));
+                acquired, AbortedOf(read.Records.Span, reader.AbortedIn(offset, read)));
         }
 
         if (acquired.Count == 0)

@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
-using KRaftSharp.Log;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
@@ -98,35 +97,31 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
         RequestContext context, ListOffsetsRequest list, Partition partition, ReplicaView view,
         ListOffsetsRequest.ListOffsetsPartition requested)
     {
-        PartitionLog log = partition.Log;
         bool isConsumer = list.ReplicaId == Consumer;
 
         // Check this before reading the end offset, which can advance concurrently.
-        bool isBehind = isConsumer && view.IsBehind(log.HighWatermark);
-        long end = log.LogEndOffset;
-        if (isConsumer)
-        {
-            end = list.IsolationLevel == ReadCommitted ? log.LastStableOffset : log.HighWatermark;
-        }
-
+        bool isBehind = isConsumer && view.IsBehind(partition.HighWatermark);
+        PartitionReader reader = isConsumer
+            ? PartitionReader.ForConsumer(partition, list.IsolationLevel == ReadCommitted)
+            : PartitionReader.ForReplica(partition);
         ErrorCode behind = context.Version >= FirstVersionWithNotAvailable
             ? ErrorCode.OffsetNotAvailable
             : ErrorCode.LeaderNotAvailable;
         switch (requested.Timestamp)
         {
             case Latest:
-                return isBehind ? Failed(requested, behind) : Found(requested, -1, end, view.LeaderEpoch);
+                return isBehind ? Failed(requested, behind) : Found(requested, -1, reader.EndOffset, view.LeaderEpoch);
             case Earliest or EarliestLocal:
-                long start = log.LogStartOffset;
-                return Found(requested, -1, start, log.Epochs.EpochOf(start));
+                long start = reader.StartOffset;
+                return Found(requested, -1, start, reader.EpochOf(start));
             case LatestTiered or EarliestPendingUpload:
                 return Found(requested, -1, -1, -1);
         }
 
         TimestampedOffset? found = requested.Timestamp == MaxTimestamp
-            ? log.FindMaxTimestamp()
-            : log.FindOffsetByTimestamp(requested.Timestamp);
-        if (found is { } at && at.Offset < end)
+            ? reader.FindMaxTimestamp()
+            : reader.FindOffset(requested.Timestamp);
+        if (found is { } at)
         {
             return Found(requested, at.TimestampMs, at.Offset, at.LeaderEpoch);
         }

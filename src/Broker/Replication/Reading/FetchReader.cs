@@ -89,13 +89,14 @@ internal sealed class FetchReader(
                 continue;
             }
 
-            if (PartitionReader.Check(entry, fetch, view, out var diverging) != ErrorCode.None || diverging is not null
+            if (EntryReader.Check(entry, fetch, view, out var diverging) != ErrorCode.None || diverging is not null
                 || fetch.Selector?.Select(view, entry.FetchOffset) is not null || NeedsHighWatermark(entry))
             {
                 return true;
             }
 
-            bytes += PartitionReader.Measure(entry, fetch, Math.Min(entry.MaxBytes, fetch.MaxBytes));
+            bytes += EntryReader.ReaderOf(entry, fetch)
+                .Measure(entry.FetchOffset, Math.Min(entry.MaxBytes, fetch.MaxBytes));
             if (bytes >= minBytes)
             {
                 return true;
@@ -123,7 +124,7 @@ internal sealed class FetchReader(
             bool isThrottled = HasThrottle(partition) && !view.Isr.Contains(fetch.ReplicaId)
                 && services.Throttle.IsExceeded(services.NowMs);
             int maxBytes = isThrottled ? 0 : (int)Math.Max(0, fetch.MaxBytes - bytes);
-            results[i] = PartitionReader.Read(entry, fetch, maxBytes, minOneBatch: bytes == 0 && !isThrottled);
+            results[i] = EntryReader.Read(entry, fetch, maxBytes, minOneBatch: bytes == 0 && !isThrottled);
             isUrgent |= results[i].IsUrgent || NeedsHighWatermark(entry);
             bytes += results[i].Records.Length;
             if (IsFollowerSession && !results[i].IsNewFor(entry))

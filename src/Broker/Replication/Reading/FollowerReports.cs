@@ -42,7 +42,7 @@ internal static class FollowerReports
             }
 
             entry.LastReport = (view, nowMs);
-            if (PartitionReader.Check(entry, fetch, view, out var diverging) == ErrorCode.None && diverging is null)
+            if (EntryReader.Check(entry, fetch, view, out var diverging) == ErrorCode.None && diverging is null)
             {
                 var progress = new FollowerFetch(
                     fetch.ReplicaId, fetch.ReplicaEpoch, entry.FetchOffset, entry.LogStartOffset, nowMs);

@@ -1,24 +1,32 @@
 using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Producers;
+using KRaftSharp.Log.Segments;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Reading;
 
-/// <summary>Reads one partition for one fetch, on any thread, without its strand.</summary>
-internal static class PartitionReader
+/// <summary>The records of a partition that one reader may see, wherever they are stored. Any thread.</summary>
+/// <remarks>If the disk fails, a lookup throws <see cref="Log.Storage.StorageException"/>.</remarks>
+internal readonly struct PartitionReader
 {
-    /// <summary>The minimum size for sendfile. Below it, the system calls cost more than the copy.</summary>
-    /// <remarks>For consumers only, because committed records are never truncated. Records for a follower could be
-    /// truncated by a new leader between the read and the send. It would save 9 % at 1 MB batches.</remarks>
-    private const int DeferredBytes = 256 * 1024;
+    public const int NoEpoch = -1;
 
-    // A response that is already large uses sendfile for smaller reads too, or it would exhaust the buffer pool.
-    private const int LargeResponseBytes = 512 * 1024;
-    private const int DeferredBytesInLargeResponse = 64 * 1024;
+    private readonly PartitionLog _log;
 
-    private const int NoEpoch = -1;
+    private PartitionReader(PartitionLog log, long endOffset) => (_log, EndOffset) = (log, endOffset);
+
+    public long StartOffset => _log.LogStartOffset;
+
+    /// <summary>The offset after the last visible record, at the time when this reader was made.</summary>
+    public long EndOffset { get; }
+
+    public static PartitionReader ForConsumer(Partition partition, bool isReadCommitted) =>
+        new(partition.Log, isReadCommitted ? partition.Log.LastStableOffset : partition.Log.HighWatermark);
+
+    /// <summary>Returns a reader that also sees the records above the high watermark.</summary>
+    public static PartitionReader ForReplica(Partition partition) => new(partition.Log, partition.Log.LogEndOffset);
 
     /// <summary>Checks the request's <paramref name="currentLeaderEpoch"/> and the role of this replica.</summary>
     public static ErrorCode CheckEpoch(ReplicaView view, int currentLeaderEpoch, bool requiresLeader)
@@ -36,146 +44,34 @@ internal static class PartitionReader
         return requiresLeader && !view.IsLeader ? ErrorCode.NotLeaderOrFollower : ErrorCode.None;
     }
 
-    /// <summary>Checks everything but the records: epoch, role, range, divergence.</summary>
-    public static ErrorCode Check(
-        FetchEntry entry, in FetchParameters fetch, ReplicaView view, out LogPoint? diverging)
+    /// <summary>Reads as <see cref="PartitionLog.Read"/> does, up to <see cref="EndOffset"/>.</summary>
+    public LogReadResult Read(long startOffset, int maxBytes, bool minOneBatch, int deferFromBytes = int.MaxValue) =>
+        _log.Read(startOffset, maxBytes, EndOffset, minOneBatch, deferFromBytes);
+
+    /// <summary>Returns the size of a read of at least one batch, without reading the records.</summary>
+    public int Measure(long offset, int maxBytes)
     {
-        diverging = null;
-        ErrorCode error = CheckEpoch(view, Math.Max(NoEpoch, entry.CurrentLeaderEpoch), !fetch.MayReadFollower);
-        if (error != ErrorCode.None)
-        {
-            return error;
-        }
-
-        PartitionLog log = entry.Partition!.Log;
-        if (log.IsOffline)
-        {
-            return ErrorCode.KafkaStorageError;
-        }
-
-        if (fetch.IsFollower && (!view.HasReplica(fetch.ReplicaId) || fetch.ReplicaId == view.LeaderId))
-        {
-            return ErrorCode.NotLeaderOrFollower;
-        }
-
-        if (entry.LastFetchedEpoch >= 0)
-        {
-            LogPoint end = log.EndOffsetForEpoch(entry.LastFetchedEpoch);
-            if (end.EndOffset < 0 || end.Epoch < 0 || entry.FetchOffset < log.LogStartOffset)
-            {
-                return ErrorCode.OffsetOutOfRange;
-            }
-
-            if (end.Epoch < entry.LastFetchedEpoch || end.EndOffset < entry.FetchOffset)
-            {
-                diverging = end;
-                return ErrorCode.None;
-            }
-        }
-
-        // A follower may lag behind the consumer, so only the leader can report an offset as out of range. A consumer
-        // that the leader sent here waits instead, and returns to the leader when it is out of range.
-        if (!view.IsLeader && entry.FetchOffset > log.HighWatermark && fetch.Selector is null)
-        {
-            return ErrorCode.OffsetNotAvailable;
-        }
-
-        if (entry.FetchOffset < log.LogStartOffset || entry.FetchOffset > log.LogEndOffset)
-        {
-            return ErrorCode.OffsetOutOfRange;
-        }
-
-        // A negative limit is an error only if there are records to read.
-        return (entry.MaxBytes < 0 || fetch.MaxBytes < 0) && entry.FetchOffset < UpperBound(log, fetch)
-            ? ErrorCode.UnknownServerError
-            : ErrorCode.None;
-    }
-
-    public static long UpperBound(PartitionLog log, in FetchParameters fetch)
-    {
-        if (fetch.IsFollower)
-        {
-            return log.LogEndOffset;
-        }
-
-        return fetch.IsReadCommitted ? log.LastStableOffset : log.HighWatermark;
-    }
-
-    /// <summary>Returns the size of a read without reading the records.</summary>
-    public static int Measure(FetchEntry entry, in FetchParameters fetch, int maxBytes)
-    {
-        PartitionLog log = entry.Partition!.Log;
-        long upper = UpperBound(log, fetch);
-        if (entry.FetchOffset >= upper)
-        {
-            return 0;
-        }
-
-        using LogSlice slice = log.Locate(entry.FetchOffset, maxBytes, upper, minOneBatch: true);
+        using LogSlice slice = _log.Locate(offset, maxBytes, EndOffset, minOneBatch: true);
         return slice.Length;
     }
 
-    /// <param name="maxBytes">The remainder of the request's size limit.</param>
-    /// <param name="minOneBatch">True to return the first batch even if it exceeds the limits.</param>
-    public static FetchResult Read(FetchEntry entry, in FetchParameters fetch, int maxBytes, bool minOneBatch)
-    {
-        Partition partition = entry.Partition!;
-        ReplicaView view = partition.View;
-        ErrorCode error = Check(entry, fetch, view, out LogPoint? diverging);
-        if (error != ErrorCode.None)
-        {
-            return FetchResult.Failed(error);
-        }
+    /// <summary>Returns the aborted transactions that may overlap a read from an offset.</summary>
+    public IReadOnlyList<AbortedTransaction> AbortedIn(long offset, in LogReadResult read) =>
+        _log.AbortedTransactions(offset, read);
 
-        PartitionLog log = partition.Log;
-        // These offsets advance concurrently. Reading the lowest first keeps the reported values in order.
-        long upper = UpperBound(log, fetch);
-        long stable = log.LastStableOffset;
-        long highWatermark = log.HighWatermark;
-        var result = new FetchResult
-        {
-            HighWatermark = highWatermark,
-            LastStableOffset = stable,
-            LogStartOffset = log.LogStartOffset,
-            Diverging = diverging,
-            PreferredReplica = diverging is null ? fetch.Selector?.Select(view, entry.FetchOffset) : null,
-        };
-        int limit = Math.Min(entry.MaxBytes, maxBytes);
-        if (fetch.IsReadCommitted && !result.IsUrgent)
-        {
-            result.Aborted = [];
-        }
+    /// <summary>Returns the leader epoch in which an offset was written, or -1.</summary>
+    public int EpochOf(long offset) => _log.Epochs.EpochOf(offset);
 
-        if (!result.IsUrgent && entry.FetchOffset < upper && (limit > 0 || minOneBatch || fetch.IsReadCommitted))
-        {
-            int deferred = fetch.MaxBytes - maxBytes < LargeResponseBytes
-                ? DeferredBytes
-                : DeferredBytesInLargeResponse;
-            LogReadResult read = log.Read(
-                entry.FetchOffset, limit, upper, minOneBatch, fetch.IsFollower ? int.MaxValue : deferred);
-            if (read.Error != ErrorCode.None)
-            {
-                read.Dispose();
-                return FetchResult.Failed(read.Error);
-            }
+    /// <summary>Finds the first record that is not older than a time. Null if there is none or it is not visible.
+    /// </summary>
+    public TimestampedOffset? FindOffset(long timestampMs) => IfVisible(_log.FindOffsetByTimestamp(timestampMs));
 
-            result.Records = read.Records;
-            result.Lease = read.Lease;
-            if (fetch.IsReadCommitted && (read.Records.Length > 0 || read.IsTooLarge))
-            {
-                // As in Kafka, the list is null for an oversized batch, but present when the response was already full.
-                result.Aborted = read.IsTooLarge && limit > 0 ? null : log.AbortedTransactions(entry.FetchOffset, read);
-            }
-        }
+    public TimestampedOffset? FindMaxTimestamp() => IfVisible(_log.FindMaxTimestamp());
 
-        // After a role or epoch change the log may have been truncated, so the records cannot be trusted.
-        ReplicaView after = partition.View;
-        if (after.Role != view.Role || after.LeaderEpoch != view.LeaderEpoch)
-        {
-            result.Lease?.Dispose();
-            return FetchResult.Failed(ErrorCode.NotLeaderOrFollower);
-        }
+    /// <summary>Starts a long read that bypasses the page cache.</summary>
+    public LogScan Scan(long from, long to, bool isBackward) => new(_log, from, Math.Min(to, EndOffset), isBackward);
 
-        return result;
-    }
+    public long EstimateBytes(long from, long to) => LogScan.EstimateBytes(_log, from, to);
+
+    private TimestampedOffset? IfVisible(TimestampedOffset? found) => found?.Offset < EndOffset ? found : null;
 }

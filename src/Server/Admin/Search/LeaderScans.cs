@@ -84,7 +84,7 @@ internal sealed class LeaderScans(AdminServices services)
             if (services.Node.Replicas?.Get(query.Topic.Id, range.Partition) is Partition partition
                 && partition.View is { IsLeader: true } view && !view.IsBehind(partition.HighWatermark))
             {
-                var result = await LocalScan.RunAsync(partition.Log, query.Scan, range, _pool, hasTime, cancellation);
+                var result = await LocalScan.RunAsync(partition, query.Scan, range, _pool, hasTime, cancellation);
                 if (partition.View.LeaderEpoch == view.LeaderEpoch)
                 {
                     return result;

@@ -1,3 +1,5 @@
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Log;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
@@ -13,29 +15,29 @@ internal static class LocalScan
     /// <param name="hasTime">Returns false when the round must end.</param>
     /// <exception cref="IOException">The log cannot be read.</exception>
     public static async Task<ScanResult> RunAsync(
-        PartitionLog log, ScanOptions options, ScanRange range, ScanPool pool, Func<bool> hasTime,
+        Partition partition, ScanOptions options, ScanRange range, ScanPool pool, Func<bool> hasTime,
         CancellationToken cancellation)
     {
-        long end = options.IsCommitted ? log.LastStableOffset : log.HighWatermark;
+        PartitionReader records = PartitionReader.ForConsumer(partition, options.IsCommitted);
         PartitionScan scan = new(
-            options, range, OffsetAt(options.StartMs) ?? log.LogStartOffset,
-            Math.Min(OffsetAt(options.EndMs) ?? end, end));
+            options, range, OffsetAt(options.StartMs) ?? records.StartOffset,
+            OffsetAt(options.EndMs) ?? records.EndOffset);
         ScanResult result = scan.Result;
         if (scan.IsDone)
         {
             return result;
         }
 
-        using LogScan reader = new(log, result.From, result.To, options.IsBackward);
+        using LogScan reader = records.Scan(result.From, result.To, options.IsBackward);
         Func<long, long, bool> isAborted = reader.IsAborted;
         long total = result.To - result.From;
         int chunkBytes = FirstChunkBytes;
         await pool.RunAsync(Step, cancellation);
-        result.RemainingBytes = LogScan.EstimateBytes(log, result.From, result.To);
+        result.RemainingBytes = records.EstimateBytes(result.From, result.To);
         return result;
 
         long? OffsetAt(long? timeMs) =>
-            range.IsFirst && timeMs is { } ms ? log.FindOffsetByTimestamp(ms)?.Offset ?? end : null;
+            range.IsFirst && timeMs is { } ms ? records.FindOffset(ms)?.Offset ?? records.EndOffset : null;
 
         bool Continues() => !scan.IsDone && (hasTime() || result.To - result.From == total);
 

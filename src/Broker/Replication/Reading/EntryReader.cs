@@ -1,0 +1,146 @@
+using KRaftSharp.Broker.Replication.Core;
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Sessions;
+using KRaftSharp.Log;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Broker.Replication.Reading;
+
+/// <summary>Reads one partition for one fetch, on any thread, without its strand.</summary>
+internal static class EntryReader
+{
+    /// <summary>The minimum size for sendfile. Below it, the system calls cost more than the copy.</summary>
+    /// <remarks>For consumers only, because committed records are never truncated. Records for a follower could be
+    /// truncated by a new leader between the read and the send. It would save 9 % at 1 MB batches.</remarks>
+    private const int DeferredBytes = 256 * 1024;
+
+    // A response that is already large uses sendfile for smaller reads too, or it would exhaust the buffer pool.
+    private const int LargeResponseBytes = 512 * 1024;
+    private const int DeferredBytesInLargeResponse = 64 * 1024;
+
+    /// <summary>Checks everything but the records: epoch, role, range, divergence.</summary>
+    public static ErrorCode Check(
+        FetchEntry entry, in FetchParameters fetch, ReplicaView view, out LogPoint? diverging)
+    {
+        diverging = null;
+        int epoch = Math.Max(PartitionReader.NoEpoch, entry.CurrentLeaderEpoch);
+        ErrorCode error = PartitionReader.CheckEpoch(view, epoch, !fetch.MayReadFollower);
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
+        PartitionLog log = entry.Partition!.Log;
+        if (log.IsOffline)
+        {
+            return ErrorCode.KafkaStorageError;
+        }
+
+        if (fetch.IsFollower && (!view.HasReplica(fetch.ReplicaId) || fetch.ReplicaId == view.LeaderId))
+        {
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
+        long start = ReaderOf(entry, fetch).StartOffset;
+        if (entry.LastFetchedEpoch >= 0)
+        {
+            LogPoint end = log.EndOffsetForEpoch(entry.LastFetchedEpoch);
+            if (end.EndOffset < 0 || end.Epoch < 0 || entry.FetchOffset < start)
+            {
+                return ErrorCode.OffsetOutOfRange;
+            }
+
+            if (end.Epoch < entry.LastFetchedEpoch || end.EndOffset < entry.FetchOffset)
+            {
+                diverging = end;
+                return ErrorCode.None;
+            }
+        }
+
+        // A follower may lag behind the consumer, so only the leader can report an offset as out of range. A consumer
+        // that the leader sent here waits instead, and returns to the leader when it is out of range.
+        if (!view.IsLeader && entry.FetchOffset > log.HighWatermark && fetch.Selector is null)
+        {
+            return ErrorCode.OffsetNotAvailable;
+        }
+
+        if (entry.FetchOffset < start || entry.FetchOffset > log.LogEndOffset)
+        {
+            return ErrorCode.OffsetOutOfRange;
+        }
+
+        // A negative limit is an error only if there are records to read.
+        return (entry.MaxBytes < 0 || fetch.MaxBytes < 0) && entry.FetchOffset < ReaderOf(entry, fetch).EndOffset
+            ? ErrorCode.UnknownServerError
+            : ErrorCode.None;
+    }
+
+    public static PartitionReader ReaderOf(FetchEntry entry, in FetchParameters fetch) => fetch.IsFollower
+        ? PartitionReader.ForReplica(entry.Partition!)
+        : PartitionReader.ForConsumer(entry.Partition!, fetch.IsReadCommitted);
+
+    /// <param name="maxBytes">The remainder of the request's size limit.</param>
+    /// <param name="minOneBatch">True to return the first batch even if it exceeds the limits.</param>
+    public static FetchResult Read(FetchEntry entry, in FetchParameters fetch, int maxBytes, bool minOneBatch)
+    {
+        Partition partition = entry.Partition!;
+        ReplicaView view = partition.View;
+        ErrorCode error = Check(entry, fetch, view, out LogPoint? diverging);
+        if (error != ErrorCode.None)
+        {
+            return FetchResult.Failed(error);
+        }
+
+        PartitionLog log = partition.Log;
+        // These offsets advance concurrently. Reading the lowest first keeps the reported values in order.
+        PartitionReader reader = ReaderOf(entry, fetch);
+        long stable = log.LastStableOffset;
+        long highWatermark = log.HighWatermark;
+        var result = new FetchResult
+        {
+            HighWatermark = highWatermark,
+            LastStableOffset = stable,
+            LogStartOffset = reader.StartOffset,
+            Diverging = diverging,
+            PreferredReplica = diverging is null ? fetch.Selector?.Select(view, entry.FetchOffset) : null,
+        };
+        int limit = Math.Min(entry.MaxBytes, maxBytes);
+        if (fetch.IsReadCommitted && !result.IsUrgent)
+        {
+            result.Aborted = [];
+        }
+
+        if (!result.IsUrgent && entry.FetchOffset < reader.EndOffset
+            && (limit > 0 || minOneBatch || fetch.IsReadCommitted))
+        {
+            int deferred = fetch.MaxBytes - maxBytes < LargeResponseBytes
+                ? DeferredBytes
+                : DeferredBytesInLargeResponse;
+            LogReadResult read = reader.Read(
+                entry.FetchOffset, limit, minOneBatch, fetch.IsFollower ? int.MaxValue : deferred);
+            if (read.Error != ErrorCode.None)
+            {
+                read.Dispose();
+                return FetchResult.Failed(read.Error);
+            }
+
+            result.Records = read.Records;
+            result.Lease = read.Lease;
+            if (fetch.IsReadCommitted && (read.Records.Length > 0 || read.IsTooLarge))
+            {
+                // As in Kafka, the list is null for an oversized batch, but present when the response was already full.
+                result.Aborted = read.IsTooLarge && limit > 0 ? null : reader.AbortedIn(entry.FetchOffset, read);
+            }
+        }
+
+        // After a role or epoch change the log may have been truncated, so the records cannot be trusted.
+        ReplicaView after = partition.View;
+        if (after.Role != view.Role || after.LeaderEpoch != view.LeaderEpoch)
+        {
+            result.Lease?.Dispose();
+            return FetchResult.Failed(ErrorCode.NotLeaderOrFollower);
+        }
+
+        return result;
+    }
+}

@@ -11,14 +11,14 @@ internal sealed class CoordinatorRuntime<TState>(CoordinatorOptions<TState> opti
 {
     private readonly ConcurrentDictionary<int, CoordinatorShard<TState>> _shards = new();
 
-    public string Topic => options.Topic;
-
     /// <summary>The partitions whose shards are loaded, in order. Any thread.</summary>
     public IReadOnlyList<int> ActivePartitions =>
         [.. _shards.Values.Where(shard => shard.Status == ErrorCode.None).Select(shard => shard.Index).Order()];
 
     /// <summary>True while any shard on this node is loading. Any thread.</summary>
     public bool IsLoading => _shards.Values.Any(shard => shard.Status == ErrorCode.CoordinatorLoadInProgress);
+
+    public bool Observes(string topic) => topic == options.Topic;
 
     /// <summary>Returns None if the partition's shard is loaded here, otherwise the error for clients. Any
     /// thread.</summary>

@@ -61,7 +61,8 @@ internal sealed class BrokerPart
             IsCordoned = _directories.IsCordoned,
             Offload = environment.Offload,
             MoveBytesPerSecond = _directories.MoveBytesPerSecond,
-            OnFatalError = _directories.HandleError,
+            OnStorageError = _directories.HandleError,
+            OnFatalError = environment.OnFatalError,
         });
         _directories.Failed = _replicas.DirectoryFailed;
         _directories.Changed = _lifecycle.DirectoriesChanged;

@@ -18,7 +18,7 @@ internal sealed class LogMaintenance : IDisposable
     {
         _services = settings;
         _partitions = partitions;
-        _strand = new Strand { OnFatalError = settings.OnFatalError };
+        _strand = new Strand { OnFatalError = settings.OnStorageError };
         ReplicationOptions options = settings.Options;
         Every(options.CheckpointIntervalMs, Checkpoint);
         Every(options.RetentionCheckIntervalMs, ApplyRetention);
@@ -65,7 +65,7 @@ internal sealed class LogMaintenance : IDisposable
         catch (StorageException error)
         {
             ReplicationLogMessages.CheckpointFailed(_services.Logger, error);
-            _services.OnFatalError(error);
+            _services.OnStorageError(error);
         }
         finally
         {
@@ -96,7 +96,7 @@ internal sealed class LogMaintenance : IDisposable
         }
         catch (StorageException error)
         {
-            _services.OnFatalError(error);
+            _services.OnStorageError(error);
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class LogMaintenance : IDisposable
                 }
                 catch (StorageException error)
                 {
-                    _services.OnFatalError(error);
+                    _services.OnStorageError(error);
                 }
             });
         }

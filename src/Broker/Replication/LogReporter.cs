@@ -33,7 +33,7 @@ internal sealed class LogReporter : IDisposable
     {
         _services = services;
         _replicas = replicas;
-        _strand = new Strand { OnFatalError = services.OnFatalError };
+        _strand = new Strand { OnFatalError = services.OnStorageError };
         _repeat = services.Time.CreateTimer(
             _ => _strand.Post(Repeat), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }

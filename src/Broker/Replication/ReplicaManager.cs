@@ -41,7 +41,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     {
         _managerServices = settings;
         ReplicationOptions options = settings.Options;
-        _strand = new Strand { OnFatalError = settings.OnFatalError };
+        _strand = new Strand { OnFatalError = settings.OnStorageError };
         _brokers = new BrokerDirectory(options.InterBrokerListener, settings.BrokerEpoch);
         _isrChanges = new AlterPartitionSender(
             options.BrokerId, settings.Controller, _brokers, settings.Time, settings.Logger, settings.OnFatalError);
@@ -56,7 +56,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             BrokerEpoch = settings.BrokerEpoch,
             Throttle = _throttles.Follower,
             Offload = settings.Offload ?? (static work => work()),
-            OnFatalError = settings.OnFatalError,
+            OnStorageError = settings.OnStorageError,
         });
         _services = new PartitionServices
         {
@@ -67,7 +67,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             IsrChanges = _isrChanges,
             Fetchers = _fetchers,
             Throttle = _throttles.Leader,
-            OnFatalError = settings.OnFatalError,
+            OnStorageError = settings.OnStorageError,
         };
         _assigner = new DirectoryAssigner(
             options.BrokerId, settings.Controller, settings.BrokerEpoch, settings.Time, settings.Logger,
@@ -264,7 +264,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         }
         catch (StorageException error)
         {
-            _managerServices.OnFatalError(error);
+            _managerServices.OnStorageError(error);
         }
 
         ApplyConfigs(delta, image);
@@ -304,7 +304,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             }
             catch (StorageException error)
             {
-                _managerServices.OnFatalError(
+                _managerServices.OnStorageError(
                     error); // replicas in other directories still need their part of the delta
             }
         }
@@ -330,7 +330,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 
         var partition = new Partition(log, _services)
         {
-            Observer = _observers.FirstOrDefault(observer => observer.Topic == name.Topic),
+            Observers = [.. _observers.Where(observer => observer.Observes(name.Topic))],
         };
         _partitions.Set(name, partition);
         _byId[(topicId, name.Partition)] = partition;

@@ -42,6 +42,10 @@ public sealed record ReplicaManagerServices
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
 
-    /// <summary>Called on a storage error or a violated invariant.</summary>
+    /// <summary>Receives the errors of all work on logs. A log directory that failed goes offline, and the node
+    /// continues if it can. Any other error ends the node.</summary>
+    public required Action<Exception> OnStorageError { get; init; }
+
+    /// <summary>Ends the node.</summary>
     public required Action<Exception> OnFatalError { get; init; }
 }

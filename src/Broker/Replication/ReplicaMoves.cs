@@ -72,7 +72,7 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
 
     public void Ended(ReplicaMove move) => _moves.TryRemove(KeyValuePair.Create(move.Name, move));
 
-    public void Failed(Exception error) => options.OnFatalError(error);
+    public void Failed(Exception error) => options.OnStorageError(error);
 
     private bool CanMove(Partition partition, LogDirectory target)
     {

@@ -71,6 +71,7 @@ internal sealed class ReplicaMachine(SimWorld world, int id, ModelController con
             Logger = logger,
             BrokerEpoch = () => _epoch,
             TopicReplicaOptions = (_, _, _) => new TopicReplicaOptions(LogOptions.Default, minIsr),
+            OnStorageError = OnFault,
             OnFatalError = OnFault,
         });
         var table = new HandlerTable(ListenerKind.Broker, static (_, handler) => handler);

@@ -15,7 +15,7 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
     public FetcherManager(FetcherServices services)
     {
         _services = services;
-        _strand = new Strand { OnFatalError = services.OnFatalError };
+        _strand = new Strand { OnFatalError = services.OnStorageError };
     }
 
     public void Follow(Partition partition, int leaderId, int leaderEpoch) => _strand.Post(() =>

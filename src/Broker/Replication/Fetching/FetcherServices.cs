@@ -25,7 +25,8 @@ internal sealed class FetcherServices
 
     public required ReplicationThrottle Throttle { get; init; }
 
-    public required Action<Exception> OnFatalError { get; init; }
+    /// <summary>Takes a failed log directory offline. Any other error ends the node.</summary>
+    public required Action<Exception> OnStorageError { get; init; }
 
     /// <summary>Runs work that waits for the disk, on another thread if there is one.</summary>
     public required Action<Action> Offload { get; init; }

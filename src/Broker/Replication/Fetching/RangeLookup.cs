@@ -98,7 +98,7 @@ internal sealed class RangeLookup(
         }
         catch (StorageException error)
         {
-            services.OnFatalError(error);
+            services.OnStorageError(error);
         }
 
         ended(fetched);

@@ -36,7 +36,7 @@ internal sealed class ReplicaFetcher : IDisposable
     {
         _leaderId = leaderId;
         _services = services;
-        _strand = new Strand { OnFatalError = services.OnFatalError };
+        _strand = new Strand { OnFatalError = services.OnStorageError };
         _retry = services.Time.CreateTimer(
             static state =>
             {

@@ -1,10 +1,11 @@
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>Observes the leadership of one topic's partitions. Called on the partition's strand; must not
+/// <summary>Observes the leadership of some partitions. Called on the partition's strand; must not
 /// block.</summary>
 public interface IPartitionObserver
 {
-    string Topic { get; }
+    /// <summary>Chooses the topics to observe. Called once for each replica, on the manager's strand.</summary>
+    bool Observes(string topic);
 
     /// <summary>Called when this node leads the partition in a new epoch.</summary>
     void OnBecameLeader(Partition partition, int leaderEpoch);

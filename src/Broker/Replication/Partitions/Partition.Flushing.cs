@@ -58,7 +58,7 @@ public sealed partial class Partition
         }
         catch (Exception error)
         {
-            _services.OnFatalError(error);
+            _services.OnStorageError(error);
             return;
         }
         finally
@@ -120,6 +120,6 @@ public sealed partial class Partition
     private void GoOffline(StorageException error)
     {
         ReplicationLogMessages.StorageFailed(_services.Logger, TopicPartition, error);
-        _services.OnFatalError(error);
+        _services.OnStorageError(error);
     }
 }

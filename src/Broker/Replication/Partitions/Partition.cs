@@ -28,7 +28,7 @@ public sealed partial class Partition
         Log = log;
         Traffic = services.TrafficOf(log.TopicPartition.Topic);
         _services = services;
-        _strand = new Strand { OnFatalError = services.OnFatalError };
+        _strand = new Strand { OnFatalError = services.OnStorageError };
         _state = new ReplicationState(
             services.Options.BrokerId, services.Options.ReplicaLagTimeMaxMs, services.Eligibility);
     }
@@ -51,8 +51,8 @@ public sealed partial class Partition
     /// <summary>The recent events of this replica. Thread-safe.</summary>
     public ReplicaTimeline Timeline { get; } = new();
 
-    /// <summary>The coordinator whose state this partition keeps; null for all other topics.</summary>
-    internal IPartitionObserver? Observer { get; init; }
+    /// <summary>The observers that chose this partition, such as the coordinator whose state it keeps.</summary>
+    internal IPartitionObserver[] Observers { get; init; } = [];
 
     /// <summary>The gate at which consumer fetches wait for the high watermark.</summary>
     internal WaitGate HighWatermarkGate { get; } = new();
@@ -77,7 +77,7 @@ public sealed partial class Partition
         _services.Fetchers.Unfollow(this);
         Publish();
         FailWaiters();
-        Observer?.OnResigned(this);
+        Array.ForEach(Observers, observer => observer.OnResigned(this));
         afterwards();
     });
 
@@ -177,7 +177,7 @@ public sealed partial class Partition
         MoveHighWatermark();
         if (isNewEpoch)
         {
-            Observer?.OnBecameLeader(this, _state.LeaderEpoch);
+            Array.ForEach(Observers, observer => observer.OnBecameLeader(this, _state.LeaderEpoch));
         }
     }
 
@@ -187,7 +187,7 @@ public sealed partial class Partition
         bool isNewEpoch = _state.BecomeFollower(assignment);
         Publish();
         FailWaiters();
-        Observer?.OnResigned(this);
+        Array.ForEach(Observers, observer => observer.OnResigned(this));
         _followerGates = [];
         if (assignment.LeaderId < 0)
         {
@@ -352,7 +352,10 @@ public sealed partial class Partition
             _followerGates.Signal(wakes); // Their consumers wait for the high watermark too.
         }
 
-        Observer?.HighWatermarkMoved(this, _state.HighWatermark);
+        foreach (IPartitionObserver observer in Observers)
+        {
+            observer.HighWatermarkMoved(this, _state.HighWatermark);
+        }
     }
 
     private void CheckLowWatermark()

@@ -28,8 +28,8 @@ internal sealed class PartitionServices
     /// <summary>The leader-side replication throttle.</summary>
     public required ReplicationThrottle Throttle { get; init; }
 
-    /// <summary>Called on a storage error or a violated invariant.</summary>
-    public required Action<Exception> OnFatalError { get; init; }
+    /// <summary>Takes a failed log directory offline. Any other error ends the node.</summary>
+    public required Action<Exception> OnStorageError { get; init; }
 
     /// <summary>The traffic of every topic that has had a partition here. Any thread.</summary>
     public IEnumerable<TopicTraffic> Traffic => _traffic.Values;

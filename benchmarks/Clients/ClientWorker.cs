@@ -1,5 +1,5 @@
 using System.Text.Json;
-using KRaftSharp.Cli.Perf;
+using KRaftSharp.Broker.Network.Requests;
 
 namespace KRaftSharp.Benchmarks.Clients;
 
@@ -27,7 +27,7 @@ internal static class ClientWorker
 
     private static async Task MeasureAsync(IProduceClient? producer, IConsumeClient? consumer, int records)
     {
-        LatencyHistogram latencies = new();
+        LatencyHistogram latencies = new(LatencyHistogram.Fine);
         RunMeter meter = new();
         if (producer is null)
         {

@@ -1,4 +1,4 @@
-using KRaftSharp.Cli.Perf;
+using KRaftSharp.Broker.Network.Requests;
 
 namespace KRaftSharp.Benchmarks.Clients;
 

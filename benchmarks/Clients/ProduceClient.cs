@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using KRaftSharp.Cli.Perf;
+using KRaftSharp.Broker.Network.Requests;
 
 namespace KRaftSharp.Benchmarks.Clients;
 
@@ -46,7 +46,7 @@ internal abstract class ProduceClient<TResult>(Workload load) : IProduceClient
         }
 
         await FlushAsync();
-        Array.ForEach(await Task.WhenAll(samples), latencies.Add);
+        Array.ForEach(await Task.WhenAll(samples), latencies.Record);
     }
 
     private async Task<TimeSpan> TimeAsync(string key)
@@ -86,7 +86,7 @@ internal abstract class ProduceClient<TResult>(Workload load) : IProduceClient
                 await sent.Dequeue();
             }
 
-            latencies.Add(Stopwatch.GetElapsedTime(from));
+            latencies.Record(Stopwatch.GetElapsedTime(from));
         }
     }
 #pragma warning restore CA2012

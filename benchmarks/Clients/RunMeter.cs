@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using KRaftSharp.Cli.Perf;
+using KRaftSharp.Broker.Network.Requests;
 
 namespace KRaftSharp.Benchmarks.Clients;
 

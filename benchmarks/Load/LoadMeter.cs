@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
-using KRaftSharp.Cli.Perf;
+using KRaftSharp.Broker.Network.Requests;
 
 namespace KRaftSharp.Benchmarks.Load;
 
@@ -37,7 +37,7 @@ internal sealed class LoadMeter(LoadOptions options)
     {
         lock (_latencies)
         {
-            (_latencies.GetValueOrDefault(series) ?? (_latencies[series] = new())).Add(latency);
+            (_latencies.GetValueOrDefault(series) ?? (_latencies[series] = new(LatencyHistogram.Fine))).Record(latency);
         }
     }
 

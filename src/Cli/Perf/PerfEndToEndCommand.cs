@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records;
 using KRaftSharp.Client;
@@ -62,7 +63,7 @@ internal sealed class PerfEndToEndCommand
 
         await using KafkaProducer producer = KafkaProducer.Create(
             _producerOptions.Connect(context) with { Linger = TimeSpan.Zero });
-        PerfResult result = new(name) { Latency = new LatencyHistogram() };
+        PerfResult result = new(name) { Latency = new(LatencyHistogram.Fine) };
         using (ProgressLine progress = new(context.Configuration))
         {
             for (int i = 0; i < count; i++)
@@ -72,7 +73,7 @@ internal sealed class PerfEndToEndCommand
                     new ProducerRecord { Topic = name, Partition = i % partitions.Length, Value = value },
                     cancellation);
                 await ReadAsync(consumer, where, cancellation);
-                result.Latency.Add(Stopwatch.GetElapsedTime(sentAt));
+                result.Latency.Record(Stopwatch.GetElapsedTime(sentAt));
                 result.Records++;
                 result.Bytes += value.Length;
                 progress.Update(i, count, result.Progress);

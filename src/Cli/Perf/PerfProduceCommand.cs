@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records;
 using KRaftSharp.Cli.Topics;
@@ -61,7 +62,7 @@ internal sealed class PerfProduceCommand
 
         DeliveryCounter delivery = new();
         await using KafkaProducer producer = KafkaProducer.Create(_producerOptions.Connect(context));
-        PerfResult result = new(topic) { Latency = new LatencyHistogram() };
+        PerfResult result = new(topic) { Latency = new(LatencyHistogram.Fine) };
         await SendAsync(context, producer, new ProducerRecord { Topic = topic, Value = value }, delivery, result,
             cancellation);
         result.Records = delivery.Acknowledged;
@@ -104,7 +105,7 @@ internal sealed class PerfProduceCommand
         long sentAt = Stopwatch.GetTimestamp();
         return (where, error) =>
         {
-            latency.Add(Stopwatch.GetElapsedTime(sentAt));
+            latency.Record(Stopwatch.GetElapsedTime(sentAt));
             delivery.Count(where, error);
         };
     }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Cli.Output;
 
 namespace KRaftSharp.Cli.Perf;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using KRaftSharp.Cli.Perf;
+using KRaftSharp.Broker.Network.Requests;
 
 namespace KRaftSharp.Tests.Integration.Tool;
 
@@ -44,10 +44,10 @@ public sealed class PerfTests(ToolCluster cluster)
     [InlineData(1, 100)]
     public void Histogram_PercentilesAreWithinABucket(double part, int expectedMs)
     {
-        LatencyHistogram histogram = new();
+        LatencyHistogram histogram = new(LatencyHistogram.Fine);
         for (int ms = 1; ms <= 100; ms++)
         {
-            histogram.Add(TimeSpan.FromMilliseconds(ms));
+            histogram.Record(TimeSpan.FromMilliseconds(ms));
         }
 
         Assert.InRange(histogram.PercentileUs(part), expectedMs * 1000, expectedMs * 1000 * 65 / 64);

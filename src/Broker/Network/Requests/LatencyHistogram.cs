@@ -2,31 +2,37 @@ using System.Numerics;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>A histogram of durations with eight buckets per power of two, so quantiles are accurate to 13 percent.
-/// Thread-safe. Recording does not allocate.</summary>
-public sealed class LatencyHistogram
+/// <summary>A histogram of durations. Thread-safe. Recording does not allocate.</summary>
+/// <param name="precisionBits">A quantile is too high by at most one part in 2 to this power; by default 13 percent.
+/// </param>
+public sealed class LatencyHistogram(int precisionBits = 3)
 {
-    private const int SubBits = 3;
-    private const int SubBuckets = 1 << SubBits;
+    /// <summary>The precision for benchmarks: one part in 64, for seven times the memory.</summary>
+    public const int Fine = 6;
+
     private const int MaxBits = 40; // microseconds: 12 days
 
-    private readonly long[] _buckets = new long[(MaxBits - SubBits + 1) * SubBuckets];
-    private long _count;
-    private long _sumMicros;
+    private readonly long[] _buckets = new long[(MaxBits - precisionBits + 1) << precisionBits];
+    private long _sumUs;
+    private long _maxUs;
 
-    public long Count => Interlocked.Read(ref _count);
+    public long Count => _buckets.Sum();
 
-    public double SumMs => Interlocked.Read(ref _sumMicros) / 1000.0;
+    public double SumMs => Interlocked.Read(ref _sumUs) / 1000.0;
+
+    public double MeanUs => (double)Interlocked.Read(ref _sumUs) / Math.Max(Count, 1);
+
+    public long MaxUs => Interlocked.Read(ref _maxUs);
 
     public void Record(TimeSpan duration)
     {
-        long micros = Math.Clamp((long)duration.TotalMicroseconds, 0, (1L << MaxBits) - 1);
-        Interlocked.Increment(ref _buckets[BucketOf(micros)]);
-        Interlocked.Increment(ref _count);
-        Interlocked.Add(ref _sumMicros, micros);
+        long us = Math.Clamp((long)duration.TotalMicroseconds, 0, (1L << MaxBits) - 1);
+        RaiseMax(us);
+        Interlocked.Increment(ref _buckets[BucketOf(us)]);
+        Interlocked.Add(ref _sumUs, us);
     }
 
-    /// <summary>Adds the counts of another histogram.</summary>
+    /// <summary>Adds the counts of another histogram of the same precision.</summary>
     public void Add(LatencyHistogram other)
     {
         for (int i = 0; i < _buckets.Length; i++)
@@ -34,58 +40,51 @@ public sealed class LatencyHistogram
             Interlocked.Add(ref _buckets[i], Interlocked.Read(ref other._buckets[i]));
         }
 
-        Interlocked.Add(ref _count, other.Count);
-        Interlocked.Add(ref _sumMicros, Interlocked.Read(ref other._sumMicros));
+        RaiseMax(other.MaxUs);
+        Interlocked.Add(ref _sumUs, Interlocked.Read(ref other._sumUs));
     }
 
     /// <summary>Returns a copy of the bucket counts.</summary>
     public long[] Snapshot() => [.. _buckets];
 
-    /// <summary>Returns a quantile in milliseconds, or 0 if the histogram is empty.</summary>
+    /// <summary>Returns a quantile in microseconds, or 0 if the histogram is empty.</summary>
     /// <param name="share">0.5 for the median.</param>
-    public double QuantileMs(double share) => QuantileMs(_buckets, null, share);
-
-    /// <summary>Returns a quantile of the durations recorded between two snapshots.</summary>
-    public static double QuantileMs(long[] counts, long[]? before, double share)
+    /// <param name="since">A snapshot whose durations are left out.</param>
+    public long PercentileUs(double share, long[]? since = null)
     {
-        long total = 0;
-        for (int i = 0; i < counts.Length; i++)
+        long rank = Math.Max((long)Math.Ceiling((Count - (since?.Sum() ?? 0)) * share), 1);
+        for (int i = 0; i < _buckets.Length; i++)
         {
-            total += counts[i] - (before?[i] ?? 0);
-        }
-
-        long rank = (long)Math.Ceiling(total * share);
-        for (int i = 0; i < counts.Length && total > 0; i++)
-        {
-            rank -= counts[i] - (before?[i] ?? 0);
+            rank -= _buckets[i] - (since?[i] ?? 0);
             if (rank <= 0)
             {
-                return UpperMicros(i) / 1000.0;
+                return Math.Min(HighestOf(i), MaxUs);
             }
         }
 
         return 0;
     }
 
-    private static int BucketOf(long micros)
-    {
-        if (micros < SubBuckets)
-        {
-            return (int)micros;
-        }
+    public double QuantileMs(double share, long[]? since = null) => PercentileUs(share, since) / 1000.0;
 
-        int bits = BitOperations.Log2((ulong)micros);
-        return ((bits - SubBits + 1) << SubBits) + (int)((micros >> (bits - SubBits)) & (SubBuckets - 1));
+    private void RaiseMax(long us)
+    {
+        long max = Volatile.Read(ref _maxUs);
+        while (us > max)
+        {
+            max = Interlocked.CompareExchange(ref _maxUs, us, max);
+        }
     }
 
-    private static double UpperMicros(int bucket)
+    private int BucketOf(long us)
     {
-        if (bucket < SubBuckets)
-        {
-            return bucket;
-        }
+        int shift = Math.Max(BitOperations.Log2((ulong)us) - precisionBits, 0);
+        return (shift << precisionBits) + (int)(us >> shift);
+    }
 
-        int shift = (bucket >> SubBits) - 1;
-        return ((long)(SubBuckets + (bucket & (SubBuckets - 1)) + 1) << shift) - 1;
+    private long HighestOf(int bucket)
+    {
+        int shift = Math.Max((bucket >> precisionBits) - 1, 0);
+        return ((bucket - (shift << precisionBits) + 1L) << shift) - 1;
     }
 }

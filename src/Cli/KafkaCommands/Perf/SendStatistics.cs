@@ -1,12 +1,12 @@
 using System.Diagnostics;
-using KRaftSharp.Cli.Perf;
+using KRaftSharp.Broker.Network.Requests;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
 /// <summary>The throughput and latency of acknowledged records. Not thread-safe.</summary>
 internal sealed class SendStatistics
 {
-    private readonly LatencyHistogram _latency = new();
+    private readonly LatencyHistogram _latency = new(LatencyHistogram.Fine);
     private readonly long _startedAt = Stopwatch.GetTimestamp();
     private long _bytes;
 
@@ -21,7 +21,7 @@ internal sealed class SendStatistics
 
     public void Add(TimeSpan latency, int bytes)
     {
-        _latency.Add(latency);
+        _latency.Record(latency);
         _bytes += bytes;
     }
 

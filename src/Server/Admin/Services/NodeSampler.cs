@@ -71,8 +71,7 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
             if (count > busiest.Count)
             {
                 busiest = new LatencyData(
-                    count, LatencyHistogram.QuantileMs(counts, before, 0.5),
-                    LatencyHistogram.QuantileMs(counts, before, 0.99));
+                    count, part(stats).QuantileMs(0.5, before), part(stats).QuantileMs(0.99, before));
             }
         }
 

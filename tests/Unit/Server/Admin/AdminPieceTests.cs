@@ -68,8 +68,8 @@ public sealed class AdminPieceTests
         Assert.Equal(10_000, histogram.Count);
         long[] before = histogram.Snapshot();
         histogram.Record(TimeSpan.FromDays(100));
-        Assert.True(LatencyHistogram.QuantileMs(histogram.Snapshot(), before, 0.5) > 1e8);
-        Assert.Equal(0, LatencyHistogram.QuantileMs(before, before, 0.5));
+        Assert.True(histogram.QuantileMs(0.5, before) > 1e8);
+        Assert.Equal(0, histogram.QuantileMs(0.5, histogram.Snapshot()));
     }
 
     [Fact]

@@ -75,7 +75,7 @@ internal sealed class ShareStateClient(
                 return response;
             }
 
-            await DelayAsync(backoffMs);
+            await options.Time.DelayAsync(backoffMs);
         }
     }
 
@@ -107,13 +107,5 @@ internal sealed class ShareStateClient(
             && image.Cluster.Broker(partition.Leader) is { IsFenced: false }
                 ? partition.Leader
                 : null;
-    }
-
-    private async Task DelayAsync(long delayMs)
-    {
-        TaskCompletionSource elapsed = new();
-        await using ITimer timer = options.Time.CreateTimer(
-            _ => elapsed.TrySetResult(), null, TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
-        await elapsed.Task;
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -78,7 +79,7 @@ internal sealed class DeadLetterTopics(
 
             for (int poll = 0; poll < 10 && !image().Topics.TryGet(queue, out _); poll++)
             {
-                await DelayAsync(backoffMs / 10);
+                await time.DelayAsync(backoffMs / 10);
             }
 
             backoffMs *= 2;
@@ -88,12 +89,4 @@ internal sealed class DeadLetterTopics(
     }
 
     private static bool IsTrue(string? text) => bool.TryParse(text, out bool value) && value;
-
-    private async Task DelayAsync(long delayMs)
-    {
-        TaskCompletionSource elapsed = new();
-        await using ITimer timer = time.CreateTimer(
-            _ => elapsed.TrySetResult(), null, TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
-        await elapsed.Task;
-    }
 }

@@ -85,7 +85,7 @@ internal sealed class DeadLetters(
                 break;
             }
 
-            await DelayAsync(backoffMs);
+            await time.DelayAsync(backoffMs);
             backoffMs *= 2;
         }
 
@@ -166,13 +166,5 @@ internal sealed class DeadLetters(
         }
 
         return size;
-    }
-
-    private async Task DelayAsync(long delayMs)
-    {
-        TaskCompletionSource elapsed = new();
-        await using ITimer timer = time.CreateTimer(
-            _ => elapsed.TrySetResult(), null, TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
-        await elapsed.Task;
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.SharePartitions;
@@ -22,7 +23,7 @@ internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
         ShareResult response = await completion.Task;
         if (response.Error == ErrorCode.ShareSessionLimitReached && request.Fetch is { MaxWaitMs: > 0 } fetch)
         {
-            await DelayAsync(fetch.MaxWaitMs);
+            await services.Time.DelayAsync(fetch.MaxWaitMs);
         }
 
         return response;
@@ -87,13 +88,5 @@ internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
     {
         _groups.TryRemove(new KeyValuePair<string, GroupShares>(group.GroupId, group));
         group.Retire();
-    }
-
-    private async Task DelayAsync(int delayMs)
-    {
-        TaskCompletionSource elapsed = new();
-        using ITimer timer = services.Time.CreateTimer(
-            _ => elapsed.TrySetResult(), null, TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
-        await elapsed.Task;
     }
 }

@@ -45,7 +45,7 @@ internal sealed class PartitionVerifier(
                     [.. result.Errors.Select(entry => (entry.Partition, ForClient(entry.Error, supportsAbortable)))]);
             }
 
-            await DelayAsync();
+            await time.DelayAsync(coordinator.Options.AddRetryBackoffMs);
         }
     }
 
@@ -140,14 +140,5 @@ internal sealed class PartitionVerifier(
         ErrorCode missing = response.ErrorCode == ErrorCode.None ? ErrorCode.UnknownServerError : response.ErrorCode;
         return new PartitionErrors(
             [.. partitions.Select(partition => (partition, errors.GetValueOrDefault(partition, missing)))]);
-    }
-
-    private async Task DelayAsync()
-    {
-        TaskCompletionSource elapsed = new();
-        using ITimer timer = time.CreateTimer(
-            _ => elapsed.TrySetResult(), null, TimeSpan.FromMilliseconds(coordinator.Options.AddRetryBackoffMs),
-            Timeout.InfiniteTimeSpan);
-        await elapsed.Task;
     }
 }

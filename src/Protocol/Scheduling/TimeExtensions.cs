@@ -15,6 +15,15 @@ public static class TimeExtensions
     public static long MonotonicMs(this TimeProvider time, long timestamp) =>
         (long)(timestamp * (1000.0 / time.TimestampFrequency));
 
+    /// <summary>Waits, and resumes inside the timer's callback, so that a simulated clock controls the order.</summary>
+    public static async Task DelayAsync(this TimeProvider time, long delayMs)
+    {
+        TaskCompletionSource elapsed = new();
+        using ITimer timer = time.CreateTimer(
+            _ => elapsed.TrySetResult(), null, TimerDelay(delayMs), Timeout.InfiniteTimeSpan);
+        await elapsed.Task;
+    }
+
     /// <summary>Caps a configured delay at the timer limit of 49 days.</summary>
     public static TimeSpan TimerDelay(long ms) => TimeSpan.FromMilliseconds(Math.Min(ms, MaxTimerMs));
 }

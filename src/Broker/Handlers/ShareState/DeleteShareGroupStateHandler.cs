@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.ShareState;
 
@@ -12,36 +11,18 @@ internal sealed class DeleteShareGroupStateHandler(ShareStateCoordinator coordin
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var requested = (DeleteShareGroupStateRequest)request;
+        var topics = await ShareStateRequests.RunAsync(
+            requested.GroupId, requested.Topics, static topic => topic.TopicId, static topic => topic.Partitions,
+            static partition => partition.Partition,
+            (key, _) => coordinator.DeleteAsync(key),
+            static (index, result) => new DeleteShareGroupStateResponse.PartitionResult
+            {
+                Partition = index,
+                ErrorCode = result.Error,
+                ErrorMessage = result.Message,
+            });
         DeleteShareGroupStateResponse response = new();
-        if (requested.GroupId.Length == 0 || requested.Topics.Exists(static topic => topic.Partitions.Count == 0))
-        {
-            return response;
-        }
-
-        foreach (DeleteShareGroupStateRequest.DeleteStateData topic in RequestTopics.Merge(
-            requested.Topics, static topic => topic.TopicId, static topic => topic.Partitions,
-            static partition => partition.Partition))
-        {
-            Task<ShareStateResult>[] results = [.. topic.Partitions.Select(partition =>
-            {
-                SharePartitionKey key = new(requested.GroupId, topic.TopicId, partition.Partition);
-                return coordinator.DeleteAsync(key);
-            })];
-            DeleteShareGroupStateResponse.DeleteStateResult result = new() { TopicId = topic.TopicId };
-            for (int i = 0; i < results.Length; i++)
-            {
-                ShareStateResult answer = await results[i];
-                result.Partitions.Add(new DeleteShareGroupStateResponse.PartitionResult
-                {
-                    Partition = topic.Partitions[i].Partition,
-                    ErrorCode = answer.Error,
-                    ErrorMessage = answer.Message,
-                });
-            }
-
-            response.Results.Add(result);
-        }
-
+        topics.ForEach(topic => response.Results.Add(new() { TopicId = topic.Id, Partitions = topic.Results }));
         return response;
     }
 }

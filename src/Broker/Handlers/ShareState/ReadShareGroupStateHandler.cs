@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.ShareState;
 
@@ -13,39 +12,21 @@ internal sealed class ReadShareGroupStateHandler(ShareStateCoordinator coordinat
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var requested = (ReadShareGroupStateRequest)request;
+        var topics = await ShareStateRequests.RunAsync(
+            requested.GroupId, requested.Topics, static topic => topic.TopicId, static topic => topic.Partitions,
+            static partition => partition.Partition,
+            (key, partition) => coordinator.ReadAsync(key, partition.LeaderEpoch),
+            static (index, result) => new ReadShareGroupStateResponse.PartitionResult
+            {
+                Partition = index,
+                ErrorCode = result.Error,
+                ErrorMessage = result.Message,
+                StateEpoch = result.State?.StateEpoch ?? 0,
+                StartOffset = result.State?.StartOffset ?? 0,
+                StateBatches = BatchesOf(result.State),
+            });
         ReadShareGroupStateResponse response = new();
-        if (requested.GroupId.Length == 0 || requested.Topics.Exists(static topic => topic.Partitions.Count == 0))
-        {
-            return response;
-        }
-
-        foreach (ReadShareGroupStateRequest.ReadStateData topic in RequestTopics.Merge(
-            requested.Topics, static topic => topic.TopicId, static topic => topic.Partitions,
-            static partition => partition.Partition))
-        {
-            Task<ShareStateResult>[] results = [.. topic.Partitions.Select(partition =>
-            {
-                SharePartitionKey key = new(requested.GroupId, topic.TopicId, partition.Partition);
-                return coordinator.ReadAsync(key, partition.LeaderEpoch);
-            })];
-            ReadShareGroupStateResponse.ReadStateResult result = new() { TopicId = topic.TopicId };
-            for (int i = 0; i < results.Length; i++)
-            {
-                ShareStateResult answer = await results[i];
-                result.Partitions.Add(new ReadShareGroupStateResponse.PartitionResult
-                {
-                    Partition = topic.Partitions[i].Partition,
-                    ErrorCode = answer.Error,
-                    ErrorMessage = answer.Message,
-                    StateEpoch = answer.State?.StateEpoch ?? 0,
-                    StartOffset = answer.State?.StartOffset ?? 0,
-                    StateBatches = BatchesOf(answer.State),
-                });
-            }
-
-            response.Results.Add(result);
-        }
-
+        topics.ForEach(topic => response.Results.Add(new() { TopicId = topic.Id, Partitions = topic.Results }));
         return response;
     }
 

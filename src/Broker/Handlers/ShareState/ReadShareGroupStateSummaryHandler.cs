@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.ShareState;
 
@@ -12,40 +11,22 @@ internal sealed class ReadShareGroupStateSummaryHandler(ShareStateCoordinator co
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var requested = (ReadShareGroupStateSummaryRequest)request;
+        var topics = await ShareStateRequests.RunAsync(
+            requested.GroupId, requested.Topics, static topic => topic.TopicId, static topic => topic.Partitions,
+            static partition => partition.Partition,
+            (key, _) => coordinator.SummarizeAsync(key),
+            static (index, result) => new ReadShareGroupStateSummaryResponse.PartitionResult
+            {
+                Partition = index,
+                ErrorCode = result.Error,
+                ErrorMessage = result.Message,
+                StateEpoch = result.State?.StateEpoch ?? 0,
+                LeaderEpoch = result.State?.LeaderEpoch ?? 0,
+                StartOffset = result.State?.StartOffset ?? 0,
+                DeliveryCompleteCount = result.State?.DeliveryCompleteCount ?? PersistedState.NoCount,
+            });
         ReadShareGroupStateSummaryResponse response = new();
-        if (requested.GroupId.Length == 0 || requested.Topics.Exists(static topic => topic.Partitions.Count == 0))
-        {
-            return response;
-        }
-
-        foreach (ReadShareGroupStateSummaryRequest.ReadStateSummaryData topic in RequestTopics.Merge(
-            requested.Topics, static topic => topic.TopicId, static topic => topic.Partitions,
-            static partition => partition.Partition))
-        {
-            Task<ShareStateResult>[] results = [.. topic.Partitions.Select(partition =>
-            {
-                SharePartitionKey key = new(requested.GroupId, topic.TopicId, partition.Partition);
-                return coordinator.SummarizeAsync(key);
-            })];
-            ReadShareGroupStateSummaryResponse.ReadStateSummaryResult result = new() { TopicId = topic.TopicId };
-            for (int i = 0; i < results.Length; i++)
-            {
-                ShareStateResult answer = await results[i];
-                result.Partitions.Add(new ReadShareGroupStateSummaryResponse.PartitionResult
-                {
-                    Partition = topic.Partitions[i].Partition,
-                    ErrorCode = answer.Error,
-                    ErrorMessage = answer.Message,
-                    StateEpoch = answer.State?.StateEpoch ?? 0,
-                    LeaderEpoch = answer.State?.LeaderEpoch ?? 0,
-                    StartOffset = answer.State?.StartOffset ?? 0,
-                    DeliveryCompleteCount = answer.State?.DeliveryCompleteCount ?? PersistedState.NoCount,
-                });
-            }
-
-            response.Results.Add(result);
-        }
-
+        topics.ForEach(topic => response.Results.Add(new() { TopicId = topic.Id, Partitions = topic.Results }));
         return response;
     }
 }

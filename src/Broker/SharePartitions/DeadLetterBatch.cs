@@ -9,7 +9,7 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// (KIP-1191).</summary>
 internal sealed class DeadLetterBatch(SharePartitionKey from, string topic, StateBatch records, string reason)
 {
-    public const string Prefix = "__dlq.errors.";
+    private const string Prefix = "__dlq.errors.";
 
     // Upper bound on a record's size without its key, value and headers.
     private const int RecordOverhead = 64;

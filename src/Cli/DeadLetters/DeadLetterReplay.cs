@@ -4,6 +4,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.DeadLetters;
 
@@ -53,29 +54,33 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
 
     public async Task RunAsync(List<TopicPartition> partitions, CancellationToken cancellation)
     {
-        // The ends are fixed first, because records that fail again return to this topic.
         var ends = await _letters.EndOffsetsAsync(partitions, cancellation);
         var starts = await _letters.BeginningOffsetsAsync(partitions, cancellation);
         var commits = await _letters.CommittedAsync(partitions, cancellation);
         foreach (TopicPartition partition in partitions)
         {
-            long end = ends[partition].Offset;
-            long committed = commits.GetValueOrDefault(partition).Offset;
-            long next = Math.Max(starts[partition].Offset, _options.FromBeginning ? 0 : committed);
+            ReplayProgress progress = new(
+                starts[partition].Offset, commits.GetValueOrDefault(partition).Offset, ends[partition].Offset,
+                _options.FromBeginning);
             _letters.Assign([partition]);
-            _letters.Seek(partition, next);
+            _letters.Seek(partition, progress.Next);
 
             // Fails before the first copy if the group cannot store the progress.
-            await CommitAsync(partition, Math.Max(next, committed), cancellation);
-            while (next < end && Left > 0)
+            await CommitAsync(partition, progress.ToStore, cancellation);
+            while (progress.Remaining > 0 && Left > 0)
             {
                 IReadOnlyList<ConsumerRecord> polled = await PollAsync(_letters, partition, cancellation);
-                ConsumerRecord[] letters = [.. polled.TakeWhile((letter, i) => letter.Offset < end && i < Left)];
-                await ReplayAsync(letters, cancellation);
-                next = letters.Length < polled.Count
-                    ? polled[letters.Length].Offset
-                    : _letters.Position(partition)!.Value;
-                await CommitAsync(partition, Math.Max(next, committed), cancellation);
+                ConsumerRecord[] letters = [.. polled.TakeWhile((one, i) => progress.Includes(one.Offset) && i < Left)];
+                try
+                {
+                    await ReplayAsync(letters, progress, cancellation);
+                    progress.Advance(
+                        polled.ElementAtOrDefault(letters.Length)?.Offset ?? _letters.Position(partition)!.Value);
+                }
+                finally
+                {
+                    await CommitAsync(partition, progress.ToStore, cancellation);
+                }
             }
         }
 
@@ -113,29 +118,33 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         throw new KafkaException(ErrorCode.RequestTimedOut, $"reading partition '{partition}' timed out");
     }
 
-    private async Task ReplayAsync(ConsumerRecord[] letters, CancellationToken cancellation)
+    private async Task ReplayAsync(ConsumerRecord[] letters, ReplayProgress progress, CancellationToken cancellation)
     {
-        List<(ConsumerRecord Letter, Task Sent)> sends = [];
+        List<(ConsumerRecord Letter, ProducerRecord Copy, Task Sent)> sends = [];
         foreach (ConsumerRecord letter in letters)
         {
             if (await RestoreAsync(letter, cancellation) is { } copy)
             {
-                sends.Add((letter, SendAsync(letter, copy, cancellation)));
+                sends.Add((letter, copy, SendAsync(letter, copy, cancellation)));
             }
         }
 
-        foreach ((ConsumerRecord letter, Task sent) in sends)
+        await Task.WhenAll(sends.Select(send => send.Sent)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach ((ConsumerRecord letter, ProducerRecord copy, Task sent) in sends)
         {
             try
             {
-                await sent;
+                // One invalid record fails its whole batch, so each gets a second chance alone.
+                bool isAmbiguous = sent.Exception?.InnerException is KafkaException { Code: ErrorCode.InvalidRecord };
+                await (isAmbiguous ? SendAsync(letter, copy, cancellation) : sent);
                 _replayed++;
             }
-            catch (KafkaException error) when (error.Code is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge
-                or ErrorCode.InvalidTopic)
+            catch (KafkaException error) when (DeadLetter.IsPermanent(error.Code))
             {
                 Skip(letter, error.Message);
             }
+
+            progress.Advance(letter.Offset + 1);
         }
     }
 
@@ -155,37 +164,27 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
             ("reason", reason));
     }
 
-    private async Task<ProducerRecord?> RestoreAsync(ConsumerRecord letter, CancellationToken cancellation)
+    private async Task<ProducerRecord?> RestoreAsync(ConsumerRecord record, CancellationToken cancellation)
     {
-        if (DeadLetterHeaders.Read(letter, DeadLetterHeaders.Topic) is not { Length: > 0 and < 250 } topic
-            || !int.TryParse(DeadLetterHeaders.Read(letter, DeadLetterHeaders.Partition), out int index) || index < 0
-            || !long.TryParse(DeadLetterHeaders.Read(letter, DeadLetterHeaders.Offset), out long offset) || offset < 0)
+        if (DeadLetter.Parse(record) is not { Origin: var origin, OriginOffset: var offset } letter)
         {
-            return Skip(letter, "its __dlq.errors headers name no topic, partition and offset");
+            return Skip(record, "its __dlq.errors headers name no topic, partition and offset");
         }
 
-        // A dead letter without key and value only refers to its record.
-        bool isReference = letter is { Key: null, Value: null };
-        TopicPartition origin = new(topic, index);
-        if ((isReference || _options.Target is null) && index >= await CountPartitionsAsync(topic, cancellation))
+        if (letter.NeedsOrigin(_options.Target)
+            && origin.Partition >= await CountPartitionsAsync(origin.Topic, cancellation))
         {
-            return Skip(letter, $"its original partition '{origin}' does not exist");
+            return Skip(record, $"its original partition '{origin}' does not exist");
         }
 
-        if ((isReference ? await ReadAsync(origin, offset, cancellation) : letter) is not { } record)
+        if ((letter.IsReference ? await ReadAsync(origin, offset, cancellation) : record) is not { } content)
         {
-            return Skip(letter, $"it holds no copy, and '{origin}' no longer has offset {offset}");
+            return Skip(record, $"it holds no copy, and '{origin}' no longer has offset {offset}");
         }
 
-        await _producer.TopicAsync(_options.Target ?? topic, cancellation);
-        return new ProducerRecord
-        {
-            Topic = _options.Target ?? topic,
-            Partition = _options.Target is null ? index : null,
-            Key = record.Key,
-            Value = record.Value,
-            Headers = [.. DeadLetterHeaders.Strip(record, keepsOrigin: _options.Target is not null)],
-        };
+        ProducerRecord copy = letter.Restore(content, _options.Target);
+        await _producer.TopicAsync(copy.Topic, cancellation);
+        return copy;
     }
 
     private async Task<int> CountPartitionsAsync(string topic, CancellationToken cancellation)

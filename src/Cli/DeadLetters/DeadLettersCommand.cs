@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.DeadLetters;
 
@@ -16,7 +17,7 @@ internal static class DeadLettersCommand
         Option<string> group = new("--progress-group")
         {
             Description = "The group whose offsets mark the dead letters that were replayed",
-            DefaultValueFactory = _ => "kraftsharp-replay",
+            DefaultValueFactory = _ => ReplayProgress.DefaultGroup,
         };
         Option<bool> again = new("--from-beginning") { Description = "Include dead letters that were replayed before" };
         Option<long?> max = new("--max-records") { Description = "Stop after this number of dead letters" };

@@ -41,6 +41,23 @@ public sealed class DeadLetterTests(AdminFixture admin) : IClassFixture<AdminFix
             await ReadAsync(topic + ".to", 0));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Replay_TargetRejectsOneRecord_SkipsOnlyThatOne(bool byTool)
+    {
+        string topic = await FillAsync($"invalid-{byTool}");
+
+        // A compacted topic needs a key, which the first dead letter lacks.
+        await admin.PostAsync(
+            $"{admin.Cluster}/topics",
+            $$"""{"topic_name":"{{topic}}.to","configs":[{"name":"cleanup.policy","value":"compact"}]}""", 201);
+
+        Assert.Equal((5, 3), await ReplayAsync(byTool, topic, $"to={topic}.to"));
+        Assert.Equal((0, 0), await ReplayAsync(!byTool, topic, $"to={topic}.to"));
+        Assert.Equal(5, (await ReadAsync(topic + ".to", 0)).Count());
+    }
+
     [Fact]
     public async Task Route_OneOffset_LeavesTheProgressAndRejectsBadQueries()
     {

@@ -1,3 +1,5 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Consumer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
@@ -116,13 +118,13 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
             FetchResponse.PartitionData data = response.Responses[0].Partitions[0];
             AdminHttpException.ThrowIf(data.ErrorCode, data.ErrorCode == ErrorCode.OffsetOutOfRange
                 ? $"Offset {offset} is outside {data.LogStartOffset} to {data.HighWatermark}" : null);
-            return Read(data, offset, max);
+            return Read(new TopicPartition(topicName, partition), data, offset, max);
         }));
     }
 
-    private static RecordPage Read(FetchResponse.PartitionData data, long offset, int max)
+    private static RecordPage Read(TopicPartition from, FetchResponse.PartitionData data, long offset, int max)
     {
-        List<ReadRecord> records = [];
+        List<ConsumerRecord> records = [];
         AbortedRanges aborted = new(data.AbortedTransactions ?? []);
         (long next, long bytesLeft) = (offset, MaxPageBytes);
         var batches = new RecordBatchEnumerator((data.Records ?? default).Span);
@@ -131,14 +133,15 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
             RecordBatchView batch = batches.Current;
             next = aborted.IsAborted(batch) || batch.IsControl
                 ? batch.NextOffset
-                : ReadBatch(batch, offset, max, records, next, ref bytesLeft);
+                : ReadBatch(from, batch, offset, max, records, next, ref bytesLeft);
         }
 
         return new RecordPage(records, next, data.LogStartOffset, data.HighWatermark, data.LastStableOffset);
     }
 
     private static long ReadBatch(
-        RecordBatchView batch, long offset, int max, List<ReadRecord> records, long next, ref long bytesLeft)
+        TopicPartition from, RecordBatchView batch, long offset, int max, List<ConsumerRecord> records, long next,
+        ref long bytesLeft)
     {
         using RecordReader reader = new(batch, MaxPageBytes);
         while (records.Count < max && reader.MoveNext())
@@ -147,11 +150,12 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
             next = record.Offset + 1;
             if (record.Offset >= offset)
             {
-                records.Add(ReadRecord.SizeOf(record) <= MaxPageBytes
-                    ? ReadRecord.From(record)
+                long bytes = record.SizeInBytes + (RecordPage.HeaderOverhead * record.HeaderCount);
+                records.Add(bytes <= MaxPageBytes
+                    ? new ConsumerRecord(from, record, batch.PartitionLeaderEpoch)
                     : throw new AdminHttpException(
                         413, 41301, $"The record at offset {record.Offset} is too large for HTTP. Use a consumer"));
-                if ((bytesLeft -= records[^1].Bytes) <= 0)
+                if ((bytesLeft -= bytes) <= 0)
                 {
                     return next;
                 }

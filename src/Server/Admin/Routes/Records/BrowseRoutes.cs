@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using KRaftSharp.Broker.Topics;
+using KRaftSharp.Client.Consumer;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
@@ -98,14 +99,15 @@ internal sealed class BrowseRoutes(AdminServices services)
         long offset = await FirstOffsetAsync(call, (topic, partition), limit);
         byte[]? key = call.Query("key") is { } text ? Encoding.UTF8.GetBytes(text) : null;
         bool onlyCommitted = call.Flag("committed");
-        List<ReadRecord> found = [];
+        List<ConsumerRecord> found = [];
         RecordPage page;
         int fetches = 0;
         do
         {
             page = await services.Records.ReadAsync(
                 topic, partition, offset, key is null ? limit - found.Count : MaxRecords, onlyCommitted);
-            found.AddRange(page.Records.Where(record => key is null || record.Key.AsSpan().SequenceEqual(key)));
+            found.AddRange(
+                page.Records.Where(record => key is null || (record.Key ?? default).Span.SequenceEqual(key)));
             if (page.NextOffset <= offset)
             {
                 break;
@@ -114,7 +116,7 @@ internal sealed class BrowseRoutes(AdminServices services)
             offset = page.NextOffset;
         }
         while (found.Count < limit && offset < page.HighWatermark && ++fetches < SearchFetches
-            && found.Sum(record => record.Bytes) < RecordCalls.MaxPageBytes);
+            && found.Sum(RecordPage.SizeOf) < RecordCalls.MaxPageBytes);
         if (found.Count > limit)
         {
             found.RemoveRange(limit, found.Count - limit);
@@ -145,19 +147,19 @@ internal sealed class BrowseRoutes(AdminServices services)
         return Math.Clamp(wanted < 0 ? end + wanted : wanted, start, end);
     }
 
-    private static RecordData View(ReadRecord record) => new(
+    private static RecordData View(ConsumerRecord record) => new(
         record.Offset, record.TimestampMs, Show(record.Key), Show(record.Value),
-        [.. record.Headers.Select(header => new HeaderData(Encoding.UTF8.GetString(header.Key), Show(header.Value)))]);
+        [.. record.Headers.Select(one => new HeaderData(Encoding.UTF8.GetString(one.Key.Span), Show(one.Value)))]);
 
     /// <summary>Renders bytes as JSON, as text, or else as base64.</summary>
-    private static BytesData? Show(byte[]? bytes)
+    private static BytesData? Show(ReadOnlyMemory<byte>? content)
     {
-        if (bytes is null)
+        if (content is not { } bytes)
         {
             return null;
         }
 
-        if (bytes.Length > 0 && bytes[0] is (byte)'{' or (byte)'[')
+        if (bytes.Length > 0 && bytes.Span[0] is (byte)'{' or (byte)'[')
         {
             try
             {
@@ -172,7 +174,7 @@ internal sealed class BrowseRoutes(AdminServices services)
 
         try
         {
-            string text = StrictUtf8.GetString(bytes);
+            string text = StrictUtf8.GetString(bytes.Span);
             if (!text.Any(letter => char.IsControl(letter) && letter is not ('\n' or '\r' or '\t')))
             {
                 return new BytesData("text", bytes.Length, text, null);
@@ -183,7 +185,7 @@ internal sealed class BrowseRoutes(AdminServices services)
             // Not text.
         }
 
-        return new BytesData("base64", bytes.Length, Convert.ToBase64String(bytes), null);
+        return new BytesData("base64", bytes.Length, Convert.ToBase64String(bytes.Span), null);
     }
 
     private static UTF8Encoding StrictUtf8 { get; } = new(false, throwOnInvalidBytes: true);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Client.Consumer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -6,6 +7,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Records;
 
@@ -52,7 +54,7 @@ internal sealed class DeadLetterRoutes(AdminServices services)
             }
         }
 
-        DeadLetterCopier copier = new(services.Records, target, call);
+        DeadLetterCopier copier = new(services, target, call);
         List<ReplayedLetter> letters = [];
         long remaining = 0;
         if (!_running.TryAdd(topic.Name, true))
@@ -64,7 +66,7 @@ internal sealed class DeadLetterRoutes(AdminServices services)
         {
             if (offset >= 0)
             {
-                letters.Add(await copier.CopyAsync(partition, await copier.ReadAsync(topic.Name, partition, offset)));
+                letters.Add(await copier.CopyAsync(await copier.ReadAsync(topic.Name, partition, offset)));
             }
             else
             {
@@ -86,38 +88,37 @@ internal sealed class DeadLetterRoutes(AdminServices services)
     private async Task<long> ReplayNewAsync(
         AdminCall call, (string Topic, int Index)[] partitions, DeadLetterCopier copier, List<ReplayedLetter> letters)
     {
-        string group = call.Query("progress_group") ?? "kraftsharp-replay";
+        string group = call.Query("progress_group") ?? ReplayProgress.DefaultGroup;
         int max = (int)call.QueryLong("max_records", 100, 1, 1000);
         var commits = await services.Groups.CommittedAsync(group);
         var starts = await services.Offsets.ListAsync(partitions, OffsetCalls.Earliest);
-
-        // The ends are fixed first, because records that fail again return to this topic.
         var ends = await services.Offsets.ListAsync(partitions, OffsetCalls.Latest);
         if (Math.Min(starts.Count, ends.Count) < partitions.Length)
         {
             throw AdminHttpException.Of(ErrorCode.LeaderNotAvailable, null);
         }
 
-        var next = partitions.ToDictionary(it => it, it => Math.Max(starts[it], commits.GetValueOrDefault(it).Offset));
+        var all = partitions.ToDictionary(
+            it => it, it => new ReplayProgress(starts[it], commits.GetValueOrDefault(it).Offset, ends[it]));
         await CommitAsync(); // fails before the first copy if the group cannot store the progress
         try
         {
-            foreach ((string Topic, int Index) at in partitions)
+            foreach (((string topic, int index), ReplayProgress progress) in all)
             {
                 // The position does not advance at an open transaction.
-                for (long before = -1; before < next[at] && next[at] < ends[at] && letters.Count < max;)
+                for (long before = -1; before < progress.Next && progress.Remaining > 0 && letters.Count < max;)
                 {
-                    before = next[at];
+                    before = progress.Next;
                     RecordPage page = await services.Records.ReadAsync(
-                        at.Topic, at.Index, before, max - letters.Count, onlyCommitted: true);
-                    foreach (ReadRecord letter in page.Records.TakeWhile(letter => letter.Offset < ends[at]))
+                        topic, index, before, max - letters.Count, onlyCommitted: true);
+                    foreach (ConsumerRecord letter in page.Records.TakeWhile(it => progress.Includes(it.Offset)))
                     {
                         call.Aborted.ThrowIfCancellationRequested();
-                        letters.Add(await copier.CopyAsync(at.Index, letter));
-                        next[at] = letter.Offset + 1;
+                        letters.Add(await copier.CopyAsync(letter));
+                        progress.Advance(letter.Offset + 1);
                     }
 
-                    next[at] = Math.Min(page.NextOffset, ends[at]);
+                    progress.Advance(page.NextOffset);
                 }
             }
         }
@@ -126,11 +127,11 @@ internal sealed class DeadLetterRoutes(AdminServices services)
             await CommitAsync();
         }
 
-        return partitions.Sum(it => Math.Max(0, ends[it] - next[it]));
+        return all.Values.Sum(progress => progress.Remaining);
 
         Task CommitAsync() => call.IsDryRun
             ? Task.CompletedTask
-            : services.Groups.CommitAsync(group, next.Select(entry => (entry.Key, entry.Value)));
+            : services.Groups.CommitAsync(group, all.Select(entry => (entry.Key, entry.Value.ToStore)));
     }
 
     private TopicImage Topic(string name) => services.Image.Topics.TryGet(name, out TopicImage? topic)

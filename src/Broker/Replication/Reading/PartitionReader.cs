@@ -9,18 +9,14 @@ namespace KRaftSharp.Broker.Replication.Reading;
 
 /// <summary>The records of a partition that one reader may see, wherever they are stored. Any thread.</summary>
 /// <remarks>If the disk fails, a lookup throws <see cref="Log.Storage.StorageException"/>.</remarks>
-internal readonly struct PartitionReader
+internal readonly struct PartitionReader(PartitionLog log, long endOffset)
 {
     public const int NoEpoch = -1;
 
-    private readonly PartitionLog _log;
-
-    private PartitionReader(PartitionLog log, long endOffset) => (_log, EndOffset) = (log, endOffset);
-
-    public long StartOffset => _log.LogStartOffset;
+    public long StartOffset => log.LogStartOffset;
 
     /// <summary>The offset after the last visible record, at the time when this reader was made.</summary>
-    public long EndOffset { get; }
+    public long EndOffset => endOffset;
 
     public static PartitionReader ForConsumer(Partition partition, bool isReadCommitted) =>
         new(partition.Log, isReadCommitted ? partition.Log.LastStableOffset : partition.Log.HighWatermark);
@@ -46,32 +42,32 @@ internal readonly struct PartitionReader
 
     /// <summary>Reads as <see cref="PartitionLog.Read"/> does, up to <see cref="EndOffset"/>.</summary>
     public LogReadResult Read(long startOffset, int maxBytes, bool minOneBatch, int deferFromBytes = int.MaxValue) =>
-        _log.Read(startOffset, maxBytes, EndOffset, minOneBatch, deferFromBytes);
+        log.Read(startOffset, maxBytes, EndOffset, minOneBatch, deferFromBytes);
 
     /// <summary>Returns the size of a read of at least one batch, without reading the records.</summary>
     public int Measure(long offset, int maxBytes)
     {
-        using LogSlice slice = _log.Locate(offset, maxBytes, EndOffset, minOneBatch: true);
+        using LogSlice slice = log.Locate(offset, maxBytes, EndOffset, minOneBatch: true);
         return slice.Length;
     }
 
     /// <summary>Returns the aborted transactions that may overlap a read from an offset.</summary>
     public IReadOnlyList<AbortedTransaction> AbortedIn(long offset, in LogReadResult read) =>
-        _log.AbortedTransactions(offset, read);
+        log.AbortedTransactions(offset, read);
 
     /// <summary>Returns the leader epoch in which an offset was written, or -1.</summary>
-    public int EpochOf(long offset) => _log.Epochs.EpochOf(offset);
+    public int EpochOf(long offset) => log.Epochs.EpochOf(offset);
 
     /// <summary>Finds the first record that is not older than a time. Null if there is none or it is not visible.
     /// </summary>
-    public TimestampedOffset? FindOffset(long timestampMs) => IfVisible(_log.FindOffsetByTimestamp(timestampMs));
+    public TimestampedOffset? FindOffset(long timestampMs) => IfVisible(log.FindOffsetByTimestamp(timestampMs));
 
-    public TimestampedOffset? FindMaxTimestamp() => IfVisible(_log.FindMaxTimestamp());
+    public TimestampedOffset? FindMaxTimestamp() => IfVisible(log.FindMaxTimestamp());
 
     /// <summary>Starts a long read that bypasses the page cache.</summary>
-    public LogScan Scan(long from, long to, bool isBackward) => new(_log, from, Math.Min(to, EndOffset), isBackward);
+    public LogScan Scan(long from, long to, bool isBackward) => new(log, from, Math.Min(to, EndOffset), isBackward);
 
-    public long EstimateBytes(long from, long to) => LogScan.EstimateBytes(_log, from, to);
+    public long EstimateBytes(long from, long to) => LogScan.EstimateBytes(log, from, to);
 
     private TimestampedOffset? IfVisible(TimestampedOffset? found) => found?.Offset < EndOffset ? found : null;
 }

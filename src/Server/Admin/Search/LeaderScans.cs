@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Search.Scanning;
@@ -84,7 +85,8 @@ internal sealed class LeaderScans(AdminServices services)
             if (services.Node.Replicas?.Get(query.Topic.Id, range.Partition) is Partition partition
                 && partition.View is { IsLeader: true } view && !view.IsBehind(partition.HighWatermark))
             {
-                var result = await LocalScan.RunAsync(partition, query.Scan, range, _pool, hasTime, cancellation);
+                PartitionReader records = PartitionReader.ForConsumer(partition, query.Scan.IsCommitted);
+                var result = await LocalScan.RunAsync(records, query.Scan, range, _pool, hasTime, cancellation);
                 if (partition.View.LeaderEpoch == view.LeaderEpoch)
                 {
                     return result;

@@ -1,4 +1,3 @@
-using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Log;
 
@@ -15,10 +14,9 @@ internal static class LocalScan
     /// <param name="hasTime">Returns false when the round must end.</param>
     /// <exception cref="IOException">The log cannot be read.</exception>
     public static async Task<ScanResult> RunAsync(
-        Partition partition, ScanOptions options, ScanRange range, ScanPool pool, Func<bool> hasTime,
+        PartitionReader records, ScanOptions options, ScanRange range, ScanPool pool, Func<bool> hasTime,
         CancellationToken cancellation)
     {
-        PartitionReader records = PartitionReader.ForConsumer(partition, options.IsCommitted);
         PartitionScan scan = new(
             options, range, OffsetAt(options.StartMs) ?? records.StartOffset,
             OffsetAt(options.EndMs) ?? records.EndOffset);

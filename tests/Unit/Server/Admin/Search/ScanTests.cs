@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
@@ -46,8 +47,11 @@ public sealed class ScanTests
                 {
                     foreach (ScanRange range in merge.Plan().Where(_ => random.Next(4) > 0))
                     {
+                        PartitionLog log = logs[range.Partition];
+                        PartitionReader records =
+                            new(log, options.IsCommitted ? log.LastStableOffset : log.HighWatermark);
                         merge.Add(await LocalScan.RunAsync(
-                            logs[range.Partition], options, range, _pool, () => random.Next(3) > 0, default));
+                            records, options, range, _pool, () => random.Next(3) > 0, default));
                     }
 
                     found.AddRange(merge.Take().Select(one => (one.Partition, one.Hit.Offset)));
@@ -79,8 +83,8 @@ public sealed class ScanTests
 
         log.SetHighWatermark(10);
         ScanOptions options = new(new("t") { Key = "k4"u8.ToArray() }, isBackward, true);
-        var result =
-            await LocalScan.RunAsync(log, options, new(0, 0, 10, 9, 9 << 20, true), _pool, () => true, default);
+        var result = await LocalScan.RunAsync(
+            new(log, 10), options, new(0, 0, 10, 9, 9 << 20, true), _pool, () => true, default);
         Assert.Equal(isBackward ? [9, 4] : [4, 9], result.Hits.Select(hit => (int)hit.Offset));
         Assert.Equal(log.SizeBytes, result.ScannedBytes);
     }

@@ -105,7 +105,6 @@ public sealed class FrameReaderTests
         Send(reader, Prefix(length));
 
         Assert.False(reader.TryTake(out _, out _));
-        Assert.Equal(length < 0 ? FrameError.NegativeLength : FrameError.TooLong, reader.Error);
         Assert.Equal(length, reader.InvalidLength);
     }
 

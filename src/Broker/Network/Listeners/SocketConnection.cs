@@ -209,10 +209,10 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
             }
 
             _turns.EndTurn();
-            if (_frames.Error != FrameError.None)
+            if (_frames.InvalidLength is { } length)
             {
                 BrokerLogMessages.FrameLengthRejected(
-                    _logger, Context.ClientHost, Context.ListenerName, _frames.InvalidLength, _maxFrameBytes);
+                    _logger, Context.ClientHost, Context.ListenerName, length, _maxFrameBytes);
                 return;
             }
 

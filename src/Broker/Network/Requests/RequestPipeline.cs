@@ -348,7 +348,7 @@ public sealed class RequestPipeline
         }
 
         Pump();
-        _processor.OnConnectionClosed(Connection);
+        _processor.ConnectionClosed?.Invoke(Connection);
     }
 
     private readonly record struct ReceivedFrame(ReadOnlyMemory<byte> Bytes, IDisposable? Owner, long ReceivedAt);

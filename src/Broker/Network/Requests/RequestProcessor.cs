@@ -130,8 +130,6 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         return new OutgoingResponse(frame, context.TakeBuffers());
     }
 
-    internal void OnConnectionClosed(ConnectionContext connection) => ConnectionClosed?.Invoke(connection);
-
     /// <summary>Rejects an unsupported version. Only ApiVersions gets a response: its supported range, at version 0
     /// (KIP-35, KIP-511).</summary>
     private DecodedRequest OnUnsupportedVersion(

@@ -25,10 +25,8 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     private int _trustedBytes = FirstBytes;
     private int _leastBytes = FirstBytes;
 
-    public FrameError Error { get; private set; }
-
-    /// <summary>The rejected frame length.</summary>
-    public int InvalidLength { get; private set; }
+    /// <summary>A frame length that is negative or too large, after which nothing can be taken.</summary>
+    public int? InvalidLength { get; private set; }
 
     /// <summary>Bytes received and not yet taken.</summary>
     public int PendingBytes => _end - _start;
@@ -93,7 +91,7 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     private bool HasCompleteFrame(out int length)
     {
         length = 0;
-        if (Error != FrameError.None || PendingBytes < PrefixBytes)
+        if (InvalidLength is not null || PendingBytes < PrefixBytes)
         {
             return false;
         }
@@ -101,7 +99,6 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
         length = DeclaredLength();
         if (length < 0 || length > maxFrameBytes)
         {
-            Error = length < 0 ? FrameError.NegativeLength : FrameError.TooLong;
             InvalidLength = length;
             return false;
         }

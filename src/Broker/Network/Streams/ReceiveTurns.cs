@@ -23,12 +23,6 @@ internal sealed class ReceiveTurns(TimeProvider time)
     public bool ShouldYield(FrameReader frames, bool wasImmediate, bool hasRecords)
     {
         bool isPool = NodeScheduler.CurrentLane == Lane.Pool;
-        if (!isPool && !wasImmediate && SynchronizationContext.Current is null)
-        {
-            // Outside the pool, only a thread that watches sockets completes a receive.
-            Strand.LimitTurnsOnCurrentThread(NodeScheduler.RunInPool);
-        }
-
         _immediateReceives = wasImmediate ? _immediateReceives + 1 : 0;
         bool yields = isPool
             ? _immediateReceives >= MaxReceivesOnPoolThread

@@ -201,9 +201,9 @@ internal sealed class ChannelSession(
                 return (frame, owner!);
             }
 
-            if (_frames.Error != FrameError.None)
+            if (_frames.InvalidLength is { } length)
             {
-                throw new IOException(ResponseFrame.DescribeInvalidLength(_frames.InvalidLength, MaxResponseBytes));
+                throw new IOException(ResponseFrame.DescribeInvalidLength(length, MaxResponseBytes));
             }
 
             ValueTask<int> receive = _tls is not null

@@ -11,8 +11,6 @@ namespace KRaftSharp.Protocol.Scheduling;
 /// </remarks>
 public sealed class Strand
 {
-    private const int TurnLength = 64;
-
     private static readonly ThreadLocal<Action<Action>?> HandOver = new();
 
     // Created on first contention: a node has several strands per partition, and most are never contended.
@@ -35,9 +33,9 @@ public sealed class Strand
     /// </summary>
     public int? RunningCallback => IsBusy ? Volatile.Read(ref _started) : null;
 
-    /// <summary>Makes the current thread pass every strand that stays busy to <paramref name="handOver"/>, which
+    /// <summary>Makes the current thread pass a strand with a pending flush to <paramref name="handOver"/>, which
     /// continues it on another thread. Other threads run a strand until it is idle.</summary>
-    public static void LimitTurnsOnCurrentThread(Action<Action> handOver) => HandOver.Value = handOver;
+    public static void AvoidFlushesOnCurrentThread(Action<Action> handOver) => HandOver.Value = handOver;
 
     /// <summary>
     /// Runs <paramref name="callback"/> now if the strand is idle, else after everything posted before it; see
@@ -54,7 +52,7 @@ public sealed class Strand
         }
     }
 
-    /// <summary>Posts a callback that may wait for a flush. A thread whose turns are limited never runs it, but passes
+    /// <summary>Posts a callback that may wait for a flush. A thread that avoids flushes never runs it, but passes
     /// the strand on.</summary>
     public void PostFlushing(Action callback)
     {
@@ -125,15 +123,14 @@ public sealed class Strand
     private void Drain()
     {
         ConcurrentQueue<WorkItem> queue = Queue();
-        int all = 0;
         int pending = Volatile.Read(ref _pending);
         while (pending != 0)
         {
             // Run only counted items. The poster of an uncounted one may still find the strand idle and run it.
             for (int done = 0; done < pending; done++)
             {
-                // The other duties of this thread must wait neither for a flush nor for others that keep posting.
-                if ((all++ == TurnLength || Volatile.Read(ref _pendingFlushes) > 0) && HandOver.Value is { } handOver)
+                // The other duties of this thread must not wait for a flush.
+                if (Volatile.Read(ref _pendingFlushes) > 0 && HandOver.Value is { } handOver)
                 {
                     Interlocked.Add(ref _pending, -done);
                     handOver(Drain);

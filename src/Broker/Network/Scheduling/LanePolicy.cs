@@ -16,6 +16,12 @@ internal static class LanePolicy
     /// <summary>The decoded size above which a request belongs in the heavy lane.</summary>
     public const long HeavyBytes = 4 * TurnBytes;
 
+    /// <summary>The size from which a socket thread handles only records, within its <see cref="BulkBudget"/>.
+    /// </summary>
+    public const int BulkBytes = 32 * 1024;
+
+    private const int PoolBytes = 512 * 1024; // from here on, a wake-up costs little beside the copies
+    private const int MaxImmediateReceives = 8;
     private const long NamedElementBytes = WireReader.ElementBytes + 64;
     private const int BaseBytes = 8 * 1024;
     private const int HeavyListingBytes = 32 * 1024;
@@ -48,6 +54,12 @@ internal static class LanePolicy
 
         return (lane > turn.Lane || turn.IsOver || request is null ? lane : null, cost);
     }
+
+    /// <summary>Returns true if a receive loop moves to the pool before it handles its frames.</summary>
+    /// <param name="immediateReceives">The number of receives in a row that did not have to wait.</param>
+    /// <param name="bytes">The received bytes, or 0 without a complete frame.</param>
+    public static bool LeavesSocketThread(int immediateReceives, int bytes, bool hasRecords) =>
+        immediateReceives >= MaxImmediateReceives || bytes >= (hasRecords ? PoolBytes : BulkBytes);
 
     /// <summary>Returns the memory for elements at which decoding stops, because the request must move.</summary>
     public static long MaxElementBytes(in Turn turn, Func<int> countElements) => turn switch

@@ -50,7 +50,7 @@ internal sealed partial class SocketThreadProbe : IDisposable
             // In the pool, it is the sweep that has received.
             if (NodeScheduler.CurrentLane == Lane.Inline)
             {
-                Strand.LimitTurnsOnCurrentThread(NodeScheduler.RunInPool);
+                Strand.AvoidFlushesOnCurrentThread(NodeScheduler.RunInPool);
                 _hasAnswered = true;
             }
         }

@@ -3,15 +3,9 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Network.Streams;
 
-/// <summary>Decides when one receive loop gives up its thread; see docs/internals/threads.md.</summary>
+/// <summary>Decides when one receive loop leaves a socket thread for the pool; see docs/internals/threads.md.</summary>
 internal sealed class ReceiveTurns(TimeProvider time)
 {
-    private const int BulkBytes = 32 * 1024;
-    private const int PoolBytes = 512 * 1024; // from here on, a wake-up costs little beside the copies
-    private const int HugeBytes = 2 * 1024 * 1024;
-    private const int MaxReceivesOnSocketThread = 8;
-    private const int MaxReceivesOnPoolThread = 64;
-
     private static readonly ThreadLocal<BulkBudget> Budget = new(static () => new BulkBudget());
 
     private int _immediateReceives;
@@ -22,11 +16,21 @@ internal sealed class ReceiveTurns(TimeProvider time)
     /// <param name="hasRecords">False for a frame whose bytes are elements, which cost far more to decode.</param>
     public bool ShouldYield(FrameReader frames, bool wasImmediate, bool hasRecords)
     {
-        bool isPool = NodeScheduler.CurrentLane == Lane.Pool;
+        if (NodeScheduler.CurrentLane == Lane.Pool)
+        {
+            _immediateReceives = 0;
+            return false;
+        }
+
         _immediateReceives = wasImmediate ? _immediateReceives + 1 : 0;
-        bool yields = isPool
-            ? _immediateReceives >= MaxReceivesOnPoolThread
-            : _immediateReceives >= MaxReceivesOnSocketThread || !TryStay(frames, hasRecords);
+        int bytes = frames.HasCompleteFrame() ? frames.PendingBytes : 0;
+        bool yields = LanePolicy.LeavesSocketThread(_immediateReceives, bytes, hasRecords);
+        if (!yields && bytes >= LanePolicy.BulkBytes)
+        {
+            yields = !Budget.Value!.Allows(time.MonotonicMs());
+            _bulkStart = yields ? null : time.GetTimestamp();
+        }
+
         _immediateReceives = yields ? 0 : _immediateReceives;
         return yields;
     }
@@ -39,17 +43,5 @@ internal sealed class ReceiveTurns(TimeProvider time)
             _bulkStart = null;
             Budget.Value!.Spend(time.GetElapsedTime(start), time.MonotonicMs());
         }
-    }
-
-    private bool TryStay(FrameReader frames, bool hasRecords)
-    {
-        if (frames.PendingBytes < BulkBytes || !frames.HasCompleteFrame())
-        {
-            return frames.PendingBytes < HugeBytes;
-        }
-
-        bool stays = hasRecords && frames.PendingBytes < PoolBytes && Budget.Value!.Allows(time.MonotonicMs());
-        _bulkStart = stays ? time.GetTimestamp() : null;
-        return stays;
     }
 }

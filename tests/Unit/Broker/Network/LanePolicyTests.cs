@@ -82,6 +82,15 @@ public sealed class LanePolicyTests
         Assert.Equal((isOver, isLarge), (turn.IsOver, turn.HadLargeResponse));
     }
 
+    [Theory]
+    [InlineData(7, 31, false, false)]
+    [InlineData(8, 0, false, true)]
+    [InlineData(0, 32, false, true)]
+    [InlineData(0, 511, true, false)]
+    [InlineData(0, 512, true, true)]
+    public void LeavesSocketThread_ByReceivesAndSize_IsAsListed(int receives, int size, bool hasRecords, bool leaves) =>
+        Assert.Equal(leaves, LanePolicy.LeavesSocketThread(receives, size * KiB, hasRecords));
+
     private static IApiMessage? RequestOf(string kind) => kind switch
     {
         "heartbeat" => new HeartbeatRequest(),

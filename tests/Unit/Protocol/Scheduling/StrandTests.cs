@@ -29,41 +29,16 @@ public sealed class StrandTests
     }
 
     [Theory]
-    [InlineData(true, 64)]
-    [InlineData(false, 200)]
-    public void BusyStrand_OnAThreadWithLimitedTurns_IsHandedOver(bool isLimited, int expectedOnThread)
-    {
-        Strand strand = new();
-        List<int> order = [];
-        Action? rest = null;
-        Thread thread = new(() =>
-        {
-            if (isLimited)
-            {
-                Strand.LimitTurnsOnCurrentThread(drain => rest = drain);
-            }
-
-            strand.Post(() => Enumerable.Range(0, 200).ToList().ForEach(i => strand.Post(() => order.Add(i))));
-        });
-        thread.Start();
-        thread.Join();
-        Assert.Equal(expectedOnThread, order.Count);
-
-        rest?.Invoke();
-        Assert.Equal(Enumerable.Range(0, 200), order);
-    }
-
-    [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void PostFlushing_OnALimitedThread_LeavesItWithAllThatFollows(bool isStrandBusy)
+    public void PostFlushing_OnAThreadThatAvoidsFlushes_LeavesItWithAllThatFollows(bool isStrandBusy)
     {
         Strand strand = new();
         List<int> order = [];
         Action? rest = null;
         Thread thread = new(() =>
         {
-            Strand.LimitTurnsOnCurrentThread(drain => rest = drain);
+            Strand.AvoidFlushesOnCurrentThread(drain => rest = drain);
             Action posts = () =>
             {
                 strand.PostFlushing(() => order.Add(1));

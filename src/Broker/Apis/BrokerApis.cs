@@ -32,7 +32,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Apis;
 
 /// <summary>The handler of each API on a broker's listeners, in addition to <see cref="CommonApis"/>.</summary>
-internal sealed class BrokerApis(NodeApiServices node, ReplicaManager replicas, Forwarder forwarder)
+internal sealed class BrokerApis(
+    NodeApiServices node, ReplicaManager replicas, Forwarder forwarder, TopicCreator topics)
 {
     private static readonly ApiKey[] ForwardedApis =
     [
@@ -62,7 +63,7 @@ internal sealed class BrokerApis(NodeApiServices node, ReplicaManager replicas, 
         NodeConfig config = node.Config;
         Func<MetadataImage> image = node.Image;
         TopicAutoCreator creator = new(
-            forwarder, config.GetBool("auto.create.topics.enable"), config.GetInt("num.partitions"),
+            topics, config.GetBool("auto.create.topics.enable"), config.GetInt("num.partitions"),
             (short)config.GetInt("default.replication.factor"));
         Table
             .Add(ForwardedApis, new ForwardingHandler(forwarder))
@@ -102,7 +103,7 @@ internal sealed class BrokerApis(NodeApiServices node, ReplicaManager replicas, 
             .Add(ApiKey.ConsumerGroupHeartbeat, new ConsumerGroupHeartbeatHandler(coordinator))
             .Add(ApiKey.ConsumerGroupDescribe, new ConsumerGroupDescribeHandler(admin))
             .Add(ApiKey.StreamsGroupHeartbeat, new StreamsGroupHeartbeatHandler(streams, new StreamsTopicCreator(
-                forwarder, node.Time, groupId => new StreamsGroupOptions(configs, groupId).HeartbeatIntervalMs)))
+                topics, node.Time, groupId => new StreamsGroupOptions(configs, groupId).HeartbeatIntervalMs)))
             .Add(ApiKey.StreamsGroupDescribe, new StreamsGroupDescribeHandler(streams))
             .Add(
                 ApiKey.StreamsGroupTopologyDescriptionUpdate,

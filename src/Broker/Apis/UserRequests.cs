@@ -86,9 +86,7 @@ internal sealed class UserRequests(NodeApiServices node, ControllerChannel contr
                 return ErrorResponses.Create(request, ErrorCode.InvalidRequest, version: context.Version);
             }
 
-            TaskCompletionSource<RpcResult> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            channel.Send(request, context.Version, timeout, done.SetResult);
-            Result = await done.Task;
+            Result = await channel.SendAsync(request, context.Version, timeout);
             return Result.Response;
         }
     }

@@ -1,69 +1,39 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Topics;
-using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.ControllerClient;
 
 /// <summary>Defines the coordinators' internal topics and creates them on demand.</summary>
-internal sealed class InternalTopics(NodeConfig config, ControllerChannel controller)
+internal sealed class InternalTopics(NodeConfig config, TopicCreator creator)
 {
-    private const short RequestVersion = 7;
-    private const int TimeoutMs = 30_000;
-    private readonly ConcurrentDictionary<string, bool> _inFlight = new(StringComparer.Ordinal);
-
     /// <summary>Returns the configured partition count of an internal topic.</summary>
     public int PartitionCount(string topic) => config.GetInt(Prefix(topic) + ".num.partitions");
 
     /// <summary>Starts creating the topic as the broker, so that a client needs no CREATE permission.</summary>
-    public void Create(string topic)
-    {
-        if (_inFlight.TryAdd(topic, true))
-        {
-            CreateTopicsRequest request = new() { TimeoutMs = TimeoutMs, Topics = [Describe(topic)] };
-            controller.Send(request, RequestVersion, TimeSpan.FromMilliseconds(TimeoutMs), response =>
-            {
-                response.Dispose();
-                _inFlight.TryRemove(topic, out _);
-            });
-        }
-    }
+    public void Create(string topic) => creator.Start(PeerMessages.NewTopic(
+        topic, PartitionCount(topic), config.GetInt(Prefix(topic) + ".replication.factor"), ConfigsOf(topic)));
 
-    private CreateTopicsRequest.CreatableTopic Describe(string topic)
+    private (string Name, string Value)[] ConfigsOf(string topic)
     {
-        string prefix = Prefix(topic);
-        CreateTopicsRequest.CreatableTopic described = new()
+        (string, string) segments = ("segment.bytes", ValueOf(".segment.bytes"));
+        return topic switch
         {
-            Name = topic,
-            NumPartitions = PartitionCount(topic),
-            ReplicationFactor = (short)config.GetInt(prefix + ".replication.factor"),
+            TopicNames.TransactionState =>
+            [
+                ("cleanup.policy", "compact"), segments, ("compression.type", "uncompressed"),
+                ("unclean.leader.election.enable", "false"), ("min.insync.replicas", ValueOf(".min.isr")),
+            ],
+            TopicNames.ShareGroupState =>
+            [
+                ("cleanup.policy", "delete"), segments, ("compression.type", "producer"), ("retention.ms", "-1"),
+                ("min.insync.replicas", ValueOf(".min.isr")),
+            ],
+            _ => [("cleanup.policy", "compact"), segments, ("compression.type", "producer")],
         };
-        Add("cleanup.policy", topic == TopicNames.ShareGroupState ? "delete" : "compact");
-        Add("segment.bytes", config.GetInt(prefix + ".segment.bytes").ToString(CultureInfo.InvariantCulture));
-        switch (topic)
-        {
-            case TopicNames.TransactionState:
-                Add("compression.type", "uncompressed");
-                Add("unclean.leader.election.enable", "false");
-                Add("min.insync.replicas",
-                    config.GetInt(prefix + ".min.isr").ToString(CultureInfo.InvariantCulture));
-                break;
-            case TopicNames.ShareGroupState:
-                Add("compression.type", "producer");
-                Add("retention.ms", "-1");
-                Add("min.insync.replicas",
-                    config.GetInt(prefix + ".min.isr").ToString(CultureInfo.InvariantCulture));
-                break;
-            default:
-                Add("compression.type", "producer");
-                break;
-        }
 
-        return described;
-
-        void Add(string name, string value) =>
-            described.Configs.Add(new CreateTopicsRequest.CreatableTopicConfig { Name = name, Value = value });
+        string ValueOf(string suffix) => config.GetInt(Prefix(topic) + suffix).ToString(CultureInfo.InvariantCulture);
     }
 
     /// <summary>Returns the prefix of the topic's broker config keys.</summary>

@@ -69,12 +69,14 @@ internal sealed class BrokerPart
         _cleaner = new CleanerPart(core, _directories, _replicas);
         _groups = new GroupPart(core, _replicas);
         _transactions = new TransactionPart(core, _replicas, _groups.Coordinator);
-        _internalTopics = new InternalTopics(core.Config, _forwarding);
-        _shares = new SharePart(core, _replicas, _groups.Coordinator, _internalTopics, _forwarding);
+        Forwarder forwarder = new(_forwarding, core.Loader, ForwardTimeout);
+        TopicCreator creator = new(_forwarding, forwarder);
+        _internalTopics = new InternalTopics(core.Config, creator);
+        _shares = new SharePart(core, _replicas, _groups.Coordinator, _internalTopics, creator);
         _telemetry = new TelemetryPart(core);
         _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
-        Processor = new RequestProcessor(NewTable(), environment.Time, core.RequestLogger)
+        Processor = new RequestProcessor(NewTable(forwarder, creator), environment.Time, core.RequestLogger)
         {
             OnFatalError = environment.OnFatalError,
             ConnectionClosed = _shares.ConnectionClosed,
@@ -154,10 +156,9 @@ internal sealed class BrokerPart
         await _logs.CleanShutdownAsync(epoch);
     }
 
-    private HandlerTable NewTable()
+    private HandlerTable NewTable(Forwarder forwarder, TopicCreator creator)
     {
-        Forwarder forwarder = new(_forwarding, _core.Loader, ForwardTimeout);
-        BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder);
+        BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder, creator);
         apis.AddRecords(_transactions.Verifier, _quotas);
         DynamicVariables variables = new(_core.Config, _core.Environment.NewConfigSources);
         apis.AddCluster(_internalTopics, _core.Environment.CheckStores, variables, () => _core.Loader.Applied);

@@ -6,6 +6,7 @@ using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Security.Authorization;
@@ -35,7 +36,6 @@ public sealed class KafkaNode
     private readonly NodeStorage _storage;
     private readonly ControllerChannel _userChannel;
     private readonly SilenceDetector? _silence;
-    private readonly BrokerConnections _connections;
 
     /// <exception cref="NodeConfigException">The storage is unformatted or belongs to another node or
     /// cluster.</exception>
@@ -64,7 +64,6 @@ public sealed class KafkaNode
             AuthorizerOptions.From(config), () => loader.Current, IsCurrent,
             environment.Loggers.CreateLogger(Authorizer.LoggerName));
         _core = new NodeCore(environment, config, properties.ClusterId, quorum, loader, logger, authorizer);
-        _connections = new BrokerConnections(config.NodeId);
         _userChannel = _core.NewControllerChannel("user-requests");
         UserRequests = new UserRequests(_core.NewApiServices(), _userChannel, _core.Loader);
         _silence = SilenceConfig.TimeoutMs(config) is { } timeoutMs ? NewSilenceDetector(timeoutMs, quorum) : null;
@@ -79,7 +78,7 @@ public sealed class KafkaNode
 
         if (config.IsBroker)
         {
-            _broker = new BrokerPart(_core with { Environment = _connections.Track(environment) }, _storage);
+            _broker = new BrokerPart(_core with { Environment = _core.TrackedEnvironment }, _storage);
         }
 
         Listeners = [.. config.Listeners.Select(ServedBy)];
@@ -98,6 +97,8 @@ public sealed class KafkaNode
     internal Authorizer Authorizer => _core.Authorizer;
 
     internal UserRequests UserRequests { get; }
+
+    internal BrokerConnections Peers => _core.Peers;
 
     internal HealthSource Health => _core.Health;
 
@@ -167,7 +168,7 @@ public sealed class KafkaNode
             }
         }));
         _core.Loader.Subscribe(Authorizer);
-        _core.Loader.Subscribe(_connections);
+        _core.Loader.Subscribe(Peers);
         _controller?.Start(_core.Loader);
         Task unfenced = _broker?.StartAsync(_core.Loader) ?? Task.CompletedTask;
         await _core.Quorum.StartAsync();
@@ -189,6 +190,7 @@ public sealed class KafkaNode
             await _broker.ShutDownAsync(ShutdownTimeout);
         }
 
+        Peers.Close();
         _userChannel.Dispose();
         _silence?.Dispose();
         _controller?.Shutdown();
@@ -211,7 +213,7 @@ public sealed class KafkaNode
 
     private SilenceDetector NewSilenceDetector(int timeoutMs, RaftDriver quorum)
     {
-        NodeEnvironment environment = _connections.Track(_core.Environment);
+        NodeEnvironment environment = _core.TrackedEnvironment;
         LivenessServices services = new(
             quorum, environment.ControllerTransport, environment.PulseTime, _core.Logger,
             () => _broker?.Lifecycle.Epoch ?? -1, environment.GcPauseMs, environment.Offload ?? (work => work()),

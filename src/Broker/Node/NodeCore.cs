@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Handlers.Configs;
 using KRaftSharp.Broker.Handlers.Maintenance;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
@@ -18,6 +19,16 @@ internal sealed record NodeCore(
     ILogger Logger, Authorizer Authorizer)
 {
     public ControllerLocator Controllers { get; } = new(Quorum);
+
+    public BrokerConnections Peers { get; } =
+        new(Config.NodeId, Config.InterBrokerListener, Environment.Transport, () => Loader.Current);
+
+    /// <summary>The environment, with connections that <see cref="Peers"/> closes after a fencing.</summary>
+    public NodeEnvironment TrackedEnvironment => Environment with
+    {
+        Transport = Peers.Track(Environment.Transport, leadsToBrokers: true),
+        ControllerTransport = Peers.Track(Environment.ControllerTransport, leadsToBrokers: false),
+    };
 
     /// <summary>The endpoint of the active controller, or null if it is unknown.</summary>
     public PeerEndpoint? ActiveController => Controllers.Endpoint;

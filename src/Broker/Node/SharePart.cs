@@ -21,9 +21,10 @@ namespace KRaftSharp.Broker.Node;
 /// <summary>The share group components of a broker: share coordinator, share partitions and request handlers.</summary>
 internal sealed class SharePart : IDisposable
 {
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
+
     private readonly NodeCore _core;
     private readonly ReplicaManager _replicas;
-    private readonly BrokerRequests _brokers;
     private readonly CoordinatorRuntime<ShareStateShard> _runtime;
     private readonly ShareStateCoordinator _states;
     private readonly ShareStateClient _client;
@@ -32,19 +33,21 @@ internal sealed class SharePart : IDisposable
     private readonly ShareGroupOffsets _offsets;
 
     /// <param name="topics">Creates the state topic.</param>
-    /// <param name="controller">Creates dead letter topics.</param>
+    /// <param name="creator">Creates dead letter topics.</param>
     public SharePart(
-        NodeCore core, ReplicaManager replicas, GroupCoordinator groups, InternalTopics topics,
-        ControllerChannel controller)
+        NodeCore core, ReplicaManager replicas, GroupCoordinator groups, InternalTopics topics, TopicCreator creator)
     {
         _core = core;
         _replicas = replicas;
         NodeEnvironment environment = core.Environment;
-        _brokers = new BrokerRequests(environment.Transport, Image, core.Config.InterBrokerListener, "shares");
+        BrokerRequests stateCalls = new(core.Peers, "share-state", WriteTimeout);
+        BrokerRequests letterCalls = new(core.Peers, "dead-letters", WriteTimeout);
+        BrokerRequests endCalls =
+            new(core.Peers, "share-lag", TimeSpan.FromMilliseconds(core.Config.GetInt("request.timeout.ms")));
         _runtime = NewRuntime();
         _states = new ShareStateCoordinator(
             _runtime, topics.PartitionCount(TopicNames.ShareGroupState), Image);
-        _client = new ShareStateClient(_states, _brokers, new ShareStateClientOptions
+        _client = new ShareStateClient(_states, stateCalls, new ShareStateClientOptions
         {
             BrokerId = core.Config.NodeId,
             Image = Image,
@@ -57,7 +60,7 @@ internal sealed class SharePart : IDisposable
             Replicas = replicas,
             State = _client,
             DeadLetters = new DeadLetters(
-                new DeadLetterTopics(controller, configs, Image, environment.Time), replicas, _brokers,
+                new DeadLetterTopics(creator, configs, Image, environment.Time), replicas, letterCalls,
                 environment.Time, core.Logger),
             Configs = new GroupConfigReader(configs, Image),
             Image = Image,
@@ -68,10 +71,7 @@ internal sealed class SharePart : IDisposable
         };
         _shares = new ShareGroups(services);
         _groups = new ShareGroupCoordinator(groups, _client, services.Observe);
-        _offsets = new ShareGroupOffsets(
-            groups, _groups, _client,
-            new PartitionEnds(replicas, _brokers, Image, TimeSpan.FromMilliseconds(
-                core.Config.GetInt("request.timeout.ms"))));
+        _offsets = new ShareGroupOffsets(groups, _groups, _client, new PartitionEnds(replicas, endCalls, Image));
     }
 
     /// <summary>Deletes a group's state in the share coordinator. Must complete before the group is deleted.</summary>
@@ -93,7 +93,6 @@ internal sealed class SharePart : IDisposable
         _shares.Shutdown();
         _client.Dispose();
         _runtime.Shutdown();
-        _brokers.Dispose();
     }
 
     private MetadataImage Image() => _core.Loader.Current;

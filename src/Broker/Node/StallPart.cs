@@ -23,8 +23,7 @@ internal sealed class StallPart : IDisposable
     {
         _core = core;
         NodeEnvironment environment = core.Environment;
-        _brokers = new BrokerRequests(
-            environment.Transport, () => replicas.Image, core.Config.InterBrokerListener, "write-check");
+        _brokers = new BrokerRequests(core.Peers, "write-check", CheckTimeout);
         _controller = core.NewControllerChannel("handover");
         Monitor = new DiskMonitor(new StallServices
         {
@@ -56,13 +55,12 @@ internal sealed class StallPart : IDisposable
     public void Dispose()
     {
         Monitor.Dispose();
-        _brokers.Dispose();
         _controller.Dispose();
     }
 
     private void Ask(int broker, WriteCheck question, Action<WriteCheck?> answered) =>
         _brokers.Send<WriteTxnMarkersResponse>(
-            broker, new WriteTxnMarkersRequest { UnknownTags = question.ToFields() }, CheckVersion, CheckTimeout,
+            broker, new WriteTxnMarkersRequest { UnknownTags = question.ToFields() }, CheckVersion,
             response => answered(WriteCheck.Read(response?.UnknownTags)));
 
     private void Spawn(Action work)

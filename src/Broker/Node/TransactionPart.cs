@@ -37,7 +37,7 @@ internal sealed class TransactionPart : IDisposable
         Func<MetadataImage> image = () => core.Loader.Current;
         _ids = new ProducerIdSource(replicas);
         _brokers = new BrokerRequests(
-            environment.Transport, image, core.Config.InterBrokerListener, "transactions");
+            core.Peers, "transactions", TimeSpan.FromMilliseconds(_options.RequestTimeoutMs));
         _writer = new MarkerWriter(replicas, _options, groups.Runtime.EndTransactionAsync);
         _markers = new MarkerSender(new MarkerSenderServices
         {
@@ -87,7 +87,6 @@ internal sealed class TransactionPart : IDisposable
     {
         Coordinator.Runtime.Shutdown();
         _markers.Dispose();
-        _brokers.Dispose();
     }
 
     private void SendMarkers(
@@ -95,8 +94,7 @@ internal sealed class TransactionPart : IDisposable
     {
         if (broker != _core.Config.NodeId)
         {
-            _brokers.Send(
-                broker, request, MarkersVersion, TimeSpan.FromMilliseconds(_options.RequestTimeoutMs), completion);
+            _brokers.Send(broker, request, MarkersVersion, completion);
             return;
         }
 

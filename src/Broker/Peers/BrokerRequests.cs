@@ -1,57 +1,74 @@
-using System.Collections.Concurrent;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Peers;
 
-/// <summary>Sends requests to other brokers, over one connection per broker.</summary>
-internal sealed class BrokerRequests(
-    ITransport transport, Func<MetadataImage> image, string interBrokerListener, string purpose)
-    : IDisposable
+/// <summary>Sends the requests of one purpose to brokers. Thread-safe.</summary>
+/// <remarks>Responses arrive in order, so a request that can wait needs another purpose than one that must not.
+/// </remarks>
+internal sealed class BrokerRequests(BrokerConnections connections, string purpose, TimeSpan timeout)
 {
-    private readonly ConcurrentDictionary<int, IRpcChannel> _channels = new();
+    public TimeSpan Timeout => timeout;
 
-    /// <summary>Sends a request. Calls back once, on any thread, with the response or with null on failure.</summary>
-    public void Send<TResponse>(
-        int broker, IApiMessage request, short maxVersion, TimeSpan timeout, Action<TResponse?> completion)
+    /// <inheritdoc cref="BrokerConnections.ChannelTo"/>
+    public IRpcChannel? ChannelTo(int broker) => connections.ChannelTo(broker, purpose);
+
+    /// <summary>Sends a request. Calls back once, on any thread, with the response or with null on failure. The byte
+    /// fields of the response are valid only during the callback.</summary>
+    public void Send<TResponse>(int broker, IApiMessage request, short maxVersion, Action<TResponse?> completion)
         where TResponse : class, IApiMessage
     {
-        if (image().Cluster.Broker(broker) is not { } registration
-            || !registration.Listeners.TryGetValue(interBrokerListener, out ListenerEndpoint? listener))
+        if (ChannelTo(broker) is not { } channel)
         {
             completion(null);
             return;
         }
 
-        var target = new PeerEndpoint(broker, listener.Host, listener.Port);
-        IRpcChannel channel = _channels.AddOrUpdate(
-            broker,
-            _ => transport.Open(target, purpose),
-            (_, existing) =>
-            {
-                if (existing.Target == target)
-                {
-                    return existing;
-                }
-
-                existing.Dispose();
-                return transport.Open(target, purpose);
-            });
-        channel.Send(request, maxVersion, timeout, response =>
+        channel.Send(request, maxVersion, timeout, result =>
         {
-            using (response)
+            using (result)
             {
-                completion(response.Status == RpcStatus.Ok ? response.Response as TResponse : null);
+                completion(result.Response as TResponse);
             }
         });
     }
 
-    public void Dispose()
+    /// <summary>Awaitable form of <see cref="Send"/>, for a response without byte fields.</summary>
+    public Task<TResponse?> SendAsync<TResponse>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
+        where TResponse : class, IApiMessage
     {
-        foreach (IRpcChannel channel in _channels.Values)
-        {
-            channel.Dispose();
-        }
+        TaskCompletionSource<TResponse?> done = new();
+        Send<TResponse>(broker, request, maxVersion, done.SetResult);
+        return done.Task;
     }
+
+    /// <summary>Returns a topic with its current leaders, or null if this node does not know it.</summary>
+    public PeerTopic? Topic(string name) =>
+        connections.Image.Topics.TryGet(name, out TopicImage? topic) ? new PeerTopic(this, topic) : null;
+
+    /// <summary>Creates a topic through a broker, as this node. An existing topic is no error.</summary>
+    public async Task<ErrorCode> CreateTopicAsync(int broker, CreateTopicsRequest.CreatableTopic topic)
+    {
+        var response = await SendAsync<CreateTopicsResponse>(broker, PeerMessages.CreateTopics([topic], timeout));
+        ErrorCode error = response is { Topics: [var result] } ? result.ErrorCode : ErrorCode.NetworkException;
+        return error == ErrorCode.TopicAlreadyExists ? ErrorCode.None : error;
+    }
+
+    /// <summary>Repeats a call while its leader changes or lacks replicas. An append may be written twice.</summary>
+    public async Task<ErrorCode> AtLeaderAsync(string name, Backoff backoff, Func<PeerTopic, Task<ErrorCode>> call)
+    {
+        ErrorCode error;
+        do
+        {
+            error = Topic(name) is { } topic ? await call(topic) : ErrorCode.UnknownTopicOrPartition;
+        }
+        while (IsRetriable(error) && await backoff.WaitAsync());
+        return error;
+    }
+
+    private static bool IsRetriable(ErrorCode error) => error is ErrorCode.NotLeaderOrFollower
+        or ErrorCode.NetworkException or ErrorCode.RequestTimedOut or ErrorCode.NotEnoughReplicas
+        or ErrorCode.LeaderNotAvailable or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId;
 }

@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.ShareCoordinator;
@@ -52,8 +51,8 @@ internal sealed class ShareStateClient(
         Func<TResponse, ShareStateResult?> read)
         where TResponse : class, IApiMessage
     {
-        long deadlineMs = options.Time.MonotonicMs() + options.TimeoutMs;
-        for (long backoffMs = FirstBackoffMs; ; backoffMs = Math.Min(2 * backoffMs, MaxBackoffMs))
+        Backoff backoff = new(options.Time, FirstBackoffMs, MaxBackoffMs) { TimeoutMs = options.TimeoutMs };
+        while (true)
         {
             ShareStateResult response;
             if (CoordinatorOf(key) is not { } broker)
@@ -70,27 +69,19 @@ internal sealed class ShareStateClient(
             bool isRetriable =
                 response.Error is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress
                 or ErrorCode.NotCoordinator or ErrorCode.NetworkException;
-            if (!isRetriable || _isClosed || options.Time.MonotonicMs() + backoffMs >= deadlineMs)
+            if (!isRetriable || _isClosed || !await backoff.WaitAsync())
             {
                 return response;
             }
-
-            await options.Time.DelayAsync(backoffMs);
         }
     }
 
     private async Task<ShareStateResult> SendAsync<TResponse>(
         int broker, IApiMessage request, short version, Func<TResponse, ShareStateResult?> read)
-        where TResponse : class, IApiMessage
-    {
-        TaskCompletionSource<ShareStateResult> completion = new();
-        brokers.Send<TResponse>(
-            broker, request, version, TimeSpan.FromMilliseconds(options.TimeoutMs),
-            response => completion.SetResult(response is null
-                ? ShareStateResult.Failed(ErrorCode.NetworkException)
-                : read(response) ?? ShareStateResult.Failed(ErrorCode.UnknownServerError)));
-        return await completion.Task;
-    }
+        where TResponse : class, IApiMessage =>
+        await brokers.SendAsync<TResponse>(broker, request, version) is { } response
+            ? read(response) ?? ShareStateResult.Failed(ErrorCode.UnknownServerError)
+            : ShareStateResult.Failed(ErrorCode.NetworkException);
 
     /// <summary>Returns the id of the coordinating broker, or null while there is none.</summary>
     private int? CoordinatorOf(SharePartitionKey key)

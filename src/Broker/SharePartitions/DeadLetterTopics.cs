@@ -1,6 +1,6 @@
 using System.Globalization;
 using KRaftSharp.Broker.ControllerClient;
-using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -9,14 +9,12 @@ namespace KRaftSharp.Broker.SharePartitions;
 
 /// <summary>Validates dead letter topics and creates them on demand.</summary>
 internal sealed class DeadLetterTopics(
-    ControllerChannel controller, EffectiveConfigs configs, Func<MetadataImage> image, TimeProvider time)
+    TopicCreator creator, EffectiveConfigs configs, Func<MetadataImage> image, TimeProvider time)
 {
     private const string IsQueue = "errors.deadletterqueue.group.enable";
     private const string MayCreate = "errors.deadletterqueue.auto.create.topics.enable";
     private const string NamePrefix = "errors.deadletterqueue.topic.name.prefix";
     private const string ReservedPrefix = "__";
-    private const short CreateVersion = 7;
-    private const int TimeoutMs = 30_000;
     private const int MaxAttempts = 5;
     private const long FirstBackoffMs = 1_000;
 
@@ -59,24 +57,9 @@ internal sealed class DeadLetterTopics(
                 return "the topic could not be created";
             }
 
-            CreateTopicsRequest.CreatableTopic topic = new()
-            {
-                Name = queue,
-                NumPartitions = -1,
-                ReplicationFactor = -1,
-                Configs =
-                [
-                    new() { Name = IsQueue, Value = "true" },
-                    new() { Name = "message.timestamp.type", Value = "CreateTime" },
-                ],
-            };
-            using (await controller.SendAsync(
-                new CreateTopicsRequest { TimeoutMs = TimeoutMs, Topics = [topic] }, CreateVersion,
-                TimeSpan.FromMilliseconds(TimeoutMs)))
-            {
-                // Ignore the response. The metadata shows if the topic exists.
-            }
-
+            await creator.CreateAsync(PeerMessages.NewTopic(
+                queue, partitions: -1, replicationFactor: -1, (IsQueue, "true"),
+                ("message.timestamp.type", "CreateTime")));
             for (int poll = 0; poll < 10 && !image().Topics.TryGet(queue, out _); poll++)
             {
                 await time.DelayAsync(backoffMs / 10);

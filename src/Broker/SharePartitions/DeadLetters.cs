@@ -4,7 +4,6 @@ using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
@@ -18,11 +17,10 @@ internal sealed class DeadLetters(
     DeadLetterTopics topics, ReplicaManager replicas, BrokerRequests brokers, TimeProvider time, ILogger logger)
     : IDeadLetters
 {
-    private const short ProduceVersion = 12;
-    private const int TimeoutMs = 30_000;
     private const int MaxAttempts = 5;
     private const int ReadBytes = 1024 * 1024;
     private const long FirstBackoffMs = 1_000;
+    private const long MaxBackoffMs = 8_000;
 
     public async Task SendAsync(
         SharePartitionKey from, StateBatch records, string reason, ShareGroupOptions options)
@@ -63,51 +61,10 @@ internal sealed class DeadLetters(
 
     private async Task<string?> ProduceAsync(string queue, int fromPartition, byte[] batch)
     {
-        ErrorCode last = ErrorCode.LeaderNotAvailable;
-        long backoffMs = FirstBackoffMs;
-        for (int attempt = 0; attempt < MaxAttempts; attempt++)
-        {
-            if (topics.Current.TryGet(queue, out TopicImage? topic) && topic.Partitions.Count > 0)
-            {
-                int index = fromPartition % topic.Partitions.Count;
-                last = await ProduceAsync(topic.Partitions[index].Leader, queue, index, batch);
-            }
-
-            if (last == ErrorCode.None)
-            {
-                return null;
-            }
-
-            if (last is not (ErrorCode.NotLeaderOrFollower or ErrorCode.LeaderNotAvailable
-                or ErrorCode.NetworkException or ErrorCode.RequestTimedOut or ErrorCode.NotEnoughReplicas
-                or ErrorCode.UnknownTopicOrPartition))
-            {
-                break;
-            }
-
-            await time.DelayAsync(backoffMs);
-            backoffMs *= 2;
-        }
-
-        return $"the produce request failed: {ErrorCodes.KafkaName(last)}";
-    }
-
-    private async Task<ErrorCode> ProduceAsync(int leader, string queue, int index, byte[] batch)
-    {
-        ProduceRequest.PartitionProduceData data = new() { Index = index, Records = batch };
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = TimeoutMs,
-            TopicData = [new ProduceRequest.TopicProduceData { Name = queue, PartitionData = [data] }],
-        };
-        TaskCompletionSource<ErrorCode> completion = new();
-        brokers.Send<ProduceResponse>(
-            leader, request, ProduceVersion, TimeSpan.FromMilliseconds(TimeoutMs),
-            response => completion.SetResult(response is { Responses: [{ PartitionResponses: [var written] }] }
-                ? written.ErrorCode
-                : ErrorCode.NetworkException));
-        return await completion.Task;
+        Backoff backoff = new(time, FirstBackoffMs, MaxBackoffMs) { MaxAttempts = MaxAttempts };
+        ErrorCode error = await brokers.AtLeaderAsync(
+            queue, backoff, topic => topic.AppendAsync(fromPartition % topic.Image.Partitions.Count, batch));
+        return error == ErrorCode.None ? null : $"the produce request failed: {ErrorCodes.KafkaName(error)}";
     }
 
     /// <summary>Reads the records of a range that still exist and fit the size limit.</summary>

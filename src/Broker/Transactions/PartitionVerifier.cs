@@ -117,11 +117,7 @@ internal sealed class PartitionVerifier(
                 },
             ],
         };
-        TaskCompletionSource<AddPartitionsToTxnResponse?> completion = new();
-        brokers.Send<AddPartitionsToTxnResponse>(
-            broker, request, RequestVersion, TimeSpan.FromMilliseconds(coordinator.Options.RequestTimeoutMs),
-            completion.SetResult);
-        AddPartitionsToTxnResponse? response = await completion.Task;
+        var response = await brokers.SendAsync<AddPartitionsToTxnResponse>(broker, request, RequestVersion);
         if (response is null)
         {
             return PartitionErrors.All(partitions, ErrorCode.NetworkException);

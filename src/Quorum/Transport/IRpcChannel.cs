@@ -14,6 +14,15 @@ public interface IRpcChannel : IDisposable
     /// </summary>
     void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion);
 
+    /// <summary>Awaitable form of <see cref="Send"/>. The caller continues on another thread than the socket's.
+    /// </summary>
+    Task<RpcResult> SendAsync(IApiMessage request, short maxVersion, TimeSpan timeout)
+    {
+        TaskCompletionSource<RpcResult> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Send(request, maxVersion, timeout, done.SetResult);
+        return done.Task;
+    }
+
     /// <summary>Closes the connection. Requests in flight fail with <see cref="RpcStatus.Disconnected"/>.</summary>
     void Disconnect();
 }

@@ -35,11 +35,10 @@ internal sealed class AdminPart(
     public void Start()
     {
         ILogger logger = loggers.CreateLogger("kraftsharp.registry");
-        _registry = new LocalRegistry(node, transport, TimeProvider.System, logger);
+        _registry = new LocalRegistry(node, TimeProvider.System, logger);
 
         // A node without an endpoint needs the services only when the tool asks for the health.
-        _services = new(() => new AdminServices(
-            node, transport, TimeProvider.System, options, listeners, logins, _watch)
+        _services = new(() => new AdminServices(node, TimeProvider.System, options, listeners, logins, _watch)
         {
             Registry = _registry,
         });
@@ -85,7 +84,6 @@ internal sealed class AdminPart(
     public async ValueTask DisposeAsync()
     {
         _watch.Dispose();
-        _registry?.Dispose();
         await (Interlocked.Exchange(ref _registryServer, null)?.DisposeAsync() ?? default);
         if (_server is not null)
         {

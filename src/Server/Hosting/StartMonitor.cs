@@ -49,10 +49,8 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
                 continue; // A conflict at an address of this node has failed the bind.
             }
 
-            TaskCompletionSource<RpcResult> probe = new(TaskCreationOptions.RunContinuationsAsynchronously);
             using IRpcChannel channel = transport.Open(voter, "id-check");
-            channel.Send(new ApiVersionsRequest(), 0, ProbeTimeout, probe.SetResult);
-            using RpcResult result = await probe.Task;
+            using RpcResult result = await channel.SendAsync(new ApiVersionsRequest(), 0, ProbeTimeout);
             if (result.Status == RpcStatus.Ok)
             {
                 throw new NodeConfigException($"node.id {config.NodeId} is taken: another node responds at "

@@ -1,6 +1,5 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Registry;
 using KRaftSharp.Registry.Rules;
 using KRaftSharp.Registry.State;
@@ -9,11 +8,9 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Server.SchemaRegistry;
 
 /// <summary>The schema registry of this node. Nothing is loaded before its first use.</summary>
-internal sealed class LocalRegistry(KafkaNode node, ITransport transport, TimeProvider time, ILogger logger)
-    : IDisposable
+internal sealed class LocalRegistry(KafkaNode node, TimeProvider time, ILogger logger)
 {
     private readonly Lock _lock = new();
-    private IDisposable? _log;
     private bool _hasWarned;
     private volatile bool _hasJoined;
 
@@ -30,12 +27,9 @@ internal sealed class LocalRegistry(KafkaNode node, ITransport transport, TimePr
 
     public void OnJoined() => _hasJoined = true;
 
-    public void Dispose() => _log?.Dispose();
-
     private RegistryNode Create()
     {
-        SchemaTopicLog log = new(node, transport, () => _hasJoined);
-        _log = log;
+        SchemaTopicLog log = new(node, () => _hasJoined);
         RegistryOptions options = new(node.ClusterId)
         {
             DefaultLevel = Enum.Parse<CompatibilityLevel>(

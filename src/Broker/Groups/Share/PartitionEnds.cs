@@ -8,13 +8,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Groups.Share;
 
 /// <summary>Gets the end offsets of partitions from their leaders. Any thread.</summary>
-internal sealed class PartitionEnds(
-    ReplicaManager replicas, BrokerRequests brokers, Func<MetadataImage> image, TimeSpan timeout)
+internal sealed class PartitionEnds(ReplicaManager replicas, BrokerRequests brokers, Func<MetadataImage> image)
 {
-    private const short RequestVersion = 7;
-    private const int Consumer = -1;
-    private const long Latest = -1;
-
     /// <summary>Returns the high watermark of a partition, or an error.</summary>
     public async Task<(ErrorCode Error, long Offset)> LatestAsync(TopicPartition partition)
     {
@@ -34,21 +29,10 @@ internal sealed class PartitionEnds(
             return view.IsBehind(end) ? (ErrorCode.OffsetNotAvailable, -1) : (ErrorCode.None, end);
         }
 
-        ListOffsetsRequest.ListOffsetsPartition requested = new()
-        {
-            PartitionIndex = partition.Partition,
-            CurrentLeaderEpoch = -1,
-            Timestamp = Latest,
-        };
-        ListOffsetsRequest request = new()
-        {
-            ReplicaId = Consumer,
-            Topics = [new ListOffsetsRequest.ListOffsetsTopic { Name = partition.Topic, Partitions = [requested] }],
-        };
-        TaskCompletionSource<ListOffsetsResponse?> completion = new();
-        brokers.Send<ListOffsetsResponse>(
-            registration.Leader, request, RequestVersion, timeout, completion.SetResult);
-        return await completion.Task is { Topics: [{ Partitions: [var found] }] }
+        var response = await brokers.SendAsync<ListOffsetsResponse>(
+            registration.Leader,
+            PeerMessages.ListOffsets([(partition.Topic, partition.Partition)], PeerMessages.Latest));
+        return response is { Topics: [{ Partitions: [var found] }] }
             ? (found.ErrorCode, found.Offset)
             : (ErrorCode.NetworkException, -1);
     }

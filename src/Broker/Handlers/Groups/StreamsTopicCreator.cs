@@ -11,13 +11,10 @@ namespace KRaftSharp.Broker.Handlers.Groups;
 /// <summary>Creates the internal topics of streams applications in the background. Later heartbeats report creation
 /// errors.</summary>
 /// <param name="heartbeatMs">Returns a group's heartbeat interval. Errors are cached for twice that time.</param>
-internal sealed class StreamsTopicCreator(Forwarder forwarder, TimeProvider time, Func<string, int> heartbeatMs)
+internal sealed class StreamsTopicCreator(TopicCreator creator, TimeProvider time, Func<string, int> heartbeatMs)
 {
-    private const short RequestVersion = 7;
-    private const int TimeoutMs = 30_000;
     private const int MaxListed = 3;
     private const int MaxCached = 1000;
-    private readonly ConcurrentDictionary<string, bool> _inFlight = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (string Message, long UntilMs)> _failures =
         new(StringComparer.Ordinal);
 
@@ -26,14 +23,9 @@ internal sealed class StreamsTopicCreator(Forwarder forwarder, TimeProvider time
     {
         long now = time.MonotonicMs();
         var isDenied = result.MissingTopics.ToLookup(topic => context.TopicFilter?.Invoke(topic.Name) == false);
-        CreateTopicsRequest request = new() { TimeoutMs = TimeoutMs };
-        request.Topics.AddRange(isDenied[false].Where(topic => FailureOf(topic.Name, now) is null
-            && _inFlight.Count < MaxCached && _inFlight.TryAdd(topic.Name, true)));
-        if (request.Topics.Count > 0)
-        {
-            Forward(request, context, 2L * heartbeatMs(groupId));
-        }
-
+        creator.Start(
+            isDenied[false].Where(topic => FailureOf(topic.Name, now) is null), context,
+            response => CacheErrors(response, 2L * heartbeatMs(groupId)));
         string[] failures = [.. isDenied[false]
             .Select(topic => (topic.Name, Message: FailureOf(topic.Name, now)))
             .Where(failure => failure.Message is not null)
@@ -70,32 +62,9 @@ internal sealed class StreamsTopicCreator(Forwarder forwarder, TimeProvider time
         return null;
     }
 
-    private void Forward(CreateTopicsRequest request, RequestContext context, long rememberMs)
+    private void CacheErrors(CreateTopicsResponse response, long rememberMs)
     {
-        RequestHeader header = new()
-        {
-            RequestApiKey = (short)ApiKey.CreateTopics,
-            RequestApiVersion = RequestVersion,
-            ClientId = context.Header.ClientId,
-        };
-        RequestContext own = new(context.Connection, header, RequestVersion, context.ReceivedAtMs, context.Batch);
-        Task pending = SendAsync(own, request, rememberMs);
-        pending.GetAwaiter().UnsafeOnCompleted(() =>
-        {
-            _ = pending.Exception;
-            foreach (CreateTopicsRequest.CreatableTopic topic in request.Topics)
-            {
-                _inFlight.TryRemove(topic.Name, out _);
-            }
-        });
-    }
-
-    private async Task SendAsync(RequestContext context, CreateTopicsRequest request, long rememberMs) =>
-        CacheErrors(await forwarder.ForwardAsync(context, request) as CreateTopicsResponse, rememberMs);
-
-    private void CacheErrors(CreateTopicsResponse? response, long rememberMs)
-    {
-        foreach (CreateTopicsResponse.CreatableTopicResult failed in (response?.Topics ?? [])
+        foreach (CreateTopicsResponse.CreatableTopicResult failed in response.Topics
             .Where(topic => topic.ErrorCode != ErrorCode.None))
         {
             if (_failures.Count < MaxCached)

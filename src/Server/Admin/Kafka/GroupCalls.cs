@@ -18,8 +18,8 @@ internal sealed class GroupCalls(KafkaGateway kafka)
     }
 
     /// <summary>Returns the coordinator's list entry for a group, or null.</summary>
-    public Task<ListedGroup?> FindAsync(string group) => kafka.AtCoordinatorAsync(group, async coordinator =>
-        (await ListAsync(coordinator)).FirstOrDefault(other => other.Id == group));
+    public Task<ListedGroup?> FindAsync(string group) =>
+        kafka.AtCoordinatorAsync(group, coordinator => FindAsync(group, coordinator));
 
     /// <summary>Describes a group of any type, with its members.</summary>
     /// <exception cref="AdminHttpException">The group does not exist.</exception>
@@ -27,7 +27,7 @@ internal sealed class GroupCalls(KafkaGateway kafka)
         kafka.AtCoordinatorAsync(group, coordinator => DescribeAsync(group, coordinator));
 
     private async Task<AdminGroupDescription> DescribeAsync(string group, int coordinator) =>
-        (await ListAsync(coordinator)).FirstOrDefault(other => other.Id == group) is { } listed
+        await FindAsync(group, coordinator) is { } listed
             ? await DescribeAsync(listed)
             : throw AdminHttpException.Of(ErrorCode.GroupIdNotFound, $"Group {group} not found");
 
@@ -109,9 +109,27 @@ internal sealed class GroupCalls(KafkaGateway kafka)
     /// <summary>Lists the groups of one coordinator.</summary>
     public Task<ListedGroup[]> ListAsync(int broker) =>
         kafka.CallAsync(broker, new ListGroupsRequest(), (ListGroupsResponse response) =>
-            response.Groups.Select(group => new ListedGroup(
+        {
+            AdminHttpException.ThrowIf(response.ErrorCode);
+            return response.Groups.Select(group => new ListedGroup(
                 group.GroupId, broker, group.ProtocolType, group.GroupState,
-                group.GroupType.Length == 0 ? "classic" : group.GroupType)).ToArray());
+                group.GroupType.Length == 0 ? "classic" : group.GroupType)).ToArray();
+        });
+
+    private async Task<ListedGroup?> FindAsync(string group, int coordinator)
+    {
+        if (Array.Find(await ListAsync(coordinator), other => other.Id == group) is { } listed)
+        {
+            return listed;
+        }
+
+        // A broker that has not yet learned of its new role lists nothing. Only a request for the group shows that.
+        DescribeGroupsRequest request = new() { Groups = [group] };
+        ErrorCode error = await kafka.CallAsync(
+            coordinator, request, (DescribeGroupsResponse response) => response.Groups[0].ErrorCode);
+        AdminHttpException.ThrowIf(error == ErrorCode.GroupIdNotFound ? ErrorCode.None : error);
+        return Array.Find(await ListAsync(coordinator), other => other.Id == group);
+    }
 
     private async Task<AdminGroupDescription> ClassicAsync(int coordinator, ListedGroup listed)
     {

@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using KRaftSharp.Broker.Apis;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
@@ -12,28 +12,27 @@ namespace KRaftSharp.Server.Admin.Kafka;
 /// <summary>Sends ordinary Kafka requests on behalf of HTTP callers, so that any node can serve the whole
 /// cluster.</summary>
 /// <param name="nodeId">This node. It is preferred when any broker can serve a request.</param>
-/// <param name="interBrokerListener">The listener for connections between brokers.</param>
 internal sealed class KafkaGateway(
-    ITransport transport, TimeProvider time, Func<MetadataImage> image, int nodeId, string interBrokerListener,
-    UserRequests users, PeerWatch watch) : IDisposable
+    BrokerConnections peers, TimeProvider time, int nodeId, UserRequests users, PeerWatch watch)
 {
-    public static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(5);
+    private const long BackoffMs = 50;
+    private const long MaxBackoffMs = 200;
+    private const long RetryTimeoutMs = 5000;
     private static readonly TimeSpan ElectionWait = TimeSpan.FromMilliseconds(700);
 
-    // Responses come in order, so requests that wait for a controller have their own connections.
-    private readonly ConcurrentDictionary<(PeerEndpoint Target, bool IsForwarded), IRpcChannel> _channels = new();
+    // A fenced broker may be silent, and no later fencing would end the call.
+    private static readonly TimeSpan FencedTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>This node's metadata image.</summary>
-    public MetadataImage Image => image();
+    public MetadataImage Image => peers.Image;
 
     public int NodeId => nodeId;
 
     /// <summary>The ids of the unfenced brokers, in ascending order.</summary>
     public IReadOnlyList<int> AliveBrokers =>
-        [.. image().Cluster.Brokers.Values.Where(broker => !broker.IsFenced).Select(broker => broker.Id)];
+        [.. Image.Cluster.Brokers.Values.Where(broker => !broker.IsFenced).Select(broker => broker.Id)];
 
     /// <summary>This node if it is an unfenced broker, otherwise another unfenced broker.</summary>
     /// <exception cref="AdminHttpException">No broker is alive.</exception>
@@ -42,9 +41,12 @@ internal sealed class KafkaGateway(
         get
         {
             IReadOnlyList<int> alive = AliveBrokers;
-            return alive.Contains(nodeId) ? nodeId
-                : alive.Count > 0 ? alive[0]
-                : throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, "No broker is available");
+            if (alive.Count == 0)
+            {
+                throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, "No broker is available");
+            }
+
+            return alive.Contains(nodeId) ? nodeId : alive[0];
         }
     }
 
@@ -55,59 +57,43 @@ internal sealed class KafkaGateway(
         int broker, IApiMessage request, Func<TResponse, TResult> read, short maxVersion = short.MaxValue)
         where TResponse : class, IApiMessage
     {
-        if (EndpointOf(broker) is not { } endpoint)
-        {
-            throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, $"Broker {broker} is not available");
-        }
-
         if (await watch.FindLossOfAsync(broker) is { } outage)
         {
             throw AdminHttpException.Outage($"Broker {broker} is needed for this request. {outage.Message}");
         }
 
-        IRpcChannel channel = _channels.GetOrAdd(
-            (endpoint, IsForwarded(request)), key => transport.Open(key.Target, "admin-http"));
-        using RpcResult response = await SendAsync(channel, request, Math.Min(request.HighestVersion, maxVersion));
+        // Responses come in order, so requests that wait for a controller have their own connections.
+        IRpcChannel channel = peers.ChannelTo(broker, IsForwarded(request) ? "admin-forwarded" : "admin-http")
+            ?? throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, $"Broker {broker} is not available");
+        TimeSpan timeout = Image.Cluster.Broker(broker) is { IsFenced: false } ? RequestTimeout : FencedTimeout;
+        using RpcResult response = await (AdminCaller.CurrentUser is { } user
+            ? users.SendAsync(user, channel, request, maxVersion, timeout)
+            : channel.SendAsync(request, maxVersion, timeout));
         return response.Status switch
         {
             RpcStatus.Ok => read((TResponse)response.Response!),
             RpcStatus.UnsupportedVersion => throw AdminHttpException.Of(
                 ErrorCode.UnsupportedVersion, $"Broker {broker} does not support {request.Key}"),
-            RpcStatus.TimedOut => throw AdminHttpException.Of(
+            RpcStatus.TimedOut when AliveBrokers.Contains(broker) => throw AdminHttpException.Of(
                 ErrorCode.RequestTimedOut, $"Broker {broker} did not respond to {request.Key} in time"),
             _ => throw AdminHttpException.Of(
                 ErrorCode.NetworkException, $"Broker {broker} cannot be reached ({response.Status})"),
         };
     }
 
-    /// <summary>Calls all unfenced brokers in parallel and returns the results in id order. An unreachable broker is
-    /// retried until it responds or is fenced. A fenced one is omitted.</summary>
+    /// <summary>Calls all unfenced brokers in parallel and returns the results in id order. If one is unreachable, all
+    /// are called again, because the others take over its groups and transactions when it is fenced.</summary>
     /// <exception cref="AdminHttpException">A broker rejects the request, or stays unfenced and unavailable for five
     /// seconds.</exception>
-    public async Task<IReadOnlyList<T>> CallEachAsync<T>(Func<int, Task<T>> send)
-    {
-        (bool IsAlive, T? Result)[] results = await Task.WhenAll(AliveBrokers.Select(CallAliveAsync));
-        return [.. results.Where(one => one.IsAlive).Select(one => one.Result!)];
-
-        async Task<(bool, T?)> CallAliveAsync(int broker)
-        {
-            try
-            {
-                return (true, await RetryAsync(() => send(broker), () => AliveBrokers.Contains(broker)));
-            }
-            catch (AdminHttpException) when (!AliveBrokers.Contains(broker))
-            {
-                return (false, default);
-            }
-        }
-    }
+    public async Task<IReadOnlyList<T>> CallEachAsync<T>(Func<int, Task<T>> send) =>
+        await RetryAsync(() => Task.WhenAll(AliveBrokers.Select(send)));
 
     /// <summary>Calls the leader of a partition. Retries during a leader change, so <paramref name="send"/> must be
     /// idempotent, or <paramref name="mayRetry"/> must limit the retries.</summary>
     /// <exception cref="AdminHttpException">The partition does not exist or stays without a leader.</exception>
     public Task<T> AtLeaderAsync<T>(
         string topic, int partition, Func<int, Task<T>> send, Func<bool>? mayRetry = null) =>
-        RetryAsync(() => send(LeaderOf(topic, partition)), mayRetry ?? (() => true));
+        RetryAsync(() => send(LeaderOf(topic, partition)), mayRetry);
 
     /// <summary>Sends a request to any broker, which forwards it to the controller if needed.</summary>
     /// <exception cref="AdminHttpException">The request needs a controller, and the majority is lost.</exception>
@@ -134,14 +120,14 @@ internal sealed class KafkaGateway(
                 throw AdminHttpException.Outage(outage.Message);
             }
 
-            await Task.Delay(RetryBackoff, time);
+            await Task.Delay(TimeSpan.FromMilliseconds(BackoffMs), time);
         }
     }
 
     /// <exception cref="AdminHttpException">The partition does not exist or has no leader.</exception>
     public int LeaderOf(string topic, int partition)
     {
-        PartitionRegistration registration = image().Topics.Partition(topic, partition)
+        PartitionRegistration registration = Image.Topics.Partition(topic, partition)
             ?? throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, null);
         return registration.HasLeader
             ? registration.Leader
@@ -154,42 +140,20 @@ internal sealed class KafkaGateway(
     public Task<T> AtCoordinatorAsync<T>(string key, Func<int, Task<T>> send, sbyte keyType = 0)
     {
         FindCoordinatorRequest request = new() { KeyType = keyType, CoordinatorKeys = [key] };
-        return RetryAsync(
-            async () => await send(await CallAnyAsync(request, (FindCoordinatorResponse response) =>
-            {
-                FindCoordinatorResponse.Coordinator found = response.Coordinators[0];
-                AdminHttpException.ThrowIf(found.ErrorCode, found.ErrorMessage);
-                return found.NodeId;
-            })),
-            () => true);
-    }
-
-    public void Dispose()
-    {
-        foreach (IRpcChannel channel in _channels.Values)
+        return RetryAsync(async () => await send(await CallAnyAsync(request, (FindCoordinatorResponse response) =>
         {
-            channel.Dispose();
-        }
+            FindCoordinatorResponse.Coordinator found = response.Coordinators[0];
+            AdminHttpException.ThrowIf(found.ErrorCode, found.ErrorMessage);
+            return found.NodeId;
+        })));
     }
 
     private static bool IsForwarded(IApiMessage request) => ApiTable.Get(request.Key)!.IsForwardable;
 
-    private Task<RpcResult> SendAsync(IRpcChannel channel, IApiMessage request, short version)
-    {
-        if (AdminCaller.CurrentUser is { } user)
-        {
-            return users.SendAsync(user, channel, request, version, RequestTimeout);
-        }
-
-        TaskCompletionSource<RpcResult> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        channel.Send(request, version, RequestTimeout, done.SetResult);
-        return done.Task;
-    }
-
     // Topic ids come from this node's image, so a broker that does not know one is behind.
-    private async Task<T> RetryAsync<T>(Func<Task<T>> send, Func<bool> shouldRetry)
+    private async Task<T> RetryAsync<T>(Func<Task<T>> send, Func<bool>? mayRetry = null)
     {
-        long start = time.GetTimestamp();
+        Backoff? backoff = null;
         while (true)
         {
             try
@@ -197,16 +161,15 @@ internal sealed class KafkaGateway(
                 return await send();
             }
             catch (AdminHttpException error) when ((error.Status == 503 || error.Error == ErrorCode.UnknownTopicId)
-                && !error.IsLasting && time.GetElapsedTime(start) < RetryTimeout && shouldRetry())
+                && !error.IsLasting && mayRetry?.Invoke() != false)
             {
-                await Task.Delay(RetryBackoff, time);
+                // The time counts from the first failure, which may be the end of a long wait for a fencing.
+                backoff ??= new Backoff(time, BackoffMs, MaxBackoffMs) { TimeoutMs = RetryTimeoutMs };
+                if (!await backoff.WaitAsync())
+                {
+                    throw;
+                }
             }
         }
     }
-
-    private PeerEndpoint? EndpointOf(int broker) =>
-        image().Cluster.Broker(broker) is { } registered
-            && registered.Listeners.TryGetValue(interBrokerListener, out ListenerEndpoint? listener)
-            ? new PeerEndpoint(broker, listener.Host, listener.Port)
-            : null;
 }

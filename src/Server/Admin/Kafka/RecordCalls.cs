@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Protocol;
@@ -15,8 +16,6 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
     /// <summary>The size after decompression at which a page ends.</summary>
     public const long MaxPageBytes = 64 * 1024 * 1024;
 
-    private const short All = -1;
-    private const int TimeoutMs = 15_000;
     private const int FetchBytes = 1024 * 1024;
 
     private int _roundRobin;
@@ -33,23 +32,8 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
         long timestamp = timestampMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
         using RecordBatchBuilder builder = new();
         builder.Append(timestamp, key, value, [.. headers]);
-        ProduceRequest request = new()
-        {
-            Acks = All,
-            TimeoutMs = TimeoutMs,
-            TopicData =
-            [
-                new ProduceRequest.TopicProduceData
-                {
-                    Name = topicName,
-                    TopicId = topic.Id,
-                    PartitionData =
-                    [
-                        new ProduceRequest.PartitionProduceData { Index = target, Records = builder.Build() },
-                    ],
-                },
-            ],
-        };
+        ProduceRequest request = PeerMessages.Produce(topic, target, builder.Build(), KafkaGateway.RequestTimeout);
+
         // The request is not idempotent, so only a broker that has written nothing allows a retry.
         bool isUnwritten = true;
         return await kafka.AtLeaderAsync(topicName, target, SendAsync, () => isUnwritten);
@@ -86,36 +70,11 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
     public async Task<RecordPage> ReadAsync(
         string topicName, int partition, long offset, int max, bool onlyCommitted)
     {
-        TopicImage topic = Topic(topicName);
-        FetchRequest request = new()
-        {
-            MaxWaitMs = 0,
-            MinBytes = 0,
-            MaxBytes = FetchBytes,
-            IsolationLevel = (sbyte)(onlyCommitted ? 1 : 0),
-            Topics =
-            [
-                new FetchRequest.FetchTopic
-                {
-                    Topic = topicName,
-                    TopicId = topic.Id,
-                    Partitions =
-                    [
-                        new FetchRequest.FetchPartition
-                        {
-                            Partition = partition,
-                            FetchOffset = offset,
-                            PartitionMaxBytes = FetchBytes,
-                        },
-                    ],
-                },
-            ],
-        };
+        FetchRequest request = PeerMessages.Fetch(Topic(topicName), partition, offset, FetchBytes, onlyCommitted);
         return await kafka.AtLeaderAsync(topicName, partition, leader => kafka.CallAsync(leader, request, (
             FetchResponse response) =>
         {
-            AdminHttpException.ThrowIf(response.ErrorCode);
-            FetchResponse.PartitionData data = response.Responses[0].Partitions[0];
+            FetchResponse.PartitionData data = PeerMessages.DataOf(response);
             AdminHttpException.ThrowIf(data.ErrorCode, data.ErrorCode == ErrorCode.OffsetOutOfRange
                 ? $"Offset {offset} is outside {data.LogStartOffset} to {data.HighWatermark}" : null);
             return Read(new TopicPartition(topicName, partition), data, offset, max);

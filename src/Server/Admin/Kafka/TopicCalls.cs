@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Admin.Http;
@@ -19,7 +20,8 @@ internal sealed class TopicCalls(KafkaGateway kafka)
     /// <exception cref="AdminHttpException">The controller rejects the topic.</exception>
     public async Task CreateAsync(CreateTopicsRequest.CreatableTopic topic, bool validateOnly)
     {
-        CreateTopicsRequest request = new() { Topics = [topic], TimeoutMs = TimeoutMs, ValidateOnly = validateOnly };
+        CreateTopicsRequest request = PeerMessages.CreateTopics([topic], KafkaGateway.RequestTimeout);
+        request.ValidateOnly = validateOnly;
         await kafka.CallAnyAsync(request, (CreateTopicsResponse response) =>
         {
             AdminHttpException.ThrowIf(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage);

@@ -3,7 +3,6 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
-using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
@@ -23,8 +22,8 @@ internal sealed class AdminServices : IDisposable
 
     /// <param name="listeners">The node's Kafka listeners, used to list connections.</param>
     public AdminServices(
-        KafkaNode node, ITransport transport, TimeProvider time, AdminOptions options,
-        IReadOnlyList<SocketListener> listeners, UserLogins logins, PeerWatch watch)
+        KafkaNode node, TimeProvider time, AdminOptions options, IReadOnlyList<SocketListener> listeners,
+        UserLogins logins, PeerWatch watch)
     {
         Watch = watch;
         Logins = logins;
@@ -32,9 +31,7 @@ internal sealed class AdminServices : IDisposable
         Listeners = listeners;
         Node = node;
         Time = time;
-        Kafka = new KafkaGateway(
-            transport, time, () => node.Image, node.Config.NodeId, node.Config.InterBrokerListener, node.UserRequests,
-            watch);
+        Kafka = new KafkaGateway(node.Peers, time, node.Config.NodeId, node.UserRequests, watch);
         Effective = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId);
         Configs = new ConfigCalls(Kafka);
         Topics = new TopicCalls(Kafka);
@@ -140,11 +137,7 @@ internal sealed class AdminServices : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        Kafka.Dispose();
-        Peers.Dispose();
-    }
+    public void Dispose() => Peers.Dispose();
 
     /// <summary>Signals each new metadata image.</summary>
     private sealed class ImageWaiter : IMetadataSubscriber

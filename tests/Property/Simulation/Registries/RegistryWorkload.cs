@@ -63,8 +63,7 @@ internal sealed class RegistryWorkload : ClusterWorkload
             if (_sessions[machine.Id] is not { } session || session.Life != process.Life)
             {
                 ISchemaLog log = _steps.Watch(
-                    new SchemaTopicLog(machine.Node!, process.Transport, () => true), machine.Id,
-                    _options.AppendsAnywhere);
+                    new SchemaTopicLog(machine.Node!, () => true), machine.Id, _options.AppendsAnywhere);
                 session = _sessions[machine.Id] = new Session(process.Life, new RegistryNode(
                     log, new("cluster"), process.Time, (_, reason) => World.Violations.Add("no code fails", reason)));
             }

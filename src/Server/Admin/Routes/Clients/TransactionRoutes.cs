@@ -30,16 +30,19 @@ internal sealed class TransactionRoutes(AdminServices services)
 
     private async ValueTask<AdminResponse> ListAsync(AdminCall call)
     {
-        IReadOnlyList<IReadOnlyList<TransactionSummary>> lists = await services.Kafka.CallEachAsync(ListAsync);
+        IReadOnlyList<List<TransactionSummary>> lists = await services.Kafka.CallEachAsync(ListAsync);
         IReadOnlyList<TransactionSummary> all =
             [.. lists.SelectMany(list => list).OrderBy(one => one.TransactionalId, StringComparer.Ordinal)];
         return AdminResponse.Ok(all, AdminJson.Default.IReadOnlyListTransactionSummary);
     }
 
-    private Task<IReadOnlyList<TransactionSummary>> ListAsync(int broker) =>
-        services.Kafka.CallAsync<ListTransactionsResponse, IReadOnlyList<TransactionSummary>>(
-            broker, new ListTransactionsRequest(), response => response.TransactionStates.ConvertAll(state =>
-                new TransactionSummary(state.TransactionalId, state.ProducerId, state.TransactionState, broker)));
+    private Task<List<TransactionSummary>> ListAsync(int broker) =>
+        services.Kafka.CallAsync(broker, new ListTransactionsRequest(), (ListTransactionsResponse response) =>
+        {
+            AdminHttpException.ThrowIf(response.ErrorCode);
+            return response.TransactionStates.ConvertAll(state =>
+                new TransactionSummary(state.TransactionalId, state.ProducerId, state.TransactionState, broker));
+        });
 
     private Task<TransactionData> DescribeAsync(string id) => services.Kafka.AtCoordinatorAsync(
         id, coordinator => DescribeAsync(id, coordinator), TransactionKey);

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
@@ -84,27 +85,10 @@ internal sealed class FetchScan(
 
     private Task<Chunk> FetchAsync(ScanResult range, long offset, int bytes)
     {
-        FetchRequest request = new()
-        {
-            MaxBytes = bytes,
-            IsolationLevel = (sbyte)(options.IsCommitted ? 1 : 0),
-            Topics =
-            [
-                new()
-                {
-                    Topic = topic.Name,
-                    TopicId = topic.Id,
-                    Partitions =
-                        [new() { Partition = range.Partition, FetchOffset = offset, PartitionMaxBytes = bytes }],
-                },
-            ],
-        };
+        FetchRequest request = PeerMessages.Fetch(topic, range.Partition, offset, bytes, options.IsCommitted);
         return services.Kafka.CallAsync(leader, request, (FetchResponse response) =>
         {
-            AdminHttpException.ThrowIf(response.ErrorCode);
-            FetchResponse.PartitionData data = response.Responses is [{ Partitions: [var only] }]
-                ? only
-                : throw AdminHttpException.Of(ErrorCode.ThrottlingQuotaExceeded, null);
+            FetchResponse.PartitionData data = PeerMessages.DataOf(response);
             AdminHttpException.ThrowIf(data.ErrorCode);
             AdminHttpException.ThrowIf(data.HighWatermark < range.To ? ErrorCode.OffsetNotAvailable : ErrorCode.None);
             return Read(data, range.To);

@@ -2,23 +2,59 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 
-namespace KRaftSharp.Broker.Node;
+namespace KRaftSharp.Broker.Peers;
 
-/// <summary>Closes a broker's outgoing connections when the metadata shows that they may be dead. A cut or a power
-/// loss closes none, and TCP's retries are soon many seconds apart. Thread-safe.</summary>
+/// <summary>The connections of a node to brokers. Closes them when the metadata shows that they may be dead. A cut or
+/// a power loss closes none, and TCP's retries are soon many seconds apart. Thread-safe.</summary>
 /// <remarks>The requests in flight fail, and their senders repeat them on new connections.</remarks>
-internal sealed class BrokerConnections(int brokerId) : IMetadataSubscriber
+/// <param name="listener">The listener for connections between brokers.</param>
+internal sealed class BrokerConnections(int brokerId, string listener, ITransport transport, Func<MetadataImage> image)
+    : IMetadataSubscriber
 {
     private readonly Lock _lock = new();
     private readonly List<Channel> _channels = [];
+    private readonly Dictionary<(int Broker, string Purpose), IRpcChannel> _shared = [];
     private ClusterImage _cluster = ClusterImage.Empty;
 
-    /// <summary>Returns an environment whose transports open their channels through this object.</summary>
-    public NodeEnvironment Track(NodeEnvironment environment) => environment with
+    public MetadataImage Image => image();
+
+    public bool IsClosed { get; private set; }
+
+    /// <summary>Returns a transport whose channels are disconnected too. Their owner disposes them.</summary>
+    public ITransport Track(ITransport inner, bool leadsToBrokers) => new Transport(this, inner, leadsToBrokers);
+
+    /// <summary>Returns the channel to a broker's current address, or null if it has none. Do not dispose it.</summary>
+    public IRpcChannel? ChannelTo(int broker, string purpose)
     {
-        Transport = new Transport(this, environment.Transport, leadsToBrokers: true),
-        ControllerTransport = new Transport(this, environment.ControllerTransport, leadsToBrokers: false),
-    };
+        lock (_lock)
+        {
+            if (IsClosed || Image.Cluster.Broker(broker)?.Listeners.GetValueOrDefault(listener) is not { } address)
+            {
+                return null;
+            }
+
+            PeerEndpoint target = new(broker, address.Host, address.Port);
+            if (!_shared.TryGetValue((broker, purpose), out IRpcChannel? channel) || channel.Target != target)
+            {
+                channel?.Dispose();
+                channel = _shared[(broker, purpose)] = Track(transport, leadsToBrokers: true).Open(target, purpose);
+            }
+
+            return channel;
+        }
+    }
+
+    public void Close()
+    {
+        lock (_lock)
+        {
+            IsClosed = true;
+            foreach (IRpcChannel channel in _shared.Values)
+            {
+                channel.Dispose();
+            }
+        }
+    }
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
@@ -30,13 +66,14 @@ internal sealed class BrokerConnections(int brokerId) : IMetadataSubscriber
             }
 
             BrokerRegistration? after = image.Cluster.Broker(id);
-            if (id != brokerId && (after?.Epoch != before.Epoch || WasFenced(before, after)))
+            bool hasStopped = before is { InControlledShutdown: true, IsFenced: false } && after is { IsFenced: true };
+            if (id != brokerId && (after?.Epoch != before.Epoch || WasFenced(before, after) || hasStopped))
             {
-                Disconnect(channel => channel.LeadsToBroker && channel.Target.NodeId == id);
+                Disconnect(channel => channel.LeadsTo(id));
             }
             else if (id == brokerId && after?.Epoch == before.Epoch && WasFenced(before, after))
             {
-                Disconnect(static _ => true);
+                Disconnect(channel => !channel.LeadsTo(brokerId));
             }
         }
 
@@ -74,9 +111,9 @@ internal sealed class BrokerConnections(int brokerId) : IMetadataSubscriber
 
     private sealed class Channel(BrokerConnections owner, IRpcChannel inner, bool leadsToBroker) : IRpcChannel
     {
-        public bool LeadsToBroker => leadsToBroker;
-
         public PeerEndpoint Target => inner.Target;
+
+        public bool LeadsTo(int broker) => leadsToBroker && Target.NodeId == broker;
 
         public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
             inner.Send(request, maxVersion, timeout, completion);

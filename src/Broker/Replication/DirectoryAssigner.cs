@@ -1,7 +1,6 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -9,65 +8,28 @@ namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Reports the log directories of replicas to the controller (AssignReplicasToDirs, KIP-858). Batches
 /// assignments, keeps one request in flight, and retries until it succeeds.</summary>
-internal sealed class DirectoryAssigner : IDisposable
+internal sealed class DirectoryAssigner(
+    int brokerId, ControllerSend send, Func<long> brokerEpoch, TimeProvider time, ILogger logger,
+    Action<Exception> onFatalError) : ControllerSender(send, time, onFatalError)
 {
     private const int MaxAssignmentsPerRequest = 2250;
     private const int RetryMs = 100;
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
-    private readonly int _brokerId;
-    private readonly ControllerSend _send;
-    private readonly Func<long> _brokerEpoch;
-    private readonly ILogger _logger;
-    private readonly Strand _strand;
-    private readonly ITimer _retry;
     private readonly SortedDictionary<(Uuid TopicId, int Partition), Uuid> _queued = [];
-    private bool _isRequestPending;
-    private bool _isClosed;
 
-    public DirectoryAssigner(
-        int brokerId, ControllerSend send, Func<long> brokerEpoch, TimeProvider time, ILogger logger,
-        Action<Exception> onFatalError)
-    {
-        _brokerId = brokerId;
-        _send = send;
-        _brokerEpoch = brokerEpoch;
-        _logger = logger;
-        _strand = new Strand { OnFatalError = onFatalError };
-        _retry = time.CreateTimer(
-            static state => ((DirectoryAssigner)state!).OnTimer(), this, Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan);
-    }
+    protected override bool HasQueued => _queued.Count > 0;
 
     /// <summary>Queues an assignment, replacing any queued one for the replica. Thread-safe.</summary>
-    public void Assign(Uuid topicId, int partition, Uuid directory) => _strand.Post(() =>
+    public void Assign(Uuid topicId, int partition, Uuid directory) => Strand.Post(() =>
     {
         _queued[(topicId, partition)] = directory;
         SendQueued();
     });
 
-    public void Dispose() => _strand.Post(() =>
+    protected override void SendBatch()
     {
-        _isClosed = true;
-        _retry.Dispose();
-    });
-
-    private void OnTimer() => _strand.Post(() =>
-    {
-        _isRequestPending = false;
-        SendQueued();
-    });
-
-    private void SendQueued()
-    {
-        if (_isRequestPending || _isClosed || _queued.Count == 0)
-        {
-            return;
-        }
-
-        _isRequestPending = true;
         KeyValuePair<(Uuid TopicId, int Partition), Uuid>[] sent = [.. _queued.Take(MaxAssignmentsPerRequest)];
-        var request = new AssignReplicasToDirsRequest { BrokerId = _brokerId, BrokerEpoch = _brokerEpoch() };
+        var request = new AssignReplicasToDirsRequest { BrokerId = brokerId, BrokerEpoch = brokerEpoch() };
         foreach (var byDirectory in sent.GroupBy(static entry => entry.Value).OrderBy(static group => group.Key))
         {
             var directory = new AssignReplicasToDirsRequest.DirectoryData { Id = byDirectory.Key };
@@ -89,27 +51,19 @@ internal sealed class DirectoryAssigner : IDisposable
             request.Directories.Add(directory);
         }
 
-        _send(request, AssignReplicasToDirsRequest.HighestVersion, s_timeout,
-            response => _strand.Post(() => OnResponse(sent, response)));
+        Send(request, AssignReplicasToDirsRequest.HighestVersion, result => OnResponse(sent, result));
     }
 
     private void OnResponse(KeyValuePair<(Uuid TopicId, int Partition), Uuid>[] sent, RpcResult result)
     {
-        using (result)
+        if (result.Response is not AssignReplicasToDirsResponse response || response.ErrorCode != ErrorCode.None)
         {
-            if (result.Response is not AssignReplicasToDirsResponse response || response.ErrorCode != ErrorCode.None)
-            {
-                string reason = result.Response is AssignReplicasToDirsResponse { ErrorCode: var error }
-                    ? error.ToString()
-                    : result.Status.ToString();
-                ReplicationLogMessages.DirectoriesNotAssigned(_logger, reason, sent.Length);
-                if (!_isClosed)
-                {
-                    _retry.Change(TimeSpan.FromMilliseconds(RetryMs), Timeout.InfiniteTimeSpan);
-                }
-
-                return;
-            }
+            string reason = result.Response is AssignReplicasToDirsResponse { ErrorCode: var error }
+                ? error.ToString()
+                : result.Status.ToString();
+            ReplicationLogMessages.DirectoriesNotAssigned(logger, reason, sent.Length);
+            Pause(RetryMs);
+            return;
         }
 
         // Partition errors need no retry: they mean that this broker is no longer a replica.
@@ -120,8 +74,5 @@ internal sealed class DirectoryAssigner : IDisposable
                 _queued.Remove(replica);
             }
         }
-
-        _isRequestPending = false;
-        SendQueued();
     }
 }

@@ -1,7 +1,6 @@
 using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
@@ -9,53 +8,28 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>Sends ISR proposals to the controller in batches, with one request in flight.</summary>
-internal sealed class AlterPartitionSender : IDisposable
+internal sealed class AlterPartitionSender(
+    int brokerId, ControllerSend send, IReplicaEligibility brokers, TimeProvider time, ILogger logger,
+    Action<Exception> onFatalError) : ControllerSender(send, time, onFatalError)
 {
     private const short MaxVersion = 3;
     private const int RetryMs = 50;
 
     // The controller writes the changes of a request as one batch, whose size is limited.
     private const int MaxPartitionsPerRequest = 5000;
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
-    private readonly Strand _strand;
-    private readonly ControllerSend _send;
-    private readonly IReplicaEligibility _brokers;
-    private readonly int _brokerId;
-    private readonly ILogger _logger;
-    private readonly ITimer _retry;
     private readonly SortedDictionary<TopicPartition, (Partition Partition, IsrProposal Proposal)> _queued = [];
-    private bool _isRequestPending;
-    private bool _isClosed;
 
-    public AlterPartitionSender(
-        int brokerId, ControllerSend send, IReplicaEligibility brokers, TimeProvider time, ILogger logger,
-        Action<Exception> onFatalError)
-    {
-        _brokerId = brokerId;
-        _send = send;
-        _brokers = brokers;
-        _logger = logger;
-        _strand = new Strand { OnFatalError = onFatalError };
-        _retry = time.CreateTimer(
-            static state =>
-            {
-                var sender = (AlterPartitionSender)state!;
-                sender._strand.Post(sender.OnRetry);
-            },
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan);
-    }
+    protected override bool HasQueued => _queued.Count > 0;
 
     /// <summary>Queues a proposal, replacing any queued one for the partition. Thread-safe.</summary>
-    public void Submit(Partition partition, IsrProposal proposal, bool isRetry) => _strand.Post(() =>
+    public void Submit(Partition partition, IsrProposal proposal, bool isRetry) => Strand.Post(() =>
     {
         _queued[partition.TopicPartition] = (partition, proposal);
         if (isRetry)
         {
             // Back off, because the result may depend on metadata that has not arrived yet.
-            Delay();
+            Pause(RetryMs);
         }
         else
         {
@@ -63,44 +37,16 @@ internal sealed class AlterPartitionSender : IDisposable
         }
     });
 
-    public void Dispose() => _strand.Post(() =>
+    protected override void SendBatch()
     {
-        _isClosed = true;
-        _queued.Clear();
-        _retry.Dispose();
-    });
-
-    private void Delay()
-    {
-        if (!_isClosed && !_isRequestPending)
-        {
-            _isRequestPending = true;
-            _retry.Change(TimeSpan.FromMilliseconds(RetryMs), Timeout.InfiniteTimeSpan);
-        }
-    }
-
-    private void OnRetry()
-    {
-        _isRequestPending = false;
-        SendQueued();
-    }
-
-    private void SendQueued()
-    {
-        if (_isRequestPending || _isClosed || _queued.Count == 0)
-        {
-            return;
-        }
-
-        _isRequestPending = true;
         (Partition Partition, IsrProposal Proposal)[] sent = [.. _queued.Values.Take(MaxPartitionsPerRequest)];
         Array.ForEach(sent, entry => _queued.Remove(entry.Partition.TopicPartition));
-        _send(RequestOf(sent), MaxVersion, s_timeout, response => _strand.Post(() => OnResponse(sent, response)));
+        Send(RequestOf(sent), MaxVersion, result => OnResponse(sent, result));
     }
 
     private AlterPartitionRequest RequestOf((Partition Partition, IsrProposal Proposal)[] sent)
     {
-        var request = new AlterPartitionRequest { BrokerId = _brokerId, BrokerEpoch = _brokers.LocalBrokerEpoch };
+        var request = new AlterPartitionRequest { BrokerId = brokerId, BrokerEpoch = brokers.LocalBrokerEpoch };
         foreach (var byTopic in sent.GroupBy(entry => entry.Partition.TopicId).OrderBy(group => group.Key))
         {
             var topic = new AlterPartitionRequest.TopicData { TopicId = byTopic.Key };
@@ -130,43 +76,37 @@ internal sealed class AlterPartitionSender : IDisposable
 
     private void OnResponse((Partition Partition, IsrProposal Proposal)[] sent, RpcResult result)
     {
-        using (result)
+        if (result.Response is not AlterPartitionResponse response || response.ErrorCode != ErrorCode.None)
         {
-            _isRequestPending = false;
-            if (result.Response is not AlterPartitionResponse response || response.ErrorCode != ErrorCode.None)
-            {
-                string reason = result.Response is AlterPartitionResponse { ErrorCode: var error }
-                    ? error.ToString()
-                    : result.Status.ToString();
-                ReplicationLogMessages.AlterPartitionFailed(_logger, reason, sent.Length);
-                foreach ((Partition partition, IsrProposal proposal) in sent)
-                {
-                    _queued.TryAdd(partition.TopicPartition, (partition, proposal));
-                }
-
-                Delay();
-                return;
-            }
-
-            Dictionary<(Uuid, int), AlterPartitionResponse.PartitionData> responses = [];
-            foreach (AlterPartitionResponse.TopicData topic in response.Topics)
-            {
-                foreach (AlterPartitionResponse.PartitionData data in topic.Partitions)
-                {
-                    responses[(topic.TopicId, data.PartitionIndex)] = data;
-                }
-            }
-
+            string reason = result.Response is AlterPartitionResponse { ErrorCode: var error }
+                ? error.ToString()
+                : result.Status.ToString();
+            ReplicationLogMessages.AlterPartitionFailed(logger, reason, sent.Length);
             foreach ((Partition partition, IsrProposal proposal) in sent)
             {
-                (Uuid, int) key = (partition.TopicId, partition.TopicPartition.Partition);
-                partition.HandleIsrResponse(proposal, responses.TryGetValue(key, out var data)
-                    ? ResponseOf(data)
-                    : IsrChangeResponse.Failed(ErrorCode.UnknownServerError));
+                _queued.TryAdd(partition.TopicPartition, (partition, proposal));
+            }
+
+            Pause(RetryMs);
+            return;
+        }
+
+        Dictionary<(Uuid, int), AlterPartitionResponse.PartitionData> responses = [];
+        foreach (AlterPartitionResponse.TopicData topic in response.Topics)
+        {
+            foreach (AlterPartitionResponse.PartitionData data in topic.Partitions)
+            {
+                responses[(topic.TopicId, data.PartitionIndex)] = data;
             }
         }
 
-        SendQueued();
+        foreach ((Partition partition, IsrProposal proposal) in sent)
+        {
+            (Uuid, int) key = (partition.TopicId, partition.TopicPartition.Partition);
+            partition.HandleIsrResponse(proposal, responses.TryGetValue(key, out var data)
+                ? ResponseOf(data)
+                : IsrChangeResponse.Failed(ErrorCode.UnknownServerError));
+        }
     }
 
     private static IsrChangeResponse ResponseOf(AlterPartitionResponse.PartitionData data) =>

@@ -35,7 +35,7 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         ConsumerOptions reading = context.Config(warns: false).Build(ConsumerOptions.FromProperties) with
         {
             EnableAutoCommit = false,
-            OffsetReset = OffsetReset.Earliest,
+            OffsetReset = Client.Consumer.OffsetReset.Earliest,
             FetchMaxWait = TimeSpan.FromMilliseconds(10), // a parked fetch would delay the next seek
         };
         _timeout = reading.ApiTimeout;

@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Broker.Config;
@@ -10,7 +11,11 @@ internal static class SecurityConfigRules
     private const string ClientAuth = "ssl.client.auth";
     private const string Package = "org.apache.kafka.common.security.";
 
-    private static readonly string[] Mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI"];
+    private static readonly string[] Mechanisms =
+    [
+        MechanismNames.Plain, ScramAlgorithm.Sha256.Name, ScramAlgorithm.Sha512.Name, MechanismNames.OAuthBearer,
+        MechanismNames.Gssapi,
+    ];
 
     // Kafka's classes whose behavior is built in, by the key that names them.
     private static readonly Dictionary<string, string[]> Classes = new()
@@ -52,9 +57,12 @@ internal static class SecurityConfigRules
             IReadOnlyList<string> enabled = isOpened ? listener.GetList(Enabled) : Mechanisms;
             listener.Require(enabled.Count > 0 && enabled.All(Mechanisms.Contains), Enabled,
                 $"it must list one or more of {string.Join(", ", Mechanisms)}");
-            string? key = listener.Name == config.ControllerListenerNames[0] ? "sasl.mechanism.controller.protocol"
-                : listener.Name == config.InterBrokerListener ? "sasl.mechanism.inter.broker.protocol"
-                : null;
+            string? key = listener.Name switch
+            {
+                var name when name == config.ControllerListenerNames[0] => "sasl.mechanism.controller.protocol",
+                var name when name == config.InterBrokerListener => "sasl.mechanism.inter.broker.protocol",
+                _ => null,
+            };
             config.Require(key is null || enabled.Contains(config.GetString(key)), key!,
                 $"it must be one of {Enabled} of listener {listener.Name} ({string.Join(", ", enabled)})");
             foreach (string mechanism in enabled)
@@ -94,15 +102,18 @@ internal static class SecurityConfigRules
         string key = WithoutMechanism(rest);
         bool isTls = key.StartsWith("ssl.", StringComparison.Ordinal);
         string layer = isTls ? "TLS" : "SASL";
-        return !IsSecurityKey(key) ? null
-            : !used.Any(Uses) ? $"no listener uses {layer}"
-            : own is not null && !Uses(own) ? $"listener {own.Name} does not use {layer}"
-            : rest.Any(char.IsUpper) ? $"write {name.ToLowerInvariant()}"
-            : rest == Jaas ? $"write {own?.Prefix ?? "listener.name.<listener>."}<mechanism>.{Jaas}"
-            : isTls && rest != key ? $"write {own?.Prefix}{key}"
-            : name == ClientAuth && !used.Any(one => one.Protocol == "SSL")
-                ? $"a SASL_SSL listener reads only listener.name.<listener>.{ClientAuth}"
-            : null;
+        return rest switch
+        {
+            _ when !IsSecurityKey(key) => null,
+            _ when !used.Any(Uses) => $"no listener uses {layer}",
+            _ when own is not null && !Uses(own) => $"listener {own.Name} does not use {layer}",
+            _ when rest.Any(char.IsUpper) => $"write {name.ToLowerInvariant()}",
+            Jaas => $"write {own?.Prefix ?? "listener.name.<listener>."}<mechanism>.{Jaas}",
+            _ when isTls && rest != key => $"write {own?.Prefix}{key}",
+            ClientAuth when own is null && !used.Any(one => one.Protocol == "SSL") =>
+                $"a SASL_SSL listener reads only listener.name.<listener>.{ClientAuth}",
+            _ => null,
+        };
 
         bool Uses(ListenerConfig listener) => isTls ? listener.UsesTls : listener.UsesSasl;
     }

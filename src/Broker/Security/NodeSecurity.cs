@@ -53,7 +53,8 @@ internal sealed class NodeSecurity : IDisposable
         {
             Mechanism = config.GetString(BrokerMechanism),
         };
-        if (ToBrokers is PeerSecurity && broker is { UsesSasl: true, Mechanism: not ("GSSAPI" or "OAUTHBEARER") })
+        if (ToBrokers is PeerSecurity
+            && broker is { UsesSasl: true, Mechanism: not (MechanismNames.Gssapi or MechanismNames.OAuthBearer) })
         {
             IReadOnlyDictionary<string, string> login = jaas.Find(broker).Options;
             BrokerLogin = (login.GetValueOrDefault("username", ""), login.GetValueOrDefault("password", ""));

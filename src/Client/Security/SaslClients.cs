@@ -7,25 +7,15 @@ internal static class SaslClients
 {
     public static string NameOf(SaslMechanism mechanism) => mechanism switch
     {
-        SaslMechanism.Plain => "PLAIN",
-        SaslMechanism.ScramSha256 => "SCRAM-SHA-256",
-        SaslMechanism.ScramSha512 => "SCRAM-SHA-512",
-        SaslMechanism.Gssapi => "GSSAPI",
-        _ => "OAUTHBEARER",
+        SaslMechanism.Plain => MechanismNames.Plain,
+        SaslMechanism.ScramSha256 => ScramAlgorithm.Sha256.Name,
+        SaslMechanism.ScramSha512 => ScramAlgorithm.Sha512.Name,
+        SaslMechanism.Gssapi => MechanismNames.Gssapi,
+        _ => MechanismNames.OAuthBearer,
     };
 
-    public static SaslMechanism? Find(string name)
-    {
-        foreach (SaslMechanism mechanism in Enum.GetValues<SaslMechanism>())
-        {
-            if (NameOf(mechanism) == name)
-            {
-                return mechanism;
-            }
-        }
-
-        return null;
-    }
+    public static SaslMechanism? Find(string name) =>
+        Array.FindAll(Enum.GetValues<SaslMechanism>(), one => NameOf(one) == name) is [var found] ? found : null;
 
     public static ISaslClient Create(SaslOptions options, string host) => options.Mechanism switch
     {

@@ -67,7 +67,11 @@ public static class DistinguishedNames
     {
         (int first, int last) =
             (value.AsSpan().IndexOfAnyExcept(' ', '\r'), value.AsSpan().LastIndexOfAnyExcept(' ', '\r'));
-        return string.Concat(value.Select((c, i) =>
-            c == '\0' ? "\\00" : i < first || i > last || ",=+<>#;\"\\".Contains(c) ? $"\\{c}" : $"{c}"));
+        return string.Concat(value.Select((c, i) => c switch
+        {
+            '\0' => "\\00",
+            _ when i < first || i > last || ",=+<>#;\"\\".Contains(c) => $"\\{c}",
+            _ => $"{c}",
+        }));
     }
 }

@@ -8,7 +8,7 @@ public sealed class GssapiClient(string serviceName, string host) : ISaslClient,
     private NegotiateAuthentication? _context;
     private bool _isComplete;
 
-    public string Mechanism => "GSSAPI";
+    public string Mechanism => MechanismNames.Gssapi;
 
     // The library blocks while it contacts the key distribution center.
     public ValueTask<byte[]> BeginAsync(CancellationToken cancellation) => new(Task.Run(

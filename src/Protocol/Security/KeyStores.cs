@@ -24,24 +24,20 @@ public static partial class KeyStores
         (string? key, string? chain) = (config("ssl.keystore.key"), config("ssl.keystore.certificate.chain"));
         (string? path, string? password) = (config(KeyStoreLocation), config("ssl.keystore.password"));
         string? keyPassword = config("ssl.key.password");
-        bool isInline = !string.IsNullOrEmpty(key + chain);
-        return string.IsNullOrEmpty(path)
-            ? isInline ? Guarded("ssl.keystore.key: ", () => PemIdentity($"{chain}\n{key}", keyPassword)) : null
-            : Guarded($"{KeyStoreLocation} {path}: ", () => isInline
-                ? throw new CryptographicException("ssl.keystore.key is set too; remove one of them")
-                : ReadIdentity(ReadFile(path), password, keyPassword));
+        Func<TlsIdentity>? inline =
+            string.IsNullOrEmpty(key + chain) ? null : () => PemIdentity($"{chain}\n{key}", keyPassword);
+        return Load(KeyStoreLocation, path, "ssl.keystore.key", inline, FromFile);
+
+        TlsIdentity FromFile(byte[] store) => ReadIdentity(store, password, keyPassword);
     }
 
     /// <summary>Loads the trust store that Kafka's keys describe. Returns null if there is none.</summary>
     public static X509Certificate2Collection? LoadTrust(Func<string, string?> config)
     {
         (string? path, string? password) = (config(TrustStoreLocation), config("ssl.truststore.password"));
-        byte[] inline = Encoding.UTF8.GetBytes(config("ssl.truststore.certificates") ?? "");
-        return string.IsNullOrEmpty(path)
-            ? inline.Length > 0 ? Guarded("ssl.truststore.certificates: ", () => ReadTrust(inline, null)) : null
-            : Guarded($"{TrustStoreLocation} {path}: ", () => inline.Length > 0
-                ? throw new CryptographicException("ssl.truststore.certificates is set too; remove one of them")
-                : ReadTrust(ReadFile(path), password));
+        byte[] pem = Encoding.UTF8.GetBytes(config("ssl.truststore.certificates") ?? "");
+        Func<X509Certificate2Collection>? inline = pem.Length == 0 ? null : () => ReadTrust(pem, null);
+        return Load(TrustStoreLocation, path, "ssl.truststore.certificates", inline, file => ReadTrust(file, password));
     }
 
     /// <summary>Returns the first private key of a store, with its certificates.</summary>
@@ -72,9 +68,13 @@ public static partial class KeyStores
     /// <summary>Returns the certificates of a store.</summary>
     public static X509Certificate2Collection ReadTrust(byte[] store, string? password) => Guarded("", () =>
     {
-        X509Certificate2Collection all = IsJks(store)
-            ? [.. JavaKeyStore.Read(store, password is "" ? null : password).SelectMany(entry => entry.Chain.Take(1))]
-            : IsDer(store) ? ReadPkcs12(store, password) : PemCertificates(Encoding.UTF8.GetString(store));
+        X509Certificate2Collection all = store switch
+        {
+            _ when IsJks(store) =>
+                [.. JavaKeyStore.Read(store, password is "" ? null : password).SelectMany(one => one.Chain.Take(1))],
+            _ when IsDer(store) => ReadPkcs12(store, password),
+            _ => PemCertificates(Encoding.UTF8.GetString(store)),
+        };
         return all.Count > 0 ? all : throw new CryptographicException("it holds no certificate in JKS, PKCS12 or PEM");
     });
 
@@ -92,6 +92,20 @@ public static partial class KeyStores
     public static string ReadFileOrFolder(string path) => string.Join(
         '\n',
         (Directory.Exists(path) ? Directory.GetFiles(path) : [path]).Select(ReadFile).Select(Encoding.UTF8.GetString));
+
+    /// <summary>Reads a store from its file or from the config itself. Returns null if neither is set.</summary>
+    private static T? Load<T>(string pathKey, string? path, string inlineKey, Func<T>? inline, Func<byte[], T> read)
+        where T : class
+    {
+        if (string.IsNullOrEmpty(path))
+        {
+            return inline is null ? null : Guarded($"{inlineKey}: ", inline);
+        }
+
+        return Guarded($"{pathKey} {path}: ", () => inline is null
+            ? read(ReadFile(path))
+            : throw new CryptographicException($"{inlineKey} is set too; remove one of them"));
+    }
 
     private static bool IsJks(byte[] store) => store is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..];
 

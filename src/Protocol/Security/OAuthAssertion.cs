@@ -27,9 +27,12 @@ internal sealed class OAuthAssertion(Func<string, string?> config)
 
     /// <summary>Returns the source of assertions, or null if the config describes none (KIP-1258).</summary>
     public static Func<DateTimeOffset, string>? From(Func<string, string?> config, bool isRequired) =>
-        config(Prefix + "file") is { } file ? _ => KeyStores.ReadText(file)
-        : isRequired || config(Prefix + "claim.iss") is not null ? new OAuthAssertion(config).Create
-        : null;
+        config(Prefix + "file") switch
+        {
+            { } file => _ => KeyStores.ReadText(file),
+            null when isRequired || config(Prefix + "claim.iss") is not null => new OAuthAssertion(config).Create,
+            null => null,
+        };
 
     private static string Encode(JsonObject json) =>
         Base64Url.EncodeToString(Encoding.UTF8.GetBytes(json.ToJsonString()));

@@ -9,7 +9,7 @@ public sealed class OAuthBearerClient(
 {
     private const char Separator = '\u0001';
 
-    public string Mechanism => "OAUTHBEARER";
+    public string Mechanism => MechanismNames.OAuthBearer;
 
     public async ValueTask<byte[]> BeginAsync(CancellationToken cancellation)
     {

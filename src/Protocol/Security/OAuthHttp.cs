@@ -60,9 +60,11 @@ public sealed class OAuthHttp
         MaxResponseContentBufferSize = MaxResponseBytes,
     };
 
-    internal static double Number(Func<string, string?> config, string key, double otherwise) =>
-        config(key) is not { } text ? otherwise
-        : double.TryParse(text, CultureInfo.InvariantCulture, out double number) && number >= 0
-            ? Math.Min(number, int.MaxValue)
-        : throw new SecurityConfigException($"{key} must be a number, at least 0");
+    internal static double Number(Func<string, string?> config, string key, double otherwise) => config(key) switch
+    {
+        null => otherwise,
+        var text when double.TryParse(text, CultureInfo.InvariantCulture, out double number) && number >= 0 =>
+            Math.Min(number, int.MaxValue),
+        _ => throw new SecurityConfigException($"{key} must be a number, at least 0"),
+    };
 }

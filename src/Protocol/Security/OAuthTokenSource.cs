@@ -81,10 +81,13 @@ public sealed class OAuthTokenSource
         CachedToken? cached = _cached;
         try
         {
+            if (_endpoint.IsFile)
+            {
+                return KeyStores.ReadText(_endpoint.LocalPath);
+            }
+
             // The request outlives a caller with a short timeout, so that the next attempt finds the token.
-            return _endpoint.IsFile ? KeyStores.ReadText(_endpoint.LocalPath)
-                : _time.GetUtcNow() < cached?.RefreshAt ? cached.Value
-                : await SharedRequest().WaitAsync(cancellation);
+            return _time.GetUtcNow() < cached?.RefreshAt ? cached.Value : await SharedRequest().WaitAsync(cancellation);
         }
         catch (Exception error) when (!cancellation.IsCancellationRequested
             && error is HttpRequestException or JsonException or InvalidOperationException or NotSupportedException

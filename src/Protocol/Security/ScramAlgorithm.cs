@@ -25,11 +25,11 @@ public sealed class ScramAlgorithm
 
     public int HashBytes { get; }
 
-    public static ScramAlgorithm? Find(string name) =>
-        name == Sha256.Name ? Sha256 : name == Sha512.Name ? Sha512 : null;
+    public static IReadOnlyList<ScramAlgorithm> All { get; } = [Sha256, Sha512];
 
-    public static ScramAlgorithm? Find(sbyte number) =>
-        number == Sha256.Number ? Sha256 : number == Sha512.Number ? Sha512 : null;
+    public static ScramAlgorithm? Find(string name) => All.FirstOrDefault(one => one.Name == name);
+
+    public static ScramAlgorithm? Find(sbyte number) => All.FirstOrDefault(one => one.Number == number);
 
     /// <summary>Returns the HMAC of a delegation token. Its Base64 text is the token's SCRAM password
     /// (KIP-48).</summary>

@@ -20,9 +20,12 @@ internal sealed class GssapiServer(NameRules rules) : ISaslServer, IDisposable
 
     private SaslResult Establish(ReadOnlySpan<byte> token)
     {
-        byte[] next = _context.IsAuthenticated ? []
-            : token.IsEmpty ? throw new SaslException("the message is empty") // the library would start SPNEGO
-            : Kerberos.Step(_context, token);
+        if (!_context.IsAuthenticated && token.IsEmpty)
+        {
+            throw new SaslException("the message is empty"); // the library would start SPNEGO
+        }
+
+        byte[] next = _context.IsAuthenticated ? [] : Kerberos.Step(_context, token);
         _hasOfferedLayers = _context.IsAuthenticated && next.Length == 0;
         return new SaslResult(_hasOfferedLayers ? Kerberos.Wrap(_context, Kerberos.NoSecurityLayer) : next);
     }

@@ -16,19 +16,20 @@ internal sealed partial class JaasEntries(string? javaOptions)
 
     private static readonly Dictionary<string, string> Modules = new()
     {
-        ["PLAIN"] = "org.apache.kafka.common.security.plain.PlainLoginModule",
+        [MechanismNames.Plain] = "org.apache.kafka.common.security.plain.PlainLoginModule",
         ["SCRAM"] = "org.apache.kafka.common.security.scram.ScramLoginModule",
-        ["OAUTHBEARER"] = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule",
-        ["GSSAPI"] = "com.sun.security.auth.module.Krb5LoginModule",
+        [MechanismNames.OAuthBearer] = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule",
+        [MechanismNames.Gssapi] = "com.sun.security.auth.module.Krb5LoginModule",
     };
 
     /// <summary>Returns the options that a mechanism does not know or does not follow.</summary>
     public static IEnumerable<string> UnusedOptions(JaasEntry entry, string mechanism) =>
         entry.Options.Keys.Where(name => !(mechanism switch
         {
-            "GSSAPI" => IsFollowed(entry, name),
-            "OAUTHBEARER" => OAuthOption().IsMatch(name),
-            _ => name is "username" or "password" || (mechanism, name.Split('_', 2)) is ("PLAIN", ["user", _]),
+            MechanismNames.Gssapi => IsFollowed(entry, name),
+            MechanismNames.OAuthBearer => OAuthOption().IsMatch(name),
+            MechanismNames.Plain when name.StartsWith("user_", StringComparison.Ordinal) => true,
+            _ => name is "username" or "password",
         }));
 
     /// <summary>Returns the key table of a Kerberos entry, or null if it uses a ticket cache.</summary>
@@ -96,10 +97,12 @@ internal sealed partial class JaasEntries(string? javaOptions)
         }
 
         // In Java, PLAIN and SCRAM also work with the module of another mechanism, but PLAIN has no users then.
-        return entries.Find(entry => entry.Module == module) ?? (mechanism is "OAUTHBEARER" or "GSSAPI"
-            ? throw new SecurityConfigException($"{mechanism} needs the login module {module}")
-            : new JaasEntry(
-                module, entries[0].Options.Where(one => one.Key is "username" or "password").ToDictionary()));
+        return entries.Find(entry => entry.Module == module) ?? mechanism switch
+        {
+            MechanismNames.OAuthBearer or MechanismNames.Gssapi =>
+                throw new SecurityConfigException($"{mechanism} needs the login module {module}"),
+            _ => new(module, entries[0].Options.Where(one => one.Key is "username" or "password").ToDictionary()),
+        };
     }
 
     private JaasEntry Expand(JaasEntry entry) => entry with

@@ -90,18 +90,45 @@ internal sealed class JwtValidator
     {
         (long? issuedAt, long? expiresAt, long now) = (TimeOf("iat"), TimeOf("exp"), _time.WallClockMs());
         string? subject = TextOf(_subjectClaim)?.Trim();
-        string? error = expiresAt is null || (issuedAt is null && _keys is not null) ? "lacks the claim exp or iat"
-            : string.IsNullOrEmpty(subject) ? $"lacks the claim {_subjectClaim}"
-            : now - _skewMs >= expiresAt || expiresAt < issuedAt ? "has expired"
-            : now + _skewMs < (TimeOf("nbf") ?? (_keys is null ? issuedAt : null)) ? "is not valid yet"
-            : _issuer.Length > 0 && TextOf("iss") != _issuer ? $"does not match {Issuer}"
-            : _audiences.Count > 0 && !ListOf("aud").Intersect(_audiences).Any() ? $"does not match {Audience}"
-            : null;
-        return error is not null ? Invalid(error)
-            : _requiredScopes.All(scope => ListOf(_scopeClaim).Contains(scope))
-                ? new SaslResult([], $"User:{subject}", expiresAt)
-            : SaslResult.Failed(
+        if (expiresAt is null || (issuedAt is null && _keys is not null))
+        {
+            return Invalid("lacks the claim exp or iat");
+        }
+
+        if (string.IsNullOrEmpty(subject))
+        {
+            return Invalid($"lacks the claim {_subjectClaim}");
+        }
+
+        if (now - _skewMs >= expiresAt || expiresAt < issuedAt)
+        {
+            return Invalid("has expired");
+        }
+
+        // Only an unsigned token is held to its time of issue.
+        long? validFrom = TimeOf("nbf") ?? (_keys is null ? issuedAt : null);
+        if (now + _skewMs < validFrom)
+        {
+            return Invalid("is not valid yet");
+        }
+
+        if (_issuer.Length > 0 && TextOf("iss") != _issuer)
+        {
+            return Invalid($"does not match {Issuer}");
+        }
+
+        if (_audiences.Count > 0 && !ListOf("aud").Intersect(_audiences).Any())
+        {
+            return Invalid($"does not match {Audience}");
+        }
+
+        if (!_requiredScopes.All(scope => ListOf(_scopeClaim).Contains(scope)))
+        {
+            return SaslResult.Failed(
                 $"{{\"status\":\"insufficient_scope\", \"scope\":\"[{string.Join(", ", _requiredScopes)}]\"}}");
+        }
+
+        return new SaslResult([], $"User:{subject}", expiresAt);
 
         string? TextOf(string name) => claims.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;
 

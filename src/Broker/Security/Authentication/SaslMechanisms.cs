@@ -31,7 +31,7 @@ internal sealed partial class SaslMechanisms(
            let config = listener with { Mechanism = name }
            select new EnabledMechanism(name, config.GetLong("connections.max.reauth.ms"), Create(config, Servers))
            {
-               AcceptsUnsignedTokens = name == "OAUTHBEARER" && IsUnsigned(config),
+               AcceptsUnsignedTokens = name == MechanismNames.OAuthBearer && IsUnsigned(config),
            },
     ];
 
@@ -59,14 +59,14 @@ internal sealed partial class SaslMechanisms(
     {
         switch (config.Mechanism)
         {
-            case "PLAIN":
+            case MechanismNames.Plain:
                 PlainServer plain = new(entry);
                 PasswordChecks.Add((config.Name, config.MechanismPrefix, plain.Accepts));
                 return () => plain;
-            case "OAUTHBEARER":
+            case MechanismNames.OAuthBearer:
                 JwtValidator validator = new(config, entry, KeySetOf(config, entry), time);
                 return () => new OAuthBearerServer(validator);
-            case "GSSAPI":
+            case MechanismNames.Gssapi:
                 UseKeyTab(entry, Kerberos.UseServerKeyTab);
                 NameRules rules = NameRules.ForKerberos(
                     config.GetString("sasl.kerberos.principal.to.local.rules")!, Kerberos.DefaultRealm());
@@ -102,7 +102,7 @@ internal sealed partial class SaslMechanisms(
 
     private Func<string, ISaslClient> Clients(ListenerConfig config, JaasEntry entry)
     {
-        if (config.Mechanism == "OAUTHBEARER")
+        if (config.Mechanism == MechanismNames.OAuthBearer)
         {
             Func<CancellationToken, ValueTask<string>> tokens = TokensOf(config, entry);
             IReadOnlyDictionary<string, string> extensions = entry.Options
@@ -111,7 +111,7 @@ internal sealed partial class SaslMechanisms(
             return _ => new OAuthBearerClient(async cancellation => (await tokens(cancellation), extensions));
         }
 
-        if (config.Mechanism == "GSSAPI")
+        if (config.Mechanism == MechanismNames.Gssapi)
         {
             string service = config.GetString("sasl.kerberos.service.name") ?? Required(entry, "serviceName");
             string principal = entry.Options.GetValueOrDefault("principal", "*");

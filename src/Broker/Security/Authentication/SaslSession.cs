@@ -154,7 +154,7 @@ internal sealed class SaslSession(
             SessionLifetimeMs = result.Principal is null ? 0 : Open(result, request?.Version > 0),
         };
         return new LoginStep(
-            request is { } wrapped ? Encode(wrapped, response) : result.Error is null ? EncodeRaw(result) : null,
+            request is { } wrapped ? Encode(wrapped, response) : EncodeRaw(result),
             result.Detail is null ? result.Error : $"{result.Error}: {result.Detail}");
 
         static string Dotted(string principal) => string.Join('.', principal.Split(':', 2));
@@ -175,12 +175,12 @@ internal sealed class SaslSession(
         return canReauthenticate ? lifetimeMs ?? 0 : 0;
     }
 
-    // GSSAPI has no final token, where the other mechanisms can have an empty one.
+    // A raw token cannot carry an error. GSSAPI has no final token, where the other mechanisms can have an empty one.
     private byte[]? EncodeRaw(SaslResult result)
     {
         byte[] frame = [0, 0, 0, 0, .. result.Token];
         BinaryPrimitives.WriteInt32BigEndian(frame, result.Token.Length);
-        return IsOpen && _mechanism!.Name == "GSSAPI" ? null : frame;
+        return result.Error is not null || (IsOpen && _mechanism!.Name == MechanismNames.Gssapi) ? null : frame;
     }
 
     private static LoginStep Reject(DecodedRequest request, string reason)

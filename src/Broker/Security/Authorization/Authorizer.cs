@@ -20,8 +20,6 @@ internal sealed class Authorizer(
     private readonly TaskCompletionSource _loaded = new();
     private volatile bool _isCurrent;
     private bool _hasWarned;
-    private long _allowed;
-    private long _denied;
 
     /// <summary>False without authorizer.class.name. Everything is allowed then.</summary>
     public bool IsEnabled => options.IsEnabled;
@@ -40,10 +38,6 @@ internal sealed class Authorizer(
     public Task Loaded => IsEnabled ? _loaded.Task : Task.CompletedTask;
 
     public int AclCount => image().Acls.Entries.Count;
-
-    public long AllowedCount => Volatile.Read(ref _allowed);
-
-    public long DeniedCount => Volatile.Read(ref _denied);
 
     /// <param name="request">The name of the request in the audit log.</param>
     public Permissions For(Caller caller, string request) => new(this, caller, request);
@@ -76,8 +70,8 @@ internal sealed class Authorizer(
         }
 
         (bool isAllowed, string reason, AclRule? rule) = Evaluate(source.Caller, action);
-        Interlocked.Increment(ref isAllowed ? ref _allowed : ref _denied);
-        LogLevel level = source.IsSilent ? LogLevel.Trace : isAllowed ? LogLevel.Debug : LogLevel.Information;
+        LogLevel audible = isAllowed ? LogLevel.Debug : LogLevel.Information;
+        LogLevel level = source.IsSilent ? LogLevel.Trace : audible;
         if (logger.IsEnabled(level))
         {
             AuditLogMessages.Write(logger, level, source, action, isAllowed, reason, rule);

@@ -31,8 +31,8 @@ internal sealed partial class NameRules(List<Func<string, string?>> rules)
                 string[] parts = Components(name);
                 string formatted =
                     Parameter().Replace(format, at => parts.ElementAtOrDefault(at.Value[1] - '0') ?? "/");
-                return parts.Length != count + 1 || !whole.IsMatch(formatted) ? null
-                    : replace(formatted) is var user && user.AsSpan().ContainsAny('/', '@') ? "" : user;
+                string? user = parts.Length == count + 1 && whole.IsMatch(formatted) ? replace(formatted) : null;
+                return user.AsSpan().ContainsAny('/', '@') ? "" : user;
             };
         });
 

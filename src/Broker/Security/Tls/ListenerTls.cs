@@ -15,7 +15,6 @@ internal sealed class ListenerTls
     private const string ClientAuth = "ssl.client.auth";
     private const string MappingRules = "ssl.principal.mapping.rules";
 
-    private readonly string _clientAuth;
     private readonly bool _verifiesHost;
     private readonly bool _allowsOtherSubject;
     private readonly bool _allowsFewerNames;
@@ -30,9 +29,10 @@ internal sealed class ListenerTls
         Config = config;
 
         // KIP-684: only the prefixed key applies to SASL_SSL.
-        _clientAuth = config.UsesSasl && config.NameOf(ClientAuth) == ClientAuth
-            ? "none"
-            : config.GetString(ClientAuth)!;
+        bool isIgnored = config.UsesSasl && config.NameOf(ClientAuth) == ClientAuth;
+        string? clientAuth = isIgnored ? "none" : config.GetString(ClientAuth);
+        AsksForCertificates = clientAuth != "none";
+        RequiresCertificates = clientAuth == "required";
         _verifiesHost = config.GetString("ssl.endpoint.identification.algorithm") is not "";
         _allowsOtherSubject = config.GetBool("ssl.allow.dn.changes");
         _allowsFewerNames = config.GetBool("ssl.allow.san.changes");
@@ -59,9 +59,9 @@ internal sealed class ListenerTls
     /// <summary>The stores for new connections.</summary>
     public TlsStores Stores { get; set; }
 
-    public bool AsksForCertificates => _clientAuth != "none";
+    public bool AsksForCertificates { get; }
 
-    public bool RequiresCertificates => _clientAuth == "required";
+    public bool RequiresCertificates { get; }
 
     /// <summary>Returns the stores that the dynamic configs and the files describe now, without using them.</summary>
     /// <exception cref="NodeConfigException">They cannot replace the current ones.</exception>
@@ -89,9 +89,13 @@ internal sealed class ListenerTls
                 CertificateChainPolicy = AsksForCertificates ? stores.NewPolicy(TlsStores.ClientUsage) : null,
                 RemoteCertificateValidationCallback = validate,
             }),
-            (certificate, chain, _) => certificate is not null ? stores.Check(certificate, chain!)
-                : RequiresCertificates ? $"the client sent no trusted certificate, and {ClientAuth} is required"
-                : null);
+            (certificate, chain, _) => certificate switch
+            {
+                null when RequiresCertificates =>
+                    $"the client sent no trusted certificate, and {ClientAuth} is required",
+                null => null,
+                _ => stores.Check(certificate, chain!),
+            });
     }
 
     public Task ConnectAsync(SslStream stream, string host, CancellationToken cancellation)
@@ -111,11 +115,14 @@ internal sealed class ListenerTls
                     RemoteCertificateValidationCallback = validate,
                 },
                 cancellation),
-            (certificate, chain, errors) => certificate is null ? "the peer sent no certificate"
-                : _verifiesHost && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                    ? $"the certificate of {certificate.Subject} is not valid for {host}; add that name to its "
-                        + "subject alternative names, or advertise one of them"
-                : stores.Check(certificate, chain!));
+            (certificate, chain, errors) => certificate switch
+            {
+                null => "the peer sent no certificate",
+                _ when _verifiesHost && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) =>
+                    $"the certificate of {certificate.Subject} is not valid for {host}; add that name to its "
+                    + "subject alternative names, or advertise one of them",
+                _ => stores.Check(certificate, chain!),
+            });
     }
 
     // SslStream reports only that the callback rejected a certificate. This method adds the reason.
@@ -164,9 +171,13 @@ internal sealed class ListenerTls
                 + "ssl.keystore.certificate.chain";
         }
 
-        string? error = Config.Name != Config.Node.InterBrokerListener ? null
-            : stores.Check(certificate, chain, TlsStores.ServerUsage)
-                ?? (AsksForCertificates ? stores.Check(certificate, chain, TlsStores.ClientUsage) : null);
+        if (Config.Name != Config.Node.InterBrokerListener)
+        {
+            return null;
+        }
+
+        string? error = stores.Check(certificate, chain, TlsStores.ServerUsage)
+            ?? (AsksForCertificates ? stores.Check(certificate, chain, TlsStores.ClientUsage) : null);
         return error is null ? null : $"brokers could not connect to each other, because {error}";
     }
 
@@ -208,8 +219,12 @@ internal sealed class ListenerTls
             suites.Add(suite);
         }
 
-        return suites.Count == 0 ? null
-            : !OperatingSystem.IsWindows() ? new CipherSuitesPolicy(suites)
-            : throw config.Invalid(Key, "only the operating system can choose cipher suites here");
+        if (OperatingSystem.IsWindows())
+        {
+            config.Require(suites.Count == 0, Key, "only the operating system can choose cipher suites here");
+            return null;
+        }
+
+        return suites.Count == 0 ? null : new CipherSuitesPolicy(suites);
     }
 }

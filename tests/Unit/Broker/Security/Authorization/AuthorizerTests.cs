@@ -28,13 +28,15 @@ public sealed class AuthorizerTests
 
         Authorizer authorizer = Create(NullLogger.Instance);
         string[] topics = ["t2", "t9999-suffix", "other"];
+        int allowed = 0;
         long Measure()
         {
             long before = GC.GetAllocatedBytesForCurrentThread();
             for (int i = 0; i < 600; i++)
             {
-                authorizer.For(Alice, "Fetch").Allows(
-                    i % 2 == 0 ? AclOperation.Read : AclOperation.Write, AclResourceType.Topic, topics[i % 3]);
+                AclOperation operation = i % 2 == 0 ? AclOperation.Read : AclOperation.Write;
+                Permissions permissions = authorizer.For(Alice, "Fetch");
+                allowed += permissions.Allows(operation, AclResourceType.Topic, topics[i % 3]) ? 1 : 0;
             }
 
             return GC.GetAllocatedBytesForCurrentThread() - before;
@@ -43,7 +45,7 @@ public sealed class AuthorizerTests
         Measure();
 
         Assert.Equal(0, Measure());
-        Assert.Equal((800, 400), (authorizer.AllowedCount, authorizer.DeniedCount));
+        Assert.Equal(800, allowed);
     }
 
     [Fact]

@@ -29,8 +29,8 @@ internal static class Tool
             + "Kafka's commands work too, for example 'kraftsharp kafka-topics --help'.")
         {
             ServerCommand.Create(),
-            StorageCommand.Create(),
-            TopicsCommand.Create(options),
+            Storage(),
+            Topics(options),
             ConfigsCommand.Create(options),
             ProduceCommand.Create(options),
             ConsumeCommand.Create(options),
@@ -47,11 +47,51 @@ internal static class Tool
             QuotasCommand.Create(options),
             TokensCommand.Create(options),
             CertificatesCommand.Create(),
-            TransactionsCommand.Create(options),
-            PerfCommand.Create(options),
+            Transactions(options),
+            Perf(options),
             DumpCommand.Create(options),
             CompletionCommand.Create(),
             ApisCommand.Create(options),
         };
     }
+
+    private static Command Storage() => new("storage", "Format, inspect and repair a node's directories")
+    {
+        StorageFormatCommand.Create(),
+        StorageInfoCommand.Create(),
+        StorageStraysCommand.Create(),
+        StorageForgetCommand.Create(),
+        StorageRecoverQuorumCommand.Create(),
+        StorageRandomUuidCommand.Create(),
+    };
+
+    private static Command Topics(ClusterOptions options) =>
+        options.AddTo(new("topics", "Create, list, describe, alter and delete topics, and their records")
+        {
+            TopicsCreateCommand.Create(options),
+            TopicsListCommand.Create(options),
+            TopicsDescribeCommand.Create(options),
+            TopicsAlterCommand.Create(options),
+            TopicsDeleteCommand.Create(options),
+            DeleteRecordsCommand.Create(options),
+        });
+
+    private static Command Transactions(ClusterOptions options) =>
+        options.AddTo(new("transactions", "Inspect transactions and producers, and abort transactions")
+        {
+            TransactionsListCommand.Create(options),
+            TransactionsDescribeCommand.Create(options),
+            ProducersCommand.Create(options),
+            FindHangingCommand.Create(options),
+            AbortCommand.Create(options),
+            FenceCommand.Create(options),
+        });
+
+    private static Command Perf(ClusterOptions options) =>
+        options.AddTo(new("perf", "Measure throughput, latency and client CPU time per record")
+        {
+            PerfProduceCommand.Create(options),
+            PerfConsumeCommand.Create(options),
+            PerfEndToEndCommand.Create(options),
+        });
 }

@@ -11,11 +11,9 @@ internal static class ApisCommand
     public static Command Create(ClusterOptions options)
     {
         Command command = new("apis", "Print the broker's supported APIs as a Markdown table") { Hidden = true };
-        options.AddTo(command);
-        command.Run(options, async (context, cancellation) =>
+        return options.AddTo(command).Run(options, async (context, admin, cancellation) =>
         {
             TextWriter output = context.Configuration.Output;
-            await using KafkaAdmin admin = context.Admin();
             Dictionary<ApiKey, ApiRange> served = (await admin.Cluster.DescribeApisAsync(cancellation)).ToDictionary(
                 api => api.Key);
             output.WriteLine("| API | key | versions here | versions of Kafka 4.4 |");
@@ -45,10 +43,7 @@ internal static class ApisCommand
             {
                 output.WriteLine($"With a receiver of client metrics, as in Kafka: {string.Join(", ", notOffered)}.");
             }
-
-            return 0;
         });
-        return command;
     }
 
     private static string Range(short lowest, short highest) => lowest == highest ? $"{lowest}" : $"{lowest}-{highest}";

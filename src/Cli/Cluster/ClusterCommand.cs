@@ -8,22 +8,17 @@ namespace KRaftSharp.Cli.Cluster;
 /// <summary><c>cluster</c>: shows the health, brokers and log directories, and unregisters nodes.</summary>
 internal static class ClusterCommand
 {
-    public static Command Create(ClusterOptions options)
-    {
-        Command cluster = new("cluster", "Inspect health, brokers and log directories, and unregister nodes")
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("cluster", "Inspect health, brokers and log directories, and unregister nodes")
         {
             HealthCommand.Create(options), Describe(options), LogDirs(options), Unregister(options),
-        };
-        options.AddTo(cluster);
-        return cluster;
-    }
+        });
 
     private static Command Describe(ClusterOptions options)
     {
         Command describe = new("describe", "Show the brokers");
-        describe.Run(options, async (context, cancellation) =>
+        return describe.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             ClusterDescription cluster = await admin.Cluster.DescribeAsync(includeFenced: true, cancellation);
             IReadOnlyList<TopicView> topics = await admin.Topics.ListAsync(includeInternal: true, cancellation);
             ILookup<int, PartitionView> led = topics.SelectMany(topic => topic.Partitions).ToLookup(
@@ -55,9 +50,7 @@ internal static class ClusterCommand
                 .Fact("topics", topics.Count)
                 .Fact("partitions", topics.Sum(topic => topic.Partitions.Count))
                 .Add("brokerStates", brokers));
-            return 0;
         });
-        return describe;
     }
 
     private static Command LogDirs(ClusterOptions options)
@@ -65,54 +58,47 @@ internal static class ClusterCommand
         Option<int[]> brokers = new("--broker") { Description = "Only this broker; repeatable" };
         Option<bool> replicas = new("--replicas") { Description = "Show each replica and its size" };
         Command dirs = new("log-dirs", "Show the log directories of brokers and their usage") { brokers, replicas };
-        dirs.Run(options, async (context, cancellation) =>
+        return dirs.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             IEnumerable<int> wanted = context.Value(brokers) is { Length: > 0 } given
                 ? given
                 : (await admin.Cluster.DescribeAsync(includeFenced: false, cancellation)).Brokers.Select(
                     broker => broker.Id);
-            Dictionary<int, IReadOnlyList<LogDirDescription>> found =
-                context.SkipFailed("broker", await admin.Logs.DescribeDirsAsync(wanted, cancellation));
+            var found =
+                from one in context.SkipFailed("broker", await admin.Logs.DescribeDirsAsync(wanted, cancellation))
+                orderby one.Key
+                from dir in one.Value
+                select (one.Key, dir);
             context.Screen.Show(context.Value(replicas) ? ReplicasOf(found) : DirsOf(found));
-            return 0;
         });
-        return dirs;
     }
 
-    private static Report DirsOf(Dictionary<int, IReadOnlyList<LogDirDescription>> found)
+    private static Report DirsOf(IEnumerable<(int Broker, LogDirDescription Dir)> found)
     {
         Report report = new("broker", "folder", "state", "replicas", "size", "volume", "free");
-        foreach ((int broker, IReadOnlyList<LogDirDescription> dirs) in found.OrderBy(pair => pair.Key))
+        foreach ((int broker, LogDirDescription dir) in found)
         {
-            foreach (LogDirDescription dir in dirs)
-            {
-                string state = !dir.State.IsOk ? "offline" : dir.IsCordoned ? "cordoned" : "online";
-                report.Add(
-                    broker, dir.Path, Cell.Of(state, state).As(dir.State.IsOk ? Tone.Good : Tone.Bad),
-                    dir.Replicas.Count, Cell.Bytes(dir.Replicas.Sum(replica => replica.SizeBytes)),
-                    Cell.Bytes(dir.TotalBytes), Cell.Bytes(dir.UsableBytes));
-            }
+            string use = dir.IsCordoned ? "cordoned" : "online";
+            report.Add(
+                broker, dir.Path, dir.State.IsOk ? ((Cell)use).As(Tone.Good) : ((Cell)"offline").As(Tone.Bad),
+                dir.Replicas.Count, Cell.Bytes(dir.Replicas.Sum(replica => replica.SizeBytes)),
+                Cell.Bytes(dir.TotalBytes), Cell.Bytes(dir.UsableBytes));
         }
 
         return report;
     }
 
-    private static Report ReplicasOf(Dictionary<int, IReadOnlyList<LogDirDescription>> found)
+    private static Report ReplicasOf(IEnumerable<(int Broker, LogDirDescription Dir)> found)
     {
         Report report = new("broker", "partition", "size", "lag", "future", "folder");
-        foreach ((int broker, IReadOnlyList<LogDirDescription> dirs) in found.OrderBy(pair => pair.Key))
+        foreach ((int broker, LogDirDescription dir) in found)
         {
-            foreach (LogDirDescription dir in dirs)
+            foreach (LogDirReplica replica in dir.Replicas.OrderBy(one => one.Partition.Topic, StringComparer.Ordinal)
+                .ThenBy(one => one.Partition.Partition))
             {
-                foreach (LogDirReplica replica in dir.Replicas.OrderBy(
-                    replica => replica.Partition.Topic, StringComparer.Ordinal).ThenBy(
-                    replica => replica.Partition.Partition))
-                {
-                    report.Add(
-                        broker, replica.Partition.ToString(), Cell.Bytes(replica.SizeBytes), replica.OffsetLag,
-                        replica.IsFuture, dir.Path);
-                }
+                report.Add(
+                    broker, replica.Partition.ToString(), Cell.Bytes(replica.SizeBytes), replica.OffsetLag,
+                    replica.IsFuture, dir.Path);
             }
         }
 
@@ -124,18 +110,14 @@ internal static class ClusterCommand
         Argument<int> node = new("node") { Description = "Node id" };
         Option<bool> isController = new("--controller") { Description = "Unregister a controller, not a broker" };
         Command unregister = new("unregister", "Unregister a permanently removed node") { node, isController };
-        unregister.Run(options, async (context, cancellation) =>
+        return unregister.Run(options, async (context, admin, cancellation) =>
         {
             int id = context.Required(node);
-            await using KafkaAdmin admin = context.Admin();
             await (context.Value(isController)
                 ? admin.Cluster.UnregisterControllerAsync(id, cancellation)
                 : admin.Cluster.UnregisterBrokerAsync(id, cancellation));
-            ChangeReport changes = new();
-            changes.Done(
+            context.Done(
                 $"{(context.Value(isController) ? "controller" : "broker")} {id} was unregistered", ("node", id));
-            return context.Finish(changes);
         });
-        return unregister;
     }
 }

@@ -8,22 +8,23 @@ namespace KRaftSharp.Cli.Cluster;
 /// <summary><c>features</c>: shows and changes the finalized feature levels.</summary>
 internal static class FeaturesCommand
 {
-    public static Command Create(ClusterOptions options)
-    {
-        Command features = new("features", "Manage feature levels, such as metadata.version")
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("features", "Manage feature levels, such as metadata.version")
         {
             Describe(options), Change(options, isUpgrade: true), Change(options, isUpgrade: false),
-        };
-        options.AddTo(features);
-        return features;
+        });
+
+    public static FeatureUpdateType UpdateType(bool isUpgrade, bool isUnsafe)
+    {
+        FeatureUpdateType downgrade = isUnsafe ? FeatureUpdateType.UnsafeDowngrade : FeatureUpdateType.SafeDowngrade;
+        return isUpgrade ? FeatureUpdateType.Upgrade : downgrade;
     }
 
     private static Command Describe(ClusterOptions options)
     {
         Command describe = new("describe", "Show the finalized and the supported levels");
-        describe.Run(options, async (context, cancellation) =>
+        return describe.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             FeatureDescription features = await admin.Cluster.DescribeFeaturesAsync(cancellation);
             Report report = new("feature", "level", "lowest supported", "highest supported", "epoch");
             foreach (string name in features.Supported.Keys.Union(features.Finalized.Keys).Order(
@@ -36,28 +37,21 @@ internal static class FeaturesCommand
             }
 
             context.Screen.Show(report);
-            return 0;
         });
-        return describe;
     }
 
     private static Command Change(ClusterOptions options, bool isUpgrade)
     {
-        Argument<string[]> levels = new("feature=level")
-        {
-            Description = "The new level, such as metadata.version=30; level 0 disables a feature",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        Argument<string[]> levels = ListArgument.Required(
+            "feature=level", "The new level, such as metadata.version=30; level 0 disables a feature");
         Option<bool> isUnsafe = new("--unsafe") { Description = "Allow a downgrade that can lose metadata" };
         Option<bool> dryRun = new("--dry-run") { Description = "Validate without applying changes" };
         Command change = isUpgrade
             ? new("upgrade", "Upgrade features") { levels, dryRun }
             : new("downgrade", "Downgrade features") { levels, isUnsafe, dryRun };
-        change.Run(options, async (context, cancellation) =>
+        return change.Run(options, async (context, cancellation) =>
         {
-            FeatureUpdateType type = isUpgrade
-                ? FeatureUpdateType.Upgrade
-                : context.Value(isUnsafe) ? FeatureUpdateType.UnsafeDowngrade : FeatureUpdateType.SafeDowngrade;
+            FeatureUpdateType type = UpdateType(isUpgrade, context.Value(isUnsafe));
             FeatureUpdate[] updates = [.. KeyValueOption.Parse(context.Required(levels)).Select(
                 pair => new FeatureUpdate(pair.Key, ParseLevel(pair), type))];
             await using KafkaAdmin admin = context.Admin();
@@ -72,7 +66,6 @@ internal static class FeaturesCommand
 
             return context.Finish(changes);
         });
-        return change;
     }
 
     private static short ParseLevel((string Feature, string Level) pair) =>

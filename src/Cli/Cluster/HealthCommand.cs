@@ -21,7 +21,7 @@ internal static class HealthCommand
         {
             endpoints.Urls,
         };
-        health.Run(options, async (context, cancellation) =>
+        return health.Run(options, async (context, cancellation) =>
         {
             byte[] json = context.IsGiven(endpoints.Urls)
                 ? await AskEndpointsAsync(context, endpoints.Given(context), cancellation)
@@ -36,7 +36,6 @@ internal static class HealthCommand
                 throw new ToolException($"the response is no health report: {error.Message}", "check the address");
             }
         });
-        return health;
     }
 
     private static async Task<byte[]> AskBrokerAsync(ToolContext context, CancellationToken cancellation)

@@ -9,22 +9,17 @@ namespace KRaftSharp.Cli.Cluster;
 /// <summary><c>quorum</c>: describes the metadata quorum and changes its voters.</summary>
 internal static class QuorumCommand
 {
-    public static Command Create(ClusterOptions options)
-    {
-        Command quorum = new("quorum", "Inspect the metadata quorum and change its voters")
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("quorum", "Inspect the metadata quorum and change its voters")
         {
             Describe(options), AddVoter(options), RemoveVoter(options),
-        };
-        options.AddTo(quorum);
-        return quorum;
-    }
+        });
 
     private static Command Describe(ClusterOptions options)
     {
         Command describe = new("describe", "Show the leader, the epoch and the lag of each replica");
-        describe.Run(options, async (context, cancellation) =>
+        return describe.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             ClusterDescription cluster = await admin.Cluster.DescribeAsync(includeFenced: false, cancellation);
             QuorumDescription quorum = await admin.Quorum.DescribeAsync(cancellation);
             Report replicas = new(
@@ -46,7 +41,6 @@ internal static class QuorumCommand
                 .Fact("epoch", quorum.LeaderEpoch)
                 .Fact("high watermark", quorum.HighWatermark)
                 .Add("replicas", replicas));
-            return 0;
 
             void Add(QuorumReplica replica, string role)
             {
@@ -61,7 +55,6 @@ internal static class QuorumCommand
                         : Cell.None);
             }
         });
-        return describe;
     }
 
     private static Command AddVoter(ClusterOptions options)
@@ -77,7 +70,7 @@ internal static class QuorumCommand
             Required = true,
         };
         Command add = new("add-voter", "Make an observing controller a voter (KIP-853)") { node, directory, listeners };
-        add.Run(options, async (context, cancellation) =>
+        return add.Run(options, async (context, cancellation) =>
         {
             int id = context.Required(node);
             Dictionary<string, BrokerAddress> places = KeyValueOption.Parse(context.Value(listeners)).ToDictionary(
@@ -86,11 +79,8 @@ internal static class QuorumCommand
             Uuid folder = await DirectoryAsync(
                 admin, id, context.Value(directory), quorum => quorum.Observers, "observer", cancellation);
             await admin.Quorum.AddVoterAsync(id, folder, places, cancellation);
-            ChangeReport changes = new();
-            changes.Done($"added voter {id}", ("node", id), ("directoryId", folder));
-            return context.Finish(changes);
+            return context.Done($"added voter {id}", ("node", id), ("directoryId", folder));
         });
-        return add;
     }
 
     private static Command RemoveVoter(ClusterOptions options)
@@ -101,18 +91,14 @@ internal static class QuorumCommand
             Description = "Id of the metadata log directory (default: that of the voter with this node id)",
         };
         Command remove = new("remove-voter", "Remove a voter from the quorum (KIP-853)") { node, directory };
-        remove.Run(options, async (context, cancellation) =>
+        return remove.Run(options, async (context, admin, cancellation) =>
         {
             int id = context.Required(node);
-            await using KafkaAdmin admin = context.Admin();
             Uuid folder = await DirectoryAsync(
                 admin, id, context.Value(directory), quorum => quorum.Voters, "voter", cancellation);
             await admin.Quorum.RemoveVoterAsync(id, folder, cancellation);
-            ChangeReport changes = new();
-            changes.Done($"removed voter {id}", ("node", id), ("directoryId", folder));
-            return context.Finish(changes);
+            context.Done($"removed voter {id}", ("node", id), ("directoryId", folder));
         });
-        return remove;
     }
 
     private static async Task<Uuid> DirectoryAsync(

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Configs;
 
@@ -19,15 +20,11 @@ internal static class ConfigsCommand
         ["client-metrics"] = ConfigResourceType.ClientMetrics,
     };
 
-    public static Command Create(ClusterOptions options)
-    {
-        Command configs = new("configs", "Manage the configs of topics, brokers, groups, loggers and client metrics")
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("configs", "Manage the configs of topics, brokers, groups, loggers and client metrics")
         {
             Describe(options), Alter(options), List(options),
-        };
-        options.AddTo(configs);
-        return configs;
-    }
+        });
 
     private static Command Describe(ClusterOptions options)
     {
@@ -37,7 +34,7 @@ internal static class ConfigsCommand
         Option<bool> documentation = new("--docs") { Description = "Show the description of each key" };
         Option<string[]> keys = new("--key", "-k") { Description = "Only this key; repeatable" };
         Command describe = new("describe", "Show a configuration") { type, name, all, documentation, keys };
-        describe.Run(options, async (context, cancellation) =>
+        return describe.Run(options, async (context, cancellation) =>
         {
             ConfigResource resource = Resource(context.Required(type), context.Required(name));
             string[]? wanted = context.Value(keys) is { Length: > 0 } given ? given : null;
@@ -66,7 +63,6 @@ internal static class ConfigsCommand
             context.Screen.Show(report);
             return 0;
         });
-        return describe;
     }
 
     private static Command Alter(ClusterOptions options)
@@ -83,7 +79,7 @@ internal static class ConfigsCommand
         Option<string[]> subtract = new("--subtract") { Description = "Remove from a list, key=value; repeatable" };
         Option<bool> dryRun = new("--dry-run") { Description = "Validate without applying changes" };
         Command alter = new("alter", "Change a configuration") { type, name, set, delete, append, subtract, dryRun };
-        alter.Run(options, async (context, cancellation) =>
+        return alter.Run(options, async (context, cancellation) =>
         {
             ConfigResource resource = Resource(context.Required(type), context.Required(name));
             ConfigChange[] changes =
@@ -93,11 +89,7 @@ internal static class ConfigsCommand
                 .. Parse(context.Value(append), ConfigOperation.Append),
                 .. Parse(context.Value(subtract), ConfigOperation.Subtract),
             ];
-            if (changes.Length == 0)
-            {
-                throw new ArgumentException("nothing to change: give --set, --delete, --append or --subtract");
-            }
-
+            Usage.RejectIf(changes.Length == 0, "nothing to change: give --set, --delete, --append or --subtract");
             bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
             await admin.Configs.AlterAsync(resource, changes, checkOnly, cancellation);
@@ -114,7 +106,6 @@ internal static class ConfigsCommand
 
             return context.Finish(log);
         });
-        return alter;
     }
 
     private static Command List(ClusterOptions options)
@@ -122,9 +113,8 @@ internal static class ConfigsCommand
         Option<string[]> types = new("--type") { Description = "Only this type; repeatable" };
         types.AcceptOnlyFromAmong([.. Types.Keys]);
         Command list = new("list", "List the resources that have configs") { types };
-        list.Run(options, async (context, cancellation) =>
+        return list.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             Report report = new("type", "name");
             foreach (ConfigResource resource in await admin.Configs.ListResourcesAsync(
                 context.Value(types)?.Select(type => Types[type]), cancellation))
@@ -135,9 +125,7 @@ internal static class ConfigsCommand
             }
 
             context.Screen.Show(report);
-            return 0;
         });
-        return list;
     }
 
     private static Argument<string> TypeArgument()
@@ -167,25 +155,22 @@ internal static class ConfigsCommand
     // Inherited values do not count.
     private static bool IsSetFor(ConfigResource resource, ConfigEntry entry) => resource.Type switch
     {
-        ConfigResourceType.Broker => entry.Source is 2 or 3 or 4,
-        ConfigResourceType.Topic => entry.Source == 1,
+        ConfigResourceType.Broker => (ConfigSource)entry.Source
+            is ConfigSource.DynamicBroker or ConfigSource.DynamicDefaultBroker or ConfigSource.StaticBroker,
+        ConfigResourceType.Topic => (ConfigSource)entry.Source == ConfigSource.DynamicTopic,
         _ => !entry.IsDefault,
     };
 
-    private static Cell SourceOf(sbyte source)
+    private static Cell SourceOf(sbyte source) => (ConfigSource)source switch
     {
-        string name = source switch
-        {
-            1 => "topic",
-            2 => "broker",
-            3 => "all brokers",
-            4 => "file",
-            5 => "default",
-            6 => "logger",
-            7 => "client metrics",
-            8 => "group",
-            _ => "unknown",
-        };
-        return Cell.Of(name, name);
-    }
+        ConfigSource.DynamicTopic => "topic",
+        ConfigSource.DynamicBroker => "broker",
+        ConfigSource.DynamicDefaultBroker => "all brokers",
+        ConfigSource.StaticBroker => "file",
+        ConfigSource.Default => "default",
+        ConfigSource.DynamicBrokerLogger => "logger",
+        ConfigSource.ClientMetrics => "client metrics",
+        ConfigSource.Group => "group",
+        _ => "unknown",
+    };
 }

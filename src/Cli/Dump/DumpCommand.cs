@@ -8,19 +8,15 @@ internal static class DumpCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> files = new("file")
-        {
-            Description = "Segments, indexes, snapshots, checkpoints, meta.properties, or their directories",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        Argument<string[]> files = ListArgument.Required(
+            "file", "Segments, indexes, snapshots, checkpoints, meta.properties, or their directories");
         Option<bool> deep = new("--deep")
         {
             Description = "Print the records of each batch (always on for the metadata log)",
         };
         Command command = new("dump", "Print the files of a node as lines of JSON") { files, deep };
-        command.Run(options, (context, cancellation) => Task.FromResult(Run(
+        return command.Run(options, (context, cancellation) => Task.FromResult(Run(
             context, context.Required(files), context.Value(deep), cancellation)));
-        return command;
     }
 
     private static int Run(ToolContext context, string[] paths, bool deep, CancellationToken cancellation)

@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Protocol.Compression;
@@ -6,39 +5,40 @@ using KRaftSharp.Protocol.Compression;
 namespace KRaftSharp.Cli.Dump;
 
 /// <summary>Writes one JSON object per line.</summary>
-internal sealed class DumpOutput : IDisposable
+internal sealed class DumpOutput(ToolConfiguration target) : IDisposable
 {
     private const int FlushBytes = 64 * 1024;
 
-    private readonly ToolConfiguration _target;
     private readonly PooledBytes _buffer = new(2 * FlushBytes);
-
-    public DumpOutput(ToolConfiguration target)
-    {
-        _target = target;
-        Json = new Utf8JsonWriter(
-            _buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
-    }
-
-    /// <summary>The writer of the current object, valid between <see cref="Begin"/> and <see cref="End"/>.</summary>
-    public Utf8JsonWriter Json { get; }
+    private readonly Utf8JsonWriter _json = new(Stream.Null, JsonText.OneLine);
 
     public Utf8JsonWriter Begin()
     {
-        Json.Reset(_buffer);
-        Json.WriteStartObject();
-        return Json;
+        _json.Reset(_buffer);
+        _json.WriteStartObject();
+        return _json;
     }
 
     public void End()
     {
-        Json.WriteEndObject();
-        Json.Flush();
+        _json.WriteEndObject();
+        _json.Flush();
         _buffer.WriteByte((byte)'\n');
         if (_buffer.Length >= FlushBytes)
         {
             Flush();
         }
+    }
+
+    public void WriteLine(params ReadOnlySpan<(string Name, long Value)> fields)
+    {
+        Begin();
+        foreach ((string name, long value) in fields)
+        {
+            _json.WriteNumber(name, value);
+        }
+
+        End();
     }
 
     /// <summary>Writes an error line with its position in the file.</summary>
@@ -55,13 +55,13 @@ internal sealed class DumpOutput : IDisposable
     public void Dispose()
     {
         Flush();
-        Json.Dispose();
+        _json.Dispose();
         _buffer.Dispose();
     }
 
     private void Flush()
     {
-        _target.Write(_buffer.WrittenSpan);
+        target.Write(_buffer.WrittenSpan);
         _buffer.Clear();
     }
 }

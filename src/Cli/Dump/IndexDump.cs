@@ -1,14 +1,13 @@
 using System.Buffers.Binary;
-using System.Text.Json;
 
 namespace KRaftSharp.Cli.Dump;
 
 /// <summary>Prints the entries of a segment's indexes. Skips the preallocated zeros at the end.</summary>
 internal static class IndexDump
 {
-    private const int OffsetEntryBytes = 8;
-    private const int TimeEntryBytes = 12;
-    private const int TransactionEntryBytes = 34;
+    public const int OffsetEntryBytes = 8;
+    public const int TimeEntryBytes = 12;
+    public const int TransactionEntryBytes = 34;
 
     /// <summary>Prints an offset index. Entry: relative offset (4 bytes), position (4 bytes).</summary>
     public static bool WriteOffsets(ReadOnlySpan<byte> bytes, long baseOffset, DumpOutput output)
@@ -18,7 +17,7 @@ internal static class IndexDump
         {
             int relative = BinaryPrimitives.ReadInt32BigEndian(bytes[at..]);
             int position = BinaryPrimitives.ReadInt32BigEndian(bytes[(at + sizeof(int))..]);
-            if (relative == 0 && position == 0 && bytes[at..].IndexOfAnyExcept((byte)0) < 0)
+            if (bytes[at..].IndexOfAnyExcept((byte)0) < 0)
             {
                 break;
             }
@@ -29,10 +28,7 @@ internal static class IndexDump
             }
 
             last = relative;
-            Utf8JsonWriter json = output.Begin();
-            json.WriteNumber("offset", baseOffset + relative);
-            json.WriteNumber("position", position);
-            output.End();
+            output.WriteLine(("offset", baseOffset + relative), ("position", position));
         }
 
         return true;
@@ -57,10 +53,7 @@ internal static class IndexDump
             }
 
             last = timestamp;
-            Utf8JsonWriter json = output.Begin();
-            json.WriteNumber("timestamp", timestamp);
-            json.WriteNumber("offset", baseOffset + relative);
-            output.End();
+            output.WriteLine(("timestamp", timestamp), ("offset", baseOffset + relative));
         }
 
         return true;
@@ -71,16 +64,18 @@ internal static class IndexDump
     {
         for (int at = 0; at + TransactionEntryBytes <= bytes.Length; at += TransactionEntryBytes)
         {
-            ReadOnlySpan<byte> entry = bytes.Slice(at, TransactionEntryBytes);
-            Utf8JsonWriter json = output.Begin();
-            json.WriteNumber("version", BinaryPrimitives.ReadInt16BigEndian(entry));
-            json.WriteNumber("producerId", BinaryPrimitives.ReadInt64BigEndian(entry[2..]));
-            json.WriteNumber("firstOffset", BinaryPrimitives.ReadInt64BigEndian(entry[10..]));
-            json.WriteNumber("lastOffset", BinaryPrimitives.ReadInt64BigEndian(entry[18..]));
-            json.WriteNumber("lastStableOffset", BinaryPrimitives.ReadInt64BigEndian(entry[26..]));
-            output.End();
+            output.WriteLine(TransactionFields(bytes[at..]));
         }
 
         return true;
     }
+
+    public static (string Name, long Value)[] TransactionFields(ReadOnlySpan<byte> entry) =>
+    [
+        ("version", BinaryPrimitives.ReadInt16BigEndian(entry)),
+        ("producerId", BinaryPrimitives.ReadInt64BigEndian(entry[2..])),
+        ("firstOffset", BinaryPrimitives.ReadInt64BigEndian(entry[10..])),
+        ("lastOffset", BinaryPrimitives.ReadInt64BigEndian(entry[18..])),
+        ("lastStableOffset", BinaryPrimitives.ReadInt64BigEndian(entry[26..])),
+    ];
 }

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Text.Json;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
@@ -9,8 +8,8 @@ namespace KRaftSharp.Cli.Dump;
 /// <summary>Prints a producer state snapshot. Layout: version, checksum of the entries, entries.</summary>
 internal static class ProducerSnapshotDump
 {
+    public const int EntriesAt = CrcAt + sizeof(uint);
     private const int CrcAt = sizeof(short);
-    private const int EntriesAt = CrcAt + sizeof(uint);
 
     public static bool Write(ReadOnlyMemory<byte> bytes, DumpOutput output)
     {
@@ -41,16 +40,10 @@ internal static class ProducerSnapshotDump
 
         foreach (ProducerSnapshot.ProducerEntry entry in snapshot.ProducerEntries)
         {
-            Utf8JsonWriter json = output.Begin();
-            json.WriteNumber("producerId", entry.ProducerId);
-            json.WriteNumber("epoch", entry.Epoch);
-            json.WriteNumber("lastSequence", entry.LastSequence);
-            json.WriteNumber("lastOffset", entry.LastOffset);
-            json.WriteNumber("offsetDelta", entry.OffsetDelta);
-            json.WriteNumber("timestamp", entry.Timestamp);
-            json.WriteNumber("coordinatorEpoch", entry.CoordinatorEpoch);
-            json.WriteNumber("currentTxnFirstOffset", entry.CurrentTxnFirstOffset);
-            output.End();
+            output.WriteLine(
+                ("producerId", entry.ProducerId), ("epoch", entry.Epoch), ("lastSequence", entry.LastSequence),
+                ("lastOffset", entry.LastOffset), ("offsetDelta", entry.OffsetDelta), ("timestamp", entry.Timestamp),
+                ("coordinatorEpoch", entry.CoordinatorEpoch), ("currentTxnFirstOffset", entry.CurrentTxnFirstOffset));
         }
 
         return true;

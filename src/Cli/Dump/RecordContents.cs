@@ -1,23 +1,14 @@
 using System.Buffers.Binary;
 using System.Text.Json;
-using KRaftSharp.Cli.Records;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Cli.Dump;
 
-/// <summary>Writes a data, metadata or control record as JSON.</summary>
+/// <summary>Writes a metadata or control record as JSON.</summary>
 internal static class RecordContents
 {
-    public static void WritePlain(Utf8JsonWriter json, in RecordView record)
-    {
-        json.WriteNumber("sequence", record.Sequence);
-        JsonRecordFormat.WriteBytes(json, "key", record.HasKey, record.Key);
-        JsonRecordFormat.WriteBytes(json, "value", record.HasValue, record.Value);
-        JsonRecordFormat.WriteHeaders(json, record.Headers);
-    }
-
     public static void WriteMetadata(Utf8JsonWriter json, in RecordView record)
     {
         if (MetadataRecordCodec.TryRead(

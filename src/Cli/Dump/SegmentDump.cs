@@ -1,8 +1,7 @@
-using System.Buffers.Binary;
 using System.Text.Json;
+using KRaftSharp.Cli.Records;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
-using Microsoft.Win32.SafeHandles;
 
 namespace KRaftSharp.Cli.Dump;
 
@@ -12,29 +11,13 @@ internal static class SegmentDump
     /// <returns>False if any part of the file is not a valid batch.</returns>
     public static bool Write(string path, bool isMetadata, bool deep, DumpOutput output)
     {
-        using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
-        long length = RandomAccess.GetLength(file);
-        byte[] head = new byte[RecordBatchLayout.LogOverhead];
+        using BatchFile file = new(path);
         bool isValid = true;
-        for (long at = 0; at < length;)
+        for (long at = 0, length = file.Length; at < length;)
         {
-            if (RandomAccess.Read(file, head, at) < head.Length)
+            if (file.Read(at, out RecordBatchView batch) is { } error)
             {
-                return output.WriteError("the file ends within a batch", at);
-            }
-
-            long size = RecordBatchLayout.LogOverhead
-                + (long)BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(RecordBatchLayout.LengthAt));
-            if (size < RecordBatchLayout.HeaderSize || size > Math.Min(length - at, Array.MaxLength))
-            {
-                return output.WriteError($"invalid batch size of {size} bytes", at);
-            }
-
-            byte[] bytes = new byte[size];
-            RandomAccess.Read(file, bytes, at);
-            if (!RecordBatchView.TryParse(bytes, out RecordBatchView batch))
-            {
-                return output.WriteError("not a valid batch of message format 2", at);
+                return output.WriteError(error, at);
             }
 
             isValid &= WriteBatch(batch, at, output);
@@ -43,7 +26,7 @@ internal static class SegmentDump
                 isValid &= WriteRecords(batch, isMetadata, at, output);
             }
 
-            at += size;
+            at += batch.SizeInBytes;
         }
 
         return isValid;
@@ -97,7 +80,8 @@ internal static class SegmentDump
             }
             else
             {
-                RecordContents.WritePlain(json, records.Current);
+                json.WriteNumber("sequence", records.Current.Sequence);
+                JsonRecordFormat.WriteContents(json, new PrintedRecord(default, records.Current));
             }
 
             output.End();

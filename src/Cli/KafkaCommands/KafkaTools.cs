@@ -39,10 +39,12 @@ internal static class KafkaTools
     public static IEnumerable<string> Names => Commands.Keys;
 
     /// <summary>Finds a command in the name of the program or in its first argument.</summary>
-    public static (string Name, string[] Arguments)? Resolve(string program, string[] arguments) =>
-        NameOf(program) is { } link ? (link, arguments)
-        : arguments.Length > 0 && NameOf(arguments[0]) is { } name ? (name, arguments[1..])
-        : null;
+    public static (string Name, string[] Arguments)? Resolve(string program, string[] arguments) => arguments switch
+    {
+        _ when NameOf(program) is { } link => (link, arguments),
+        [var first, .. var rest] when NameOf(first) is { } name => (name, rest),
+        _ => null,
+    };
 
     public static KafkaCommand Create(string name) => Commands[name]();
 

@@ -7,11 +7,18 @@ internal static partial class ProgramName
 {
     private const string CommandLine = "/proc/self/cmdline";
 
-    public static string Read() =>
-        OperatingSystem.IsMacOS() ? Marshal.PtrToStringUTF8(GetProgramName()) ?? ""
-        : OperatingSystem.IsWindows() ? Environment.ProcessPath ?? ""
-        : File.Exists(CommandLine) ? File.ReadAllText(CommandLine).Split('\0', 2)[0]
-        : ReadWithoutProc();
+    public static string Read()
+    {
+        if (OperatingSystem.IsMacOS())
+        {
+            return Marshal.PtrToStringUTF8(GetProgramName()) ?? "";
+        }
+
+        return OperatingSystem.IsWindows() ? Environment.ProcessPath ?? "" : ReadOnLinux();
+    }
+
+    private static string ReadOnLinux() =>
+        File.Exists(CommandLine) ? File.ReadAllText(CommandLine).Split('\0', 2)[0] : ReadWithoutProc();
 
     // A chroot can lack /proc. Both glibc and musl keep argv[0] in this variable.
     private static string ReadWithoutProc() =>

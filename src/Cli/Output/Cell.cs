@@ -78,13 +78,12 @@ internal readonly record struct Cell
 
     public Cell As(Tone tone) => this with { Tone = tone };
 
-    public void WriteTo(Utf8JsonWriter json)
+    /// <summary>Writes a property of the current object.</summary>
+    public void WriteTo(Utf8JsonWriter json, string column)
     {
+        json.WritePropertyName(Report.JsonName(column));
         switch (_value)
         {
-            case null:
-                json.WriteNullValue();
-                break;
             case string text:
                 json.WriteStringValue(text);
                 break;

@@ -33,8 +33,7 @@ internal sealed class ChangeReport
             json.WriteStartObject();
             foreach ((string name, Cell value) in fields)
             {
-                json.WritePropertyName(Report.JsonName(name));
-                value.WriteTo(json);
+                value.WriteTo(json, name);
             }
 
             json.WriteBoolean("ok", result.IsOk);

@@ -49,12 +49,9 @@ internal sealed class Page(string kind, Cell name)
     public void WriteTo(Utf8JsonWriter json)
     {
         json.WriteStartObject();
-        json.WritePropertyName(Report.JsonName(kind));
-        name.WriteTo(json);
-        foreach ((string factName, Cell value) in _facts)
+        foreach ((string factName, Cell value) in _facts.Prepend((kind, name)))
         {
-            json.WritePropertyName(Report.JsonName(factName));
-            value.WriteTo(json);
+            value.WriteTo(json, factName);
         }
 
         foreach ((string partName, IReadOnlyList<KeyValuePair<string, string?>> pairs) in _pairs)

@@ -49,8 +49,7 @@ internal sealed class Report(params string[] columns)
             json.WriteStartObject();
             for (int i = 0; i < columns.Length; i++)
             {
-                json.WritePropertyName(JsonName(columns[i]));
-                row[i].WriteTo(json);
+                row[i].WriteTo(json, columns[i]);
             }
 
             json.WriteEndObject();

@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using Spectre.Console;
 
@@ -8,13 +6,6 @@ namespace KRaftSharp.Cli.Output;
 /// <summary>Prints command results: tables on a terminal, plain lines in a pipe, JSON or TSV on request.</summary>
 internal sealed class Screen(ToolConfiguration configuration, OutputFormat format)
 {
-    private static readonly JsonWriterOptions Json = new()
-    {
-        Indented = true,
-        NewLine = "\n",
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
     public bool IsJson => format == OutputFormat.Json;
 
     public bool IsTsv => format == OutputFormat.Tsv;
@@ -78,15 +69,13 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
             return;
         }
 
-        bool isFirst = true;
-        foreach (Page page in pages)
+        foreach ((int index, Page page) in pages.Index())
         {
-            if (!isFirst && IsTerminal)
+            if (index > 0 && IsTerminal)
             {
                 configuration.Output.WriteLine();
             }
 
-            isFirst = false;
             Print(page);
         }
     }
@@ -117,16 +106,8 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         }
     }
 
-    private void WriteJson(Action<Utf8JsonWriter> write)
-    {
-        using MemoryStream buffer = new();
-        using (Utf8JsonWriter json = new(buffer, Json))
-        {
-            write(json);
-        }
-
-        configuration.Output.WriteLine(Encoding.UTF8.GetString(buffer.ToArray()));
-    }
+    private void WriteJson(Action<Utf8JsonWriter> write) =>
+        configuration.Output.WriteLine(JsonText.Of(write, isIndented: true));
 
     private void Print(Page page)
     {
@@ -150,17 +131,21 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
     // Wraps at commas, because the terminal could wrap inside a number.
     private static string WrapAtCommas(string line, int width)
     {
-        StringBuilder folded = new();
-        int column = 0;
-        foreach (string part in line.Split(", "))
+        string[] parts = line.Split(", ");
+        List<string> lines = [parts[0]];
+        foreach (string part in parts.Skip(1))
         {
-            bool isFirst = folded.Length == 0;
-            bool breaks = !isFirst && column + part.Length + 3 > width; // 3 for the separators
-            folded.Append(isFirst ? "" : breaks ? ",\n  " : ", ").Append(part);
-            column = (breaks ? 2 : isFirst ? 0 : column + 2) + part.Length;
+            if (lines[^1].Length + part.Length + 3 > width) // 3 for the separators
+            {
+                lines.Add($"  {part}");
+            }
+            else
+            {
+                lines[^1] += $", {part}";
+            }
         }
 
-        return folded.ToString();
+        return string.Join(",\n", lines);
     }
 
     private void Print(Report report)

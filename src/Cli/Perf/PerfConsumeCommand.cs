@@ -35,8 +35,7 @@ internal sealed class PerfConsumeCommand
             consume._topic, consume._records, consume._fetchBytes,
         };
         consume._topic.CompleteWith(Completions.Topics(options));
-        command.Run(options, consume.RunAsync);
-        return command;
+        return command.Run(options, consume.RunAsync);
     }
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)

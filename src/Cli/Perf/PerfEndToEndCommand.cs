@@ -41,8 +41,7 @@ internal sealed class PerfEndToEndCommand
         };
         endToEnd._producerOptions.AddTo(command);
         endToEnd._topic.CompleteWith(Completions.Topics(options));
-        command.Run(options, endToEnd.RunAsync);
-        return command;
+        return command.Run(options, endToEnd.RunAsync);
     }
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)

@@ -46,8 +46,7 @@ internal sealed class PerfProduceCommand
         };
         produce._producerOptions.AddTo(command);
         produce._topic.CompleteWith(Completions.Topics(options));
-        command.Run(options, produce.RunAsync);
-        return command;
+        return command.Run(options, produce.RunAsync);
     }
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)

@@ -87,9 +87,7 @@ internal sealed class ConsumeCommand
         consume._protocol.CompletionSources.Clear(); // the enum names would be duplicates
         consume._protocol.CompletionSources.Add("classic", "consumer");
         consume._topic.CompleteWith(Completions.Topics(options));
-        options.AddTo(command);
-        command.Run(options, consume.RunAsync);
-        return command;
+        return options.AddTo(command).Run(options, consume.RunAsync);
     }
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
@@ -129,23 +127,23 @@ internal sealed class ConsumeCommand
     {
         bool hasGroup = context.Value(_group) is not null;
         bool isShared = context.Value(_shareGroup) is not null;
-        string? wrong =
-            hasGroup && isShared ? "--group and --share-group cannot be combined"
-            : (hasGroup || isShared) && context.Value(_partitions) is { Length: > 0 }
-                ? "--partition cannot be used with a group, because the group assigns the partitions"
-            : (hasGroup || isShared) && context.Value(_offset) is not null
-                ? "--offset cannot be used with a group; use 'groups reset-offsets'"
-            : isShared && context.Value(_fromBeginning)
-                ? "--from-beginning cannot be used with a share group; set share.auto.offset.reset with 'configs alter'"
-            : isShared && context.Value(_untilEnd) ? "--until-end cannot be used with a share group; use --max-messages"
-            : context.IsGiven(_protocol) && !hasGroup && (isShared || context.Config()["group.id"] is null)
-                ? "--group-protocol requires --group"
-            : context.Screen.IsTsv ? "--output tsv is for tables; choose columns with --format, such as '%k\\t%s\\n'"
-            : null;
-        if (wrong is not null)
-        {
-            throw new ArgumentException(wrong);
-        }
+        bool isMember = hasGroup || isShared;
+        Usage.RejectIf(hasGroup && isShared, "--group and --share-group cannot be combined");
+        Usage.RejectIf(
+            isMember && context.Value(_partitions) is { Length: > 0 },
+            "--partition cannot be used with a group, because the group assigns the partitions");
+        Usage.RejectIf(
+            isMember && context.Value(_offset) is not null,
+            "--offset cannot be used with a group; use 'groups reset-offsets'");
+        Usage.RejectIf(
+            isShared && context.Value(_fromBeginning),
+            "--from-beginning cannot be used with a share group; set share.auto.offset.reset with 'configs alter'");
+        Usage.RejectIf(
+            isShared && context.Value(_untilEnd), "--until-end cannot be used with a share group; use --max-messages");
+        Usage.RejectIf(
+            context.IsGiven(_protocol) && !hasGroup && (isShared || context.Config()["group.id"] is null),
+            "--group-protocol requires --group");
+        Usage.RejectIf(context.Screen.IsTsv, RecordPrinter.NoTsv);
     }
 
     private ConsumerOptions Configure(ToolContext context)
@@ -219,12 +217,9 @@ internal sealed class ConsumeCommand
             : [.. Enumerable.Range(0, topic.Partitions.Count)];
         foreach (int partition in wanted)
         {
-            if (topic.Find(partition) is null)
-            {
-                throw new ArgumentException(
-                    $"topic {topic.Name} has partitions 0 to {topic.Partitions.Count - 1}, not {partition}");
-            }
-
+            Usage.RejectIf(
+                topic.Find(partition) is null,
+                $"topic {topic.Name} has partitions 0 to {topic.Partitions.Count - 1}, not {partition}");
             if (topic.Find(partition) is { LeaderId: < 0 } && !context.Value(_untilEnd))
             {
                 context.Warn($"partition '{topic.Name}-{partition}' has no leader; waiting for one");

@@ -19,12 +19,9 @@ internal sealed class FirstRoundPartitioner(int start) : IPartitioner
             return null;
         }
 
-        int[] available = _available ??=
-            [.. Enumerable.Range(0, topic.Partitions.Count).Where(HasLeaderIn(topic))];
+        int[] available = _available ??= [.. topic.Partitions.Where(one => one.LeaderId >= 0).Select(one => one.Index)];
         long run = Interlocked.Increment(ref _records) / RecordsPerRun;
         int partition = run < available.Length ? available[(start + run) % available.Length] : int.MaxValue;
-        return partition < topic.Partitions.Count && topic.Partitions[partition].LeaderId >= 0 ? partition : null;
+        return topic.Find(partition) is { LeaderId: >= 0 } ? partition : null;
     }
-
-    private static Func<int, bool> HasLeaderIn(TopicView topic) => index => topic.Partitions[index].LeaderId >= 0;
 }

@@ -99,20 +99,23 @@ internal sealed class JsonParser : RecordParser
             return null;
         }
 
-        return field.Value.ValueKind == JsonValueKind.Number && field.Value.TryGetInt64(out long number)
-            && number >= -1 && number <= max
-                ? number < 0 ? null : number
-                : throw new FormatException(
-                    $"\"{field.Name}\" must be a whole number from 0 to {max}, "
-                    + $"not {TextFile.Excerpt(field.Value.GetRawText())}");
+        if (field.Value.ValueKind != JsonValueKind.Number || !field.Value.TryGetInt64(out long number)
+            || number < -1 || number > max)
+        {
+            throw new FormatException($"\"{field.Name}\" must be a whole number from 0 to {max}, "
+                + $"not {TextFile.Excerpt(field.Value.GetRawText())}");
+        }
+
+        return number < 0 ? null : number;
     }
 
-    private static byte[]? ReadBytes(JsonProperty field) =>
-        !field.Name.EndsWith("Base64", StringComparison.Ordinal) || field.Value.ValueKind == JsonValueKind.Null
-            ? ReadBytes(field.Value)
-            : field.Value.ValueKind == JsonValueKind.String && field.Value.TryGetBytesFromBase64(out byte[]? bytes)
-                ? bytes
-                : throw new FormatException($"\"{field.Name}\" is not base64");
+    private static byte[]? ReadBytes(JsonProperty field) => field.Value.ValueKind switch
+    {
+        _ when !field.Name.EndsWith("Base64", StringComparison.Ordinal) => ReadBytes(field.Value),
+        JsonValueKind.Null => null,
+        JsonValueKind.String when field.Value.TryGetBytesFromBase64(out byte[]? bytes) => bytes,
+        _ => throw new FormatException($"\"{field.Name}\" is not base64"),
+    };
 
     private static byte[]? ReadBytes(JsonElement value) => value.ValueKind switch
     {

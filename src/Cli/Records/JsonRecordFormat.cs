@@ -21,42 +21,31 @@ internal static class JsonRecordFormat
             json.WriteNumber("deliveries", deliveries);
         }
 
-        WriteBytes(json, "key", record.HasKey, record.Key);
-        WriteBytes(json, "value", record.HasValue, record.Value);
-        json.WriteStartArray("headers");
-        foreach (RecordHeader header in record.Headers)
-        {
-            WriteHeader(json, header.Key.Span, header.Value is not null, header.Value.GetValueOrDefault().Span);
-        }
-
-        json.WriteEndArray();
+        WriteContents(json, record);
         json.WriteEndObject();
         json.Flush();
         output.WriteByte((byte)'\n');
     }
 
-    public static void WriteHeaders(Utf8JsonWriter json, RecordHeaderEnumerator headers)
+    /// <summary>Writes the key, the value and the headers into the current object.</summary>
+    public static void WriteContents(Utf8JsonWriter json, in PrintedRecord record)
     {
+        WriteBytes(json, "key", record.HasKey, record.Key);
+        WriteBytes(json, "value", record.HasValue, record.Value);
         json.WriteStartArray("headers");
-        foreach (RecordHeaderView header in headers)
+        foreach (RecordHeader header in record.Headers)
         {
-            WriteHeader(json, header.Key, header.HasValue, header.Value);
+            json.WriteStartObject();
+            json.WriteString("key", Encoding.UTF8.GetString(header.Key.Span));
+            WriteBytes(json, "value", header.Value is not null, header.Value.GetValueOrDefault().Span);
+            json.WriteEndObject();
         }
 
         json.WriteEndArray();
     }
 
-    private static void WriteHeader(
-        Utf8JsonWriter json, ReadOnlySpan<byte> key, bool hasValue, ReadOnlySpan<byte> value)
-    {
-        json.WriteStartObject();
-        json.WriteString("key", Encoding.UTF8.GetString(key));
-        WriteBytes(json, "value", hasValue, value);
-        json.WriteEndObject();
-    }
-
     /// <summary>Writes UTF-8 as a string, and other bytes as base64 in a field with the suffix <c>Base64</c>.</summary>
-    public static void WriteBytes(Utf8JsonWriter json, string name, bool isPresent, ReadOnlySpan<byte> bytes)
+    private static void WriteBytes(Utf8JsonWriter json, string name, bool isPresent, ReadOnlySpan<byte> bytes)
     {
         if (!isPresent)
         {

@@ -67,9 +67,7 @@ internal sealed class ProduceCommand
         produce._format.CompletionSources.Clear();
         produce._format.CompletionSources.Add(RecordEncodings.Names);
         produce._topic.CompleteWith(Completions.Topics(options));
-        options.AddTo(command);
-        command.Run(options, produce.RunAsync);
-        return command;
+        return options.AddTo(command).Run(options, produce.RunAsync);
     }
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)

@@ -55,11 +55,9 @@ internal sealed class ProducerCommandOptions
     /// <param name="transaction">The option for the transactional id; null if the command has no transactions.</param>
     public ProducerOptions Connect(ToolContext context, Option<string?>? transaction = null)
     {
-        if (context.Value(_acks) is not ("all" or "-1" or "1" or "0"))
-        {
-            throw new ArgumentException($"--acks must be all, 1 or 0, not '{context.Value(_acks)}'");
-        }
-
+        Usage.RejectIf(
+            context.Value(_acks) is not ("all" or "-1" or "1" or "0"),
+            $"--acks must be all, 1 or 0, not '{context.Value(_acks)}'");
         if (!PayloadCodecs.TryParseName(context.Value(_compression), out CompressionCodec codec))
         {
             throw new ArgumentException("--compression must be none, gzip, snappy, lz4 or zstd");

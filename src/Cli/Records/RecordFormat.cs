@@ -15,9 +15,7 @@ namespace KRaftSharp.Cli.Records;
 internal sealed class RecordFormat
 {
     public const string Default = "string";
-    public const string Json = "json";
     private const string Letters = "sxktpoThSKd";
-    private const string HexDigits = "0123456789abcdef";
 
     private readonly List<(byte[]? Text, char Letter)> _parts = [];
 
@@ -70,7 +68,8 @@ internal sealed class RecordFormat
                     output.Write(record.Value);
                     break;
                 case 'x':
-                    WriteHex(output, record.Value);
+                    Convert.TryToHexStringLower(record.Value, output.GetSpan(2 * record.Value.Length), out int digits);
+                    output.Advance(digits);
                     break;
                 case 'k':
                     output.Write(record.Key);
@@ -112,26 +111,12 @@ internal sealed class RecordFormat
         output.Advance(written);
     }
 
-    private static void WriteHex(PooledBytes output, ReadOnlySpan<byte> bytes)
-    {
-        foreach (byte one in bytes)
-        {
-            output.WriteByte((byte)HexDigits[one >> 4]);
-            output.WriteByte((byte)HexDigits[one & 15]);
-        }
-    }
-
     private static void WriteHeaders(PooledBytes output, IReadOnlyList<RecordHeader> headers)
     {
-        bool isFirst = true;
-        foreach (RecordHeader header in headers)
+        for (int i = 0; i < headers.Count; i++)
         {
-            if (!isFirst)
-            {
-                output.WriteByte((byte)',');
-            }
-
-            isFirst = false;
+            RecordHeader header = headers[i];
+            output.Write(i == 0 ? [] : ","u8);
             output.Write(header.Key.Span);
             output.WriteByte((byte)'=');
             output.Write(header.Value is { } value ? value.Span : "NULL"u8);

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.SchemaRegistry;
@@ -11,7 +10,8 @@ namespace KRaftSharp.Cli.Records;
 internal sealed class RecordPrinter : IAsyncDisposable
 {
     public const string Json = "json";
-    public const string MessagePack = "msgpack";
+    public const string NoTsv = "--output tsv is for tables; choose columns with --format, such as '%k\\t%s\\n'";
+    private const string MessagePack = "msgpack";
     private const int FlushBytes = 64 * 1024;
 
     private readonly ToolConfiguration _output;
@@ -27,8 +27,7 @@ internal sealed class RecordPrinter : IAsyncDisposable
         _output = output;
         _isMessagePack = format == MessagePack;
         _text = format is Json or MessagePack ? null : new RecordFormat(format);
-        _json = new Utf8JsonWriter(
-            _line, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+        _json = new Utf8JsonWriter(_line, JsonText.OneLine);
     }
 
     /// <summary>Converts each value to JSON by its schema, if set.</summary>
@@ -37,14 +36,14 @@ internal sealed class RecordPrinter : IAsyncDisposable
     /// <exception cref="FormatException">The value does not match the format.</exception>
     public void Print(in PrintedRecord record)
     {
-        if (Decoder is null || !record.HasValue)
-        {
-            Write(record);
-            return;
-        }
-
         try
         {
+            if (Decoder is null || !record.HasValue)
+            {
+                Write(record);
+                return;
+            }
+
             // Blocks only for the first record of each schema.
             string? json = Decoder
                 .DeserializeAsync(record.Value.ToArray(), record.Partition.Topic, false, record.Headers, default)
@@ -96,20 +95,13 @@ internal sealed class RecordPrinter : IAsyncDisposable
     {
         _value.Clear();
         _json.Reset(_value);
-        try
+        if (record.HasValue)
         {
-            if (record.HasValue)
-            {
-                MessagePackJson.Write(_json, record.Value);
-            }
-            else
-            {
-                _json.WriteNullValue();
-            }
+            MessagePackJson.Write(_json, record.Value);
         }
-        catch (FormatException error)
+        else
         {
-            throw new FormatException($"{record.Partition} offset {record.Offset}: {error.Message}", error);
+            _json.WriteNullValue();
         }
 
         _json.Flush();

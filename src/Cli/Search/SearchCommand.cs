@@ -72,9 +72,7 @@ internal sealed class SearchCommand
         };
         search._isolation.AcceptOnlyFromAmong("read_committed", "read_uncommitted");
         search._topic.CompleteWith(Completions.Topics(options));
-        options.AddTo(command);
-        command.Run(options, search.RunAsync);
-        return command;
+        return options.AddTo(command).Run(options, search.RunAsync);
     }
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
@@ -119,11 +117,6 @@ internal sealed class SearchCommand
 
     private string QueryOf(ToolContext context)
     {
-        string? wrong = context.Value(_max) < 1 ? "--max-messages must be 1 or more"
-            : context.Value(_follow) && context.Value(_newest) ? "--follow and --newest-first cannot be combined"
-            : context.Value(_key) is "" ? "--key must not be empty"
-            : context.Screen.IsTsv ? "--output tsv is for tables; choose columns with --format, such as '%k\\t%s\\n'"
-            : null;
         string? isolation = context.Config(warns: false).Bind("isolation.level", _isolation)["isolation.level"];
         (string Name, object? Value)[] parameters =
         [
@@ -138,8 +131,15 @@ internal sealed class SearchCommand
             ("raw", context.Value(_raw)),
             ("committed", !"read_uncommitted".Equals(isolation, StringComparison.OrdinalIgnoreCase)),
         ];
-        return wrong is not null ? throw new ArgumentException(wrong) : string.Join('&', parameters.Select(one =>
-            one.Name + "=" + (one.Value is bool on ? (on ? "true" : "false") : Uri.EscapeDataString($"{one.Value}"))));
+        Usage.RejectIf(context.Value(_max) < 1, "--max-messages must be 1 or more");
+        Usage.RejectIf(
+            context.Value(_follow) && context.Value(_newest), "--follow and --newest-first cannot be combined");
+        Usage.RejectIf(context.Value(_key) is "", "--key must not be empty");
+        Usage.RejectIf(context.Screen.IsTsv, RecordPrinter.NoTsv);
+        return string.Join('&', parameters.Select(one => $"{one.Name}={TextOf(one.Value)}"));
+
+        static string TextOf(object? value) =>
+            value is bool ? $"{value}".ToLowerInvariant() : Uri.EscapeDataString($"{value}");
     }
 
     private static long? TimeOf(string? text) => text switch

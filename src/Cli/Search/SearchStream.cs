@@ -131,7 +131,10 @@ internal sealed class SearchStream(
         long Number(string name) => progress.GetProperty(name).GetInt64();
     }
 
-    private static byte[]? BytesOf(JsonElement field) => field.ValueKind == JsonValueKind.Null ? null
-        : field.GetProperty("format").ValueEquals("base64") ? field.GetProperty("text").GetBytesFromBase64()
-        : Encoding.UTF8.GetBytes(field.GetProperty("text").GetString()!);
+    private static byte[]? BytesOf(JsonElement field) => field.ValueKind switch
+    {
+        JsonValueKind.Null => null,
+        _ when field.GetProperty("format").ValueEquals("base64") => field.GetProperty("text").GetBytesFromBase64(),
+        _ => Encoding.UTF8.GetBytes(field.GetProperty("text").GetString()!),
+    };
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text.Json;
 using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Cli.Security;
@@ -44,28 +45,14 @@ internal sealed class AclOptions
 
     private readonly Option<bool> _deny = new("--deny") { Description = "Use the deny permission instead of allow" };
 
-    public static string ToKebabCase(Enum value)
-    {
-        string name = value.ToString();
-        return string.Concat(name.Select((letter, i) => char.IsUpper(letter)
-            ? (i == 0 ? "" : "-") + char.ToLowerInvariant(letter)
-            : letter.ToString()));
-    }
+    public static string ToKebabCase(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
-    public void AddTo(Command command)
-    {
-        command.Add(_topics);
-        command.Add(_groups);
-        command.Add(_transactions);
-        command.Add(_tokens);
-        command.Add(_users);
-        command.Add(_cluster);
-        command.Add(_prefixed);
-        command.Add(_principals);
-        command.Add(_operations);
-        command.Add(_hosts);
-        command.Add(_deny);
-    }
+    private Option[] All =>
+    [
+        _topics, _groups, _transactions, _tokens, _users, _cluster, _prefixed, _principals, _operations, _hosts, _deny,
+    ];
+
+    public void AddTo(Command command) => Array.ForEach(All, command.Add);
 
     /// <summary>Returns a binding for each combination of the given values.</summary>
     public AclBinding[] Bindings(ToolContext context)

@@ -7,34 +7,21 @@ namespace KRaftSharp.Cli.Security;
 /// <summary><c>acls</c>: lists, adds and removes ACLs.</summary>
 internal static class AclsCommand
 {
-    public static Command Create(ClusterOptions options)
-    {
-        Command acls = new("acls", "Manage access control lists")
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("acls", "Manage access control lists")
         {
             List(options), Add(options), Remove(options),
-        };
-        options.AddTo(acls);
-        return acls;
-    }
+        });
 
     private static Command List(ClusterOptions options)
     {
         AclOptions aclOptions = new();
         Command list = new("list", "List the ACLs that match the options (default: all)");
         aclOptions.AddTo(list);
-        list.Run(options, async (context, cancellation) =>
+        return list.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
-            HashSet<AclBinding> found = [];
-            foreach (AclFilter filter in aclOptions.Filters(context))
-            {
-                found.UnionWith(await admin.Acls.DescribeAsync(filter, cancellation));
-            }
-
-            context.Screen.Show(Show(found));
-            return 0;
+            context.Screen.Show(await FindAsync(admin, aclOptions.Filters(context), cancellation));
         });
-        return list;
     }
 
     private static Command Add(ClusterOptions options)
@@ -42,7 +29,7 @@ internal static class AclsCommand
         AclOptions aclOptions = new();
         Command add = new("add", "Add ACLs that allow or deny operations on resources");
         aclOptions.AddTo(add);
-        add.Run(options, async (context, cancellation) =>
+        return add.Run(options, async (context, cancellation) =>
         {
             AclBinding[] acls = aclOptions.Bindings(context);
             await using KafkaAdmin admin = context.Admin();
@@ -54,7 +41,6 @@ internal static class AclsCommand
 
             return context.Finish(changes);
         });
-        return add;
     }
 
     private static Command Remove(ClusterOptions options)
@@ -63,21 +49,14 @@ internal static class AclsCommand
         Option<bool> execute = new("--execute") { Description = "Apply changes (default: dry run)" };
         Command remove = new("remove", "Remove the ACLs that the options match; a dry run by default") { execute };
         aclOptions.AddTo(remove);
-        remove.Run(options, async (context, cancellation) =>
+        return remove.Run(options, async (context, admin, cancellation) =>
         {
             AclFilter[] filters = aclOptions.Filters(context);
-            await using KafkaAdmin admin = context.Admin();
             if (!context.Value(execute))
             {
-                HashSet<AclBinding> found = [];
-                foreach (AclFilter filter in filters)
-                {
-                    found.UnionWith(await admin.Acls.DescribeAsync(filter, cancellation));
-                }
-
-                context.Screen.Show(Show(found));
+                context.Screen.Show(await FindAsync(admin, filters, cancellation));
                 context.Warn("nothing was removed: add --execute to remove these ACLs");
-                return 0;
+                return;
             }
 
             ChangeReport changes = new();
@@ -90,13 +69,18 @@ internal static class AclsCommand
                 }
             }
 
-            return context.Finish(changes);
+            context.Finish(changes);
         });
-        return remove;
     }
 
-    private static Report Show(IEnumerable<AclBinding> acls)
+    private static async Task<Report> FindAsync(KafkaAdmin admin, AclFilter[] filters, CancellationToken cancellation)
     {
+        HashSet<AclBinding> acls = [];
+        foreach (AclFilter filter in filters)
+        {
+            acls.UnionWith(await admin.Acls.DescribeAsync(filter, cancellation));
+        }
+
         Report report = new("principal", "permission", "operation", "resource", "name", "pattern", "host")
         {
             Empty = "no ACL matches",
@@ -105,25 +89,23 @@ internal static class AclsCommand
             acl => acl.ResourceName, StringComparer.Ordinal).ThenBy(acl => acl.Principal, StringComparer.Ordinal)
             .ThenBy(acl => acl.Operation))
         {
-            report.Add(
-                acl.Principal,
-                ((Cell)AclOptions.ToKebabCase(acl.Permission)).As(
-                    acl.Permission == AclPermission.Deny ? Tone.Bad : Tone.Good),
-                AclOptions.ToKebabCase(acl.Operation), AclOptions.ToKebabCase(acl.ResourceType), acl.ResourceName,
-                AclOptions.ToKebabCase(acl.PatternType), acl.Host);
+            report.Add([.. Fields(acl).Select(field => field.Value)]);
         }
 
         return report;
     }
+
+    private static Tone ToneOf(AclPermission permission) => permission == AclPermission.Deny ? Tone.Bad : Tone.Good;
 
     private static string Describe(AclBinding acl) =>
         $"{acl.Principal} {AclOptions.ToKebabCase(acl.Permission)} {AclOptions.ToKebabCase(acl.Operation)} on "
         + $"{AclOptions.ToKebabCase(acl.ResourceType)} {acl.ResourceName}"
         + (acl.PatternType == AclPatternType.Prefixed ? "..." : "") + (acl.Host == "*" ? "" : $" from {acl.Host}");
 
-    private static (string, Cell)[] Fields(AclBinding acl) =>
+    private static (string Name, Cell Value)[] Fields(AclBinding acl) =>
     [
-        ("principal", acl.Principal), ("permission", AclOptions.ToKebabCase(acl.Permission)),
+        ("principal", acl.Principal),
+        ("permission", ((Cell)AclOptions.ToKebabCase(acl.Permission)).As(ToneOf(acl.Permission))),
         ("operation", AclOptions.ToKebabCase(acl.Operation)), ("resource", AclOptions.ToKebabCase(acl.ResourceType)),
         ("name", acl.ResourceName), ("pattern", AclOptions.ToKebabCase(acl.PatternType)), ("host", acl.Host),
     ];

@@ -11,11 +11,8 @@ internal static class CertificatesCommand
 
     public static Command Create()
     {
-        Argument<string[]> names = new("name")
-        {
-            Description = "Writes NAME.pem with a new key and a certificate for CN=NAME; replaces an existing file",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        Argument<string[]> names = ListArgument.Required(
+            "name", "Writes NAME.pem with a new key and a certificate for CN=NAME; replaces an existing file");
         Option<string> folder = new("--dir")
         {
             Description = "Directory of the files. The authority (ca.pem, ca.key) is created there if it is missing",
@@ -49,16 +46,10 @@ internal static class CertificatesCommand
 
     private static void Issue(string folder, string[] names, string[] hosts, int days, TextWriter output)
     {
-        if (days is < 1 or > MaxDays)
-        {
-            throw new ArgumentException($"--days must be from 1 to {MaxDays}");
-        }
-
-        if (names.Any(name => name.ToUpperInvariant() is "" or "CA" or ['-', ..] || Path.GetFileName(name) != name))
-        {
-            throw new ArgumentException("a name must be a file name other than 'ca', without a leading dash");
-        }
-
+        Usage.RejectIf(days is < 1 or > MaxDays, $"--days must be from 1 to {MaxDays}");
+        Usage.RejectIf(
+            names.Any(name => name.ToUpperInvariant() is "" or "CA" or ['-', ..] || Path.GetFileName(name) != name),
+            "a name must be a file name other than 'ca', without a leading dash");
         Directory.CreateDirectory(folder);
         (string certificateFile, string keyFile) = (Path.Combine(folder, "ca.pem"), Path.Combine(folder, "ca.key"));
         if (!File.Exists(certificateFile) && !File.Exists(keyFile))

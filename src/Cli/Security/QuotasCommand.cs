@@ -16,22 +16,20 @@ internal sealed class QuotasCommand
 
     private readonly Option<string?> _ip = new("--ip") { Description = "A client's address, or 'default'" };
 
-    public static Command Create(ClusterOptions options)
-    {
-        Command quotas = new("quotas", "Manage the quotas of users, client ids and IP addresses")
+    private (string Type, Option<string?> Option)[] Options =>
+        [(QuotaEntity.User, _user), (QuotaEntity.ClientId, _client), (QuotaEntity.Ip, _ip)];
+
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("quotas", "Manage the quotas of users, client ids and IP addresses")
         {
             new QuotasCommand().List(options), new QuotasCommand().Set(options), new QuotasCommand().Remove(options),
-        };
-        options.AddTo(quotas);
-        return quotas;
-    }
+        });
 
     private Command List(ClusterOptions options)
     {
         Command list = new("list", "List the quotas of an entity (default: all)") { _user, _client, _ip };
-        list.Run(options, async (context, cancellation) =>
+        return list.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             Report report = new("user", "client id", "ip", "quota", "value") { Empty = "there are no quotas" };
             foreach ((QuotaEntity entity, IReadOnlyDictionary<string, double> values) in
                 (await admin.Quotas.DescribeAsync(
@@ -49,9 +47,7 @@ internal sealed class QuotasCommand
             }
 
             context.Screen.Show(report);
-            return 0;
         });
-        return list;
     }
 
     private Command Set(ClusterOptions options)
@@ -63,39 +59,29 @@ internal sealed class QuotasCommand
             Arity = ArgumentArity.OneOrMore,
         };
         Command set = new("set", "Set quotas of an entity") { values, _user, _client, _ip };
-        set.Run(options, (context, cancellation) => AlterAsync(
+        return set.Run(options, (context, cancellation) => AlterAsync(
             context,
             KeyValueOption.Parse(context.Required(values)).ToDictionary(pair => pair.Key, double? (pair) =>
                 double.TryParse(pair.Value, NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
                     ? number
                     : throw new ArgumentException($"the value of {pair.Key} must be a number, not '{pair.Value}'")),
             cancellation));
-        return set;
     }
 
     private Command Remove(ClusterOptions options)
     {
-        Argument<string[]> names = new("quota")
-        {
-            Description = "Quota keys, such as producer_byte_rate",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        Argument<string[]> names = ListArgument.Required("quota", "Quota keys, such as producer_byte_rate");
         Command remove = new("remove", "Remove quotas of an entity") { names, _user, _client, _ip };
-        remove.Run(options, (context, cancellation) => AlterAsync(
+        return remove.Run(options, (context, cancellation) => AlterAsync(
             context, context.Required(names).Distinct().ToDictionary(name => name, double? (_) => null),
             cancellation));
-        return remove;
     }
 
     private async Task<int> AlterAsync(
         ToolContext context, Dictionary<string, double?> values, CancellationToken cancellation)
     {
         QuotaEntity entity = new(Parts(context));
-        if (entity.Parts.Count == 0)
-        {
-            throw new ArgumentException("no entity selected: give --user, --client-id, both, or --ip");
-        }
-
+        Usage.RejectIf(entity.Parts.Count == 0, "no entity selected: give --user, --client-id, both, or --ip");
         await using KafkaAdmin admin = context.Admin();
         Outcome result = (await admin.Quotas.AlterAsync(
             new Dictionary<QuotaEntity, IReadOnlyDictionary<string, double?>> { [entity] = values },
@@ -114,22 +100,11 @@ internal sealed class QuotasCommand
         return context.Finish(changes);
     }
 
-    private List<KeyValuePair<string, string?>> Parts(ToolContext context)
-    {
-        List<KeyValuePair<string, string?>> parts = [];
-        Add(QuotaEntity.User, _user);
-        Add(QuotaEntity.ClientId, _client);
-        Add(QuotaEntity.Ip, _ip);
-        return parts;
-
-        void Add(string type, Option<string?> option)
-        {
-            if (context.Value(option) is { } name)
-            {
-                parts.Add(KeyValuePair.Create(type, name == DefaultName ? null : name));
-            }
-        }
-    }
+    private IEnumerable<KeyValuePair<string, string?>> Parts(ToolContext context) =>
+        from part in Options
+        let name = context.Value(part.Option)
+        where name is not null
+        select KeyValuePair.Create<string, string?>(part.Type, name == DefaultName ? null : name);
 
     private static Cell Name(QuotaEntity entity, string type) =>
         entity.Parts.TryGetValue(type, out string? name) ? name ?? DefaultName : Cell.None;

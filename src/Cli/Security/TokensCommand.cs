@@ -7,24 +7,19 @@ namespace KRaftSharp.Cli.Security;
 /// <summary><c>tokens</c>: delegation tokens.</summary>
 internal static class TokensCommand
 {
-    public static Command Create(ClusterOptions options)
-    {
-        Command tokens = new("tokens", "Manage delegation tokens")
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("tokens", "Manage delegation tokens")
         {
             List(options), Make(options), Extend(options, "renew", "Extend the expiry time of a token"),
             Extend(options, "expire", "Expire a token immediately or after --period"),
-        };
-        options.AddTo(tokens);
-        return tokens;
-    }
+        });
 
     private static Command List(ClusterOptions options)
     {
         Option<string[]> owners = new("--owner") { Description = "Filter by owner principal; repeatable" };
         Command list = new("list", "List tokens") { owners };
-        list.Run(options, async (context, cancellation) =>
+        return list.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             Report report = new("id", "owner", "renewers", "issued", "expires", "at most until")
             {
                 Empty = "there are no tokens",
@@ -40,9 +35,7 @@ internal static class TokensCommand
             }
 
             context.Screen.Show(report);
-            return 0;
         });
-        return list;
     }
 
     private static Command Make(ClusterOptions options)
@@ -54,9 +47,8 @@ internal static class TokensCommand
             Description = "Maximum lifetime, such as 7d (default: the broker's limit)",
         };
         Command create = new("create", "Create a token and print its secret") { owner, renewers, lifetime };
-        create.Run(options, async (context, cancellation) =>
+        return create.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             DelegationToken token = await admin.Tokens.CreateAsync(
                 (context.Value(renewers) ?? []).Select(KafkaPrincipal.Parse),
                 context.Value(lifetime) is { } text ? Quantities.ParseDuration(text) : null,
@@ -66,9 +58,7 @@ internal static class TokensCommand
                 .Fact("owner", token.Owner.ToString())
                 .Fact("expires", Cell.Time(token.ExpiresAtMs))
                 .Fact("at most until", Cell.Time(token.MaxTimestampMs)));
-            return 0;
         });
-        return create;
     }
 
     private static Command Extend(ClusterOptions options, string name, string description)
@@ -76,7 +66,7 @@ internal static class TokensCommand
         Argument<string> hmac = new("hmac") { Description = "The token's secret, in base64" };
         Option<string?> period = new("--period") { Description = "Time until the token expires, such as 1h" };
         Command command = new(name, description) { hmac, period };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, cancellation) =>
         {
             byte[] secret = Convert.FromBase64String(context.Required(hmac));
             TimeSpan? time = context.Value(period) is { } text ? Quantities.ParseDuration(text) : null;
@@ -84,10 +74,7 @@ internal static class TokensCommand
             long expires = await (name == "renew"
                 ? admin.Tokens.RenewAsync(secret, time, cancellation)
                 : admin.Tokens.ExpireAsync(secret, time, cancellation));
-            ChangeReport changes = new();
-            changes.Done($"the token expires at {Cell.Time(expires).Text}", ("expires", Cell.Time(expires)));
-            return context.Finish(changes);
+            return context.Done($"the token expires at {Cell.Time(expires).Text}", ("expires", Cell.Time(expires)));
         });
-        return command;
     }
 }

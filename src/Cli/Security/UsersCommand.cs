@@ -6,6 +6,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Cli.Security;
 
@@ -17,21 +18,15 @@ internal static class UsersCommand
     public static Command Create(ClusterOptions options)
     {
         Command users = new("users", "Manage SCRAM credentials") { List(options), Set(options), Delete(options) };
-        options.AddTo(users);
-        return users;
+        return options.AddTo(users);
     }
 
     private static Command List(ClusterOptions options)
     {
-        Argument<string[]> names = new("user")
-        {
-            Description = "User names (default: all users)",
-            Arity = ArgumentArity.ZeroOrMore,
-        };
+        Argument<string[]> names = ListArgument.Optional("user", "User names (default: all users)");
         Command list = new("list", "List users with their mechanisms") { names };
-        list.Run(options, async (context, cancellation) =>
+        return list.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             Report report = new("user", "mechanism", "iterations") { Empty = "no user has a SCRAM credential" };
             foreach ((string user, Outcome<IReadOnlyList<ScramCredential>> result) in
                 (await admin.Users.DescribeAsync(
@@ -47,14 +42,12 @@ internal static class UsersCommand
 
                 foreach (ScramCredential credential in result.Value)
                 {
-                    report.Add(user, NameOf(credential.Mechanism), credential.Iterations);
+                    report.Add(user, credential.Mechanism.Name(), credential.Iterations);
                 }
             }
 
             context.Screen.Show(report);
-            return 0;
         });
-        return list;
     }
 
     private static Command Set(ClusterOptions options)
@@ -64,14 +57,14 @@ internal static class UsersCommand
         Option<int> iterations = new("--iterations")
         {
             Description = "SCRAM iteration count, 4096 to 16384",
-            DefaultValueFactory = _ => 4096,
+            DefaultValueFactory = _ => ScramAlgorithm.MinIterations,
         };
         Command set = new(
             "set", $"Set a user's password: from {PasswordVariable}, or the first line of the standard input")
         {
             name, mechanisms, iterations,
         };
-        set.Run(options, async (context, cancellation) =>
+        return set.Run(options, async (context, cancellation) =>
         {
             string user = context.Required(name);
             string password = await PasswordAsync(context, cancellation);
@@ -87,7 +80,7 @@ internal static class UsersCommand
             int code = await AlterAsync(
                 context, admin, user,
                 wanted.Select(one => ScramChange.Set(user, one, password, context.Value(iterations))),
-                $"user {user} has a password for {string.Join(", ", wanted.Select(NameOf))}", cancellation);
+                $"user {user} has a password for {string.Join(", ", wanted.Select(ScramNames.Name))}", cancellation);
             if (code == 0 && await LacksSaslAsync(admin, cancellation))
             {
                 context.Warn(
@@ -97,7 +90,6 @@ internal static class UsersCommand
 
             return code;
         });
-        return set;
     }
 
     /// <summary>Returns false if a broker has a SASL listener or does not disclose its listeners.</summary>
@@ -134,7 +126,7 @@ internal static class UsersCommand
         Argument<string> name = new("user") { Description = "User name" };
         Option<string[]> mechanisms = MechanismOption();
         Command delete = new("delete", "Delete a user's credentials") { name, mechanisms };
-        delete.Run(options, async (context, cancellation) =>
+        return delete.Run(options, async (context, cancellation) =>
         {
             string user = context.Required(name);
             await using KafkaAdmin admin = context.Admin();
@@ -144,9 +136,8 @@ internal static class UsersCommand
                     credential => credential.Mechanism)];
             return await AlterAsync(
                 context, admin, user, wanted.Select(one => ScramChange.Delete(user, one)),
-                $"user {user} has no password for {string.Join(", ", wanted.Select(NameOf))}", cancellation);
+                $"user {user} has no password for {string.Join(", ", wanted.Select(ScramNames.Name))}", cancellation);
         });
-        return delete;
     }
 
     private static async Task<int> AlterAsync(
@@ -164,7 +155,7 @@ internal static class UsersCommand
         ChangeReport log = new();
         log.Add(
             result, sentence, ("user", user),
-            ("mechanisms", (string[])[.. all.Select(change => NameOf(change.Mechanism))]));
+            ("mechanisms", (string[])[.. all.Select(change => change.Mechanism.Name())]));
         return context.Finish(log);
     }
 
@@ -184,11 +175,13 @@ internal static class UsersCommand
         }
 
         LineReader input = new(context.Configuration.InputStream, 64 * 1024, "the first line must be the password");
-        return await input.ReadAsync(cancellation) is { Length: > 0 } line
-            ? Utf8.IsValid(line.Span)
-                ? Encoding.UTF8.GetString(line.Span)
-                : throw new ArgumentException("the password is not valid UTF-8; save the input as UTF-8")
-            : throw new ArgumentException($"no password: set {PasswordVariable} or write it to standard input");
+        return await input.ReadAsync(cancellation) switch
+        {
+            null or { IsEmpty: true } =>
+                throw new ArgumentException($"no password: set {PasswordVariable} or write it to standard input"),
+            { } line when Utf8.IsValid(line.Span) => Encoding.UTF8.GetString(line.Span),
+            _ => throw new ArgumentException("the password is not valid UTF-8; save the input as UTF-8"),
+        };
     }
 
     private static Option<string[]> MechanismOption()
@@ -197,18 +190,10 @@ internal static class UsersCommand
         {
             Description = "SCRAM-SHA-256 or SCRAM-SHA-512; repeatable",
         };
-        option.AcceptOnlyFromAmong("SCRAM-SHA-256", "SCRAM-SHA-512");
+        option.AcceptOnlyFromAmong([.. ScramAlgorithm.All.Select(one => one.Name)]);
         return option;
     }
 
-    private static ScramMechanism[] Mechanisms(string[]? names) => names is { Length: > 0 }
-        ? [.. names.Distinct().Select(name => name == "SCRAM-SHA-256" ? ScramMechanism.Sha256 : ScramMechanism.Sha512)]
-        : [ScramMechanism.Sha512];
-
-    private static string NameOf(ScramMechanism mechanism) => mechanism switch
-    {
-        ScramMechanism.Sha256 => "SCRAM-SHA-256",
-        ScramMechanism.Sha512 => "SCRAM-SHA-512",
-        _ => $"{(sbyte)mechanism}",
-    };
+    private static ScramMechanism[] Mechanisms(string[]? names) =>
+        names is { Length: > 0 } ? [.. names.Distinct().Select(ScramNames.Parse)] : [ScramMechanism.Sha512];
 }

@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
 
 namespace KRaftSharp.Cli.Server;
@@ -37,9 +36,7 @@ internal static class FirstStart
             return;
         }
 
-        clusterId ??= IsSingleNode(config)
-            ? new Prng((ulong)Random.Shared.NextInt64()).NextUuid().ToString()
-            : SharedClusterId;
+        clusterId ??= IsSingleNode(config) ? StorageRandomUuidCommand.Next().ToString() : SharedClusterId;
         StorageFormatter.Format(
             storage, config, new StorageFormat(clusterId, Bootstrap.LatestProduction) { IsAutomatic = true });
     }

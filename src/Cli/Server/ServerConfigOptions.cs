@@ -36,15 +36,14 @@ internal sealed class ServerConfigOptions
     /// <exception cref="NodeConfigException">The configuration is invalid.</exception>
     public NodeConfig Load(ParseResult arguments, string? defaultData = null)
     {
-        Dictionary<string, string> properties = new(StringComparer.Ordinal);
-        if (arguments.GetValue(_config) is { } file)
+        Dictionary<string, string> properties = arguments.GetValue(_config) is { } file ? ReadFile(file) : [];
+        IDictionary variables = Environment.GetEnvironmentVariables();
+        foreach ((string key, string value) in EnvironmentProperties.Parse(
+            variables.Keys.Cast<string>().ToDictionary(name => name, name => (string?)variables[name] ?? "")))
         {
-            Put(properties, ReadFile(file));
+            properties[key] = value;
         }
 
-        IDictionary variables = Environment.GetEnvironmentVariables();
-        Put(properties, EnvironmentProperties.Parse(
-            variables.Keys.Cast<string>().ToDictionary(name => name, name => (string?)variables[name] ?? "")));
         foreach (string entry in arguments.GetValue(_overrides)!)
         {
             int equals = entry.IndexOf('=', StringComparison.Ordinal);
@@ -86,14 +85,6 @@ internal sealed class ServerConfigOptions
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
         {
             throw new NodeConfigException($"--config {file}: {error.Message}", error);
-        }
-    }
-
-    private static void Put(Dictionary<string, string> properties, Dictionary<string, string> more)
-    {
-        foreach ((string key, string value) in more)
-        {
-            properties[key] = value;
         }
     }
 }

@@ -4,12 +4,11 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Cli.Server;
 
-/// <summary>The options and the error handling of the commands that repair a node's directories.</summary>
+/// <summary>The options and the error handling of the commands that work on a node's directories.</summary>
 internal static class StorageAction
 {
     /// <summary>Sets an action that gets the configuration which <c>server</c> would use.</summary>
-    public static Command WithAction(
-        this Command command, string name, Func<ParseResult, NodeConfig, Task<int>> action)
+    public static Command WithAction(this Command command, Func<ParseResult, NodeConfig, Task<int>> action)
     {
         ServerConfigOptions source = new();
         Option<DirectoryInfo?> data = new("--data")
@@ -19,17 +18,23 @@ internal static class StorageAction
         };
         source.AddTo(command);
         command.Add(data);
+        return command.WithAction(
+            arguments => action(arguments, ServerCommand.Load(arguments, source, arguments.GetValue(data))));
+    }
+
+    public static Command WithAction(this Command command, Func<ParseResult, Task<int>> action)
+    {
         command.SetAction(async (arguments, _) =>
         {
             try
             {
-                return await action(arguments, ServerCommand.Load(arguments, source, arguments.GetValue(data)));
+                return await action(arguments);
             }
-            catch (Exception error) when (error is NodeConfigException or StorageException)
+            catch (Exception error) when (error is NodeConfigException or StorageException or FormatException)
             {
                 await arguments.InvocationConfiguration.Error.WriteLineAsync(
-                    $"kraftsharp storage {name}: {error.Message}");
-                return 1;
+                    $"kraftsharp {CommandErrors.PathOf(command)}: {error.Message}");
+                return CommandErrors.Failed;
             }
         });
         return command;

@@ -12,7 +12,7 @@ internal static class StorageForgetCommand
     {
         Argument<string> directory = new("directory") { Description = "The path that the directory had" };
         Command command = new("forget", "Let a stopped node start without a directory that held data") { directory };
-        return command.WithAction("forget", (arguments, config) =>
+        return command.WithAction((arguments, config) =>
         {
             string path = arguments.GetRequiredValue(directory);
             using NodeStorage storage = NodeStorage.Lock(new DiskStorage(), config);

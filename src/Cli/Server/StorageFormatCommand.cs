@@ -67,7 +67,7 @@ internal static class StorageFormatCommand
                     "only one of --standalone, --no-initial-controllers and --initial-controllers is allowed");
             }
         });
-        command.SetAction(arguments => Run(
+        return command.WithAction(arguments => Run(
             arguments, config, arguments.GetValue(clusterId)!.Trim(), arguments.GetValue(ignoreFormatted),
             () =>
             {
@@ -81,7 +81,6 @@ internal static class StorageFormatCommand
                     KRaftVersion = kraftVersion,
                 };
             }));
-        return command;
     }
 
     private static Option<string[]> ScramOption() => new("--add-scram", "-S")
@@ -91,37 +90,29 @@ internal static class StorageFormatCommand
         DefaultValueFactory = static _ => [],
     };
 
-    private static int Run(
+    private static Task<int> Run(
         ParseResult arguments, ServerConfigOptions source, string clusterId, bool ignoreFormatted,
         Func<StorageFormat> format)
     {
-        try
+        if (clusterId.Length == 0)
         {
-            if (clusterId.Length == 0)
-            {
-                throw new NodeConfigException("The cluster id is empty. 'kraftsharp storage random-uuid' prints one.");
-            }
-
-            NodeConfig config = source.Load(arguments);
-            DiskStorage storage = new();
-            if (!ignoreFormatted && config.LogDirectories.Append(config.MetadataDirectory)
-                .FirstOrDefault(directory => MetaProperties.Read(storage, directory) is not null) is { } formatted)
-            {
-                throw new NodeConfigException($"{formatted} is already formatted; --ignore-formatted skips it");
-            }
-
-            foreach (string directory in StorageFormatter.Format(storage, config, format()))
-            {
-                Console.WriteLine($"Formatted {directory} for node {config.NodeId} of cluster {clusterId}");
-            }
-
-            return 0;
+            throw new NodeConfigException("The cluster id is empty. 'kraftsharp storage random-uuid' prints one.");
         }
-        catch (Exception error) when (error is NodeConfigException or StorageException or FormatException)
+
+        NodeConfig config = source.Load(arguments);
+        DiskStorage storage = new();
+        if (!ignoreFormatted && config.LogDirectories.Append(config.MetadataDirectory)
+            .FirstOrDefault(directory => MetaProperties.Read(storage, directory) is not null) is { } formatted)
         {
-            Console.Error.WriteLine($"kraftsharp storage format: {error.Message}");
-            return 1;
+            throw new NodeConfigException($"{formatted} is already formatted; --ignore-formatted skips it");
         }
+
+        foreach (string directory in StorageFormatter.Format(storage, config, format()))
+        {
+            Console.WriteLine($"Formatted {directory} for node {config.NodeId} of cluster {clusterId}");
+        }
+
+        return Task.FromResult(0);
     }
 
     private static (IReadOnlyList<VersionedRecord> Records, short? KRaftVersion) BootstrapOf(

@@ -10,16 +10,10 @@ internal static class StorageInfoCommand
 {
     public static Command Create()
     {
-        ServerConfigOptions config = new();
+        ServerConfigOptions source = new();
         Command command = new("info", "Show the node, cluster and directory id of each directory");
-        config.AddTo(command);
-        command.SetAction(arguments => Run(arguments, config));
-        return command;
-    }
-
-    private static int Run(ParseResult arguments, ServerConfigOptions source)
-    {
-        try
+        source.AddTo(command);
+        return command.WithAction(arguments =>
         {
             NodeConfig config = source.Load(arguments);
             DiskStorage storage = new();
@@ -33,12 +27,7 @@ internal static class StorageInfoCommand
                     : $"{directory}: node {found.NodeId}, cluster {found.ClusterId}, directory {found.DirectoryId}");
             }
 
-            return isComplete ? 0 : 1;
-        }
-        catch (Exception error) when (error is NodeConfigException or StorageException or FormatException)
-        {
-            Console.Error.WriteLine($"kraftsharp storage info: {error.Message}");
-            return 1;
-        }
+            return Task.FromResult(isComplete ? 0 : CommandErrors.Failed);
+        });
     }
 }

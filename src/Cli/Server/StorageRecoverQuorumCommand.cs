@@ -22,7 +22,7 @@ internal static class StorageRecoverQuorumCommand
         {
             from, execute,
         };
-        return command.WithAction("recover-quorum", async (arguments, config) =>
+        return command.WithAction(async (arguments, config) =>
         {
             bool executes = arguments.GetValue(execute);
             string? source = arguments.GetValue(from) is { } given

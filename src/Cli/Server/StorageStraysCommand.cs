@@ -12,11 +12,8 @@ namespace KRaftSharp.Cli.Server;
 /// <summary><c>storage strays</c>: lists, restores and deletes stray logs.</summary>
 internal sealed class StorageStraysCommand
 {
-    private readonly Argument<string[]> _names = new("log")
-    {
-        Description = "A topic, TOPIC-PARTITION, or the name or path of a stray log's directory",
-        Arity = ArgumentArity.ZeroOrMore,
-    };
+    private readonly Argument<string[]> _names = ListArgument.Optional(
+        "log", "A topic, TOPIC-PARTITION, or the name or path of a stray log's directory");
 
     private readonly Option<bool> _all = new("--all") { Description = "Select all stray logs" };
 
@@ -39,15 +36,15 @@ internal sealed class StorageStraysCommand
 
     private Command Build() => new("strays", "Manage the logs that the metadata does not assign to this node")
     {
-        new Command("list", "List the stray logs") { _format }.WithAction("strays list", List),
+        new Command("list", "List the stray logs") { _format }.WithAction(List),
         new Command("restore", "Copy stray logs into their partitions: create the topic, stop the node, then restore")
         {
             _names, _all, _topic, _replace,
-        }.WithAction("strays restore", RestoreAsync),
+        }.WithAction(RestoreAsync),
         new Command("delete", "Delete stray logs permanently")
         {
             _names, _all, _execute,
-        }.WithAction("strays delete", Delete),
+        }.WithAction(Delete),
     };
 
     private Task<int> List(ParseResult arguments, NodeConfig config)

@@ -72,11 +72,16 @@ internal sealed class AdminEndpoints
             SslOptions = url.Scheme == "https" ? HttpLogin.TlsOf(context.Config(warns: false)) : new(),
         };
         HttpClient http = new(handler) { BaseAddress = url, Timeout = HttpLogin.TimeoutOf(config) };
-        http.DefaultRequestHeaders.Authorization =
-            Environment.GetEnvironmentVariable(TokenVariable)?.Trim() is { Length: > 0 } token ? new("Bearer", token)
-            : HttpLogin.CredentialsFor(config, url.AbsoluteUri) is { } login
-                ? new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{login.UserName}:{login.Password}")))
-            : null;
+        if (Environment.GetEnvironmentVariable(TokenVariable)?.Trim() is { Length: > 0 } token)
+        {
+            http.DefaultRequestHeaders.Authorization = new("Bearer", token);
+        }
+        else if (HttpLogin.CredentialsFor(config, url.AbsoluteUri) is { } login)
+        {
+            http.DefaultRequestHeaders.Authorization =
+                new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{login.UserName}:{login.Password}")));
+        }
+
         return http;
     }
 
@@ -86,8 +91,12 @@ internal sealed class AdminEndpoints
         Uri? url = Parse(listener.Trim().Replace("://:", "://0.0.0.0:", StringComparison.Ordinal));
         bool isLocal = IPAddress.TryParse(brokerHost, out IPAddress? address) ? IPAddress.IsLoopback(address)
             : brokerHost == "localhost" || brokerHost.Split('.')[0] == Environment.MachineName;
-        return url?.Host is "0.0.0.0" or "[::]" ? new UriBuilder(url) { Host = brokerHost }.Uri
-            : url?.IsLoopback == true && !isLocal ? null : url;
+        return url switch
+        {
+            { Host: "0.0.0.0" or "[::]" } => new UriBuilder(url) { Host = brokerHost }.Uri,
+            { IsLoopback: true } when !isLocal => null,
+            _ => url,
+        };
     }
 
     private static Uri? Parse(string text) => Uri.TryCreate(

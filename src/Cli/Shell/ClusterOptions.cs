@@ -45,12 +45,13 @@ internal sealed class ClusterOptions
     }
 
     /// <summary>Adds the options to a command and its subcommands.</summary>
-    public void AddTo(Command command)
+    public Command AddTo(Command command)
     {
         command.Add(_servers);
         command.Add(_timeout);
         command.Add(_config);
         command.Add(_format);
+        return command;
     }
 
     /// <summary>Returns the first three nodes of <c>scripts/cluster.sh</c>, and with its default ports also a single
@@ -87,11 +88,7 @@ internal sealed class ClusterOptions
     /// <summary>Reads the file of <c>--command-config</c> and adds the address and the timeout.</summary>
     public Dictionary<string, string> ReadProperties(ParseResult arguments)
     {
-        if (arguments.GetValue(_timeout) <= 0)
-        {
-            throw new ArgumentException("--timeout-ms must be 1 or more");
-        }
-
+        Usage.RejectIf(arguments.GetValue(_timeout) <= 0, "--timeout-ms must be 1 or more");
         string? path = arguments.GetValue(_config)?.FullName
             ?? Environment.GetEnvironmentVariable("KRAFTSHARP_COMMAND_CONFIG");
         Dictionary<string, string> properties = path is { Length: > 0 }

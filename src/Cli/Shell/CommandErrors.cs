@@ -1,9 +1,7 @@
 using System.CommandLine;
-using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli;
@@ -17,10 +15,23 @@ internal static class CommandErrors
 
     /// <summary>Sets the action of a cluster command. A failure prints an error and a hint to standard error and sets
     /// the exit code.</summary>
-    public static void Run(
-        this Command command, ClusterOptions options, Func<ToolContext, CancellationToken, Task<int>> action) =>
+    public static Command Run(
+        this Command command, ClusterOptions options, Func<ToolContext, CancellationToken, Task<int>> action)
+    {
         command.SetAction((arguments, cancellation) => GuardAsync(
             new ToolContext(arguments, options, PathOf(command)), action, cancellation));
+        return command;
+    }
+
+    /// <summary>Sets an action that gets an admin client, and leaves its exit code in the context.</summary>
+    public static Command Run(
+        this Command command, ClusterOptions options, Func<ToolContext, KafkaAdmin, CancellationToken, Task> action) =>
+        command.Run(options, async (context, cancellation) =>
+        {
+            await using KafkaAdmin admin = context.Admin();
+            await action(context, admin, cancellation);
+            return context.ExitCode;
+        });
 
     /// <summary>Prints an error, as a one-line object if the output format is JSON.</summary>
     public static void PrintError(ToolContext context, string message, ErrorCode error, string? hint)
@@ -87,23 +98,16 @@ internal static class CommandErrors
         }
     }
 
-    private static string ToJson(string message, ErrorCode error, string? hint)
+    private static string ToJson(string message, ErrorCode error, string? hint) => JsonText.Of(json =>
     {
-        using MemoryStream buffer = new();
-        using (Utf8JsonWriter json = new(
-            buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
-        {
-            json.WriteStartObject();
-            json.WriteString("error", error == ErrorCode.None ? null : ErrorCodes.KafkaName(error));
-            json.WriteString("message", message);
-            json.WriteString("hint", hint);
-            json.WriteEndObject();
-        }
+        json.WriteStartObject();
+        json.WriteString("error", error == ErrorCode.None ? null : ErrorCodes.KafkaName(error));
+        json.WriteString("message", message);
+        json.WriteString("hint", hint);
+        json.WriteEndObject();
+    });
 
-        return Encoding.UTF8.GetString(buffer.ToArray());
-    }
-
-    private static string PathOf(Command command) =>
+    public static string PathOf(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault(parent => parent is not RootCommand) is { } parent
             ? $"{PathOf(parent)} {command.Name}"
             : command.Name;

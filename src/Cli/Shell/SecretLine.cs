@@ -22,12 +22,8 @@ internal static class SecretLine
                 case ConsoleKey.U when key.Modifiers.HasFlag(ConsoleModifiers.Control):
                     line.Clear();
                     break;
-                default:
-                    if (!char.IsControl(key.KeyChar))
-                    {
-                        line.Append(key.KeyChar);
-                    }
-
+                case var _ when !char.IsControl(key.KeyChar):
+                    line.Append(key.KeyChar);
                     break;
             }
         }

@@ -7,26 +7,15 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Cli;
 
 /// <summary>The context of one command run: arguments, client configuration and output.</summary>
-internal sealed class ToolContext
+internal sealed class ToolContext(ParseResult arguments, ClusterOptions options, string path)
 {
-    private readonly ClusterOptions _options;
-    private readonly string _path;
     private Dictionary<string, string>? _properties;
 
-    public ToolContext(ParseResult arguments, ClusterOptions options, string path)
-    {
-        Arguments = arguments;
-        Configuration = (ToolConfiguration)arguments.InvocationConfiguration;
-        Screen = new Screen(Configuration, options.FormatOf(arguments));
-        _options = options;
-        _path = path;
-    }
+    public ParseResult Arguments => arguments;
 
-    public ParseResult Arguments { get; }
+    public ToolConfiguration Configuration => (ToolConfiguration)arguments.InvocationConfiguration;
 
-    public ToolConfiguration Configuration { get; }
-
-    public Screen Screen { get; }
+    public Screen Screen => new(Configuration, options.FormatOf(arguments));
 
     /// <summary>The exit code of a command that continued after an error.</summary>
     public int ExitCode { get; set; }
@@ -38,7 +27,7 @@ internal sealed class ToolContext
     public string Servers => _properties?["bootstrap.servers"] ?? "";
 
     /// <summary>True if <c>--timeout-ms</c> is on the command line.</summary>
-    public bool HasTimeout => _options.HasTimeout(Arguments);
+    public bool HasTimeout => options.HasTimeout(Arguments);
 
     public bool IsGiven(Option option) => Arguments.GetResult(option) is { Implicit: false };
 
@@ -51,14 +40,14 @@ internal sealed class ToolContext
     /// <summary>Returns the properties for a new client. The file is read once, because it can be a pipe.</summary>
     /// <param name="warns">False for a command's second client, to which the keys of the first are unknown.</param>
     public ClientConfig Config(bool warns = true) => new(
-        Arguments, new(_properties ??= _options.ReadProperties(Arguments)), warns ? Warn : static _ => { });
+        Arguments, new(_properties ??= options.ReadProperties(Arguments)), warns ? Warn : static _ => { });
 
     /// <param name="warns">False for a helper of a command that prints records and not the cluster's state.</param>
     public KafkaAdmin Admin(bool warns = true)
     {
-        AdminOptions options = Config(warns).Build(AdminOptions.FromProperties);
+        AdminOptions admin = Config(warns).Build(AdminOptions.FromProperties);
         Outage.FailsCommand |= warns;
-        return KafkaAdmin.Create(options with
+        return KafkaAdmin.Create(admin with
         {
             Outages = new OutageOptions(Outage.Observe, ClusterOptions.ServersOfOneCluster(Servers)),
         });
@@ -99,17 +88,24 @@ internal sealed class ToolContext
     public int Finish(ChangeReport changes)
     {
         Screen.Show(changes);
-        int code = 0;
         foreach ((string message, ErrorCode error) in changes.Failures)
         {
             CommandErrors.PrintError(this, message, error, Hints.For(error, Servers));
-            code = CommandErrors.Failed;
+            ExitCode = CommandErrors.Failed;
         }
 
-        return code;
+        return ExitCode;
+    }
+
+    /// <summary>Prints the only change of a command.</summary>
+    public int Done(string sentence, params (string Name, Cell Value)[] fields)
+    {
+        ChangeReport changes = new();
+        changes.Done(sentence, fields);
+        return Finish(changes);
     }
 
     /// <summary>Writes a line to standard error, prefixed with the command name.</summary>
     public void Warn(string message) =>
-        Configuration.Error.WriteLine($"kraftsharp {_path}: {message.ReplaceLineEndings(" ")}");
+        Configuration.Error.WriteLine($"kraftsharp {path}: {message.ReplaceLineEndings(" ")}");
 }

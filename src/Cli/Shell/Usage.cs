@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using System.Diagnostics.CodeAnalysis;
 using KRaftSharp.Cli.Output;
 
 namespace KRaftSharp.Cli;
@@ -29,6 +30,15 @@ internal static class Usage
         return Task.FromResult(CommandErrors.UsageError);
     }
 
+    /// <summary>Ends a running command with a usage error.</summary>
+    public static void RejectIf([DoesNotReturnIf(true)] bool condition, string message)
+    {
+        if (condition)
+        {
+            throw new ArgumentException(message);
+        }
+    }
+
     /// <summary>Prints the help of a command group that was called without a subcommand.</summary>
     private static async Task<int> HelpAsync(RootCommand root, ParseResult parsed, ToolConfiguration configuration)
     {
@@ -51,8 +61,8 @@ internal static class Usage
             ? command.Options.Where(option => !option.Hidden).Select(option => option.Name)
             : command.Subcommands.Where(sub => !sub.Hidden).Select(sub => sub.Name);
         IReadOnlyList<string> similar = Hints.Similar(unknown, known);
-        string kind = isOption ? "option" : command.Subcommands.Count > 0 ? "command" : "argument";
-        return $"unknown {kind} '{unknown}'"
+        string wordKind = command.Subcommands.Count > 0 ? "command" : "argument";
+        return $"unknown {(isOption ? "option" : wordKind)} '{unknown}'"
             + (similar.Count > 0 ? $"; did you mean {string.Join(" or ", similar)}?" : "");
     }
 

@@ -35,10 +35,12 @@ internal static class SchemaFiles
             : new(type.Value, text) { References = Array.ConvertAll(references ?? [], ParseReference) };
     }
 
-    private static SchemaReference ParseReference(string text) => text.Split('=', 2) is not [var name, var target]
-        ? throw new ArgumentException($"--reference {text}: expected NAME=SUBJECT[@VERSION]")
-        : target.LastIndexOf('@') is > 0 and int at
-            && int.TryParse(target.AsSpan(at + 1), CultureInfo.InvariantCulture, out int version)
-            ? new SchemaReference(name, target[..at], version)
-            : new SchemaReference(name, target, -1);
+    private static SchemaReference ParseReference(string text) => text.Split('=', 2) switch
+    {
+        [var name, var target] when target.LastIndexOf('@') is > 0 and int at
+            && int.TryParse(target.AsSpan(at + 1), CultureInfo.InvariantCulture, out int version) =>
+            new(name, target[..at], version),
+        [var name, var target] => new(name, target, -1),
+        _ => throw new ArgumentException($"--reference {text}: expected NAME=SUBJECT[@VERSION]"),
+    };
 }

@@ -1,7 +1,5 @@
-using System.Buffers;
-using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.SchemaRegistry;
 
 namespace KRaftSharp.Cli.Subjects;
@@ -18,13 +16,8 @@ internal static class SchemaLines
             return schema.Text.TrimEnd().Split('\n');
         }
 
-        ArrayBufferWriter<byte> text = new();
         using JsonDocument document = JsonDocument.Parse(schema.Text, new JsonDocumentOptions { MaxDepth = 1000 });
-        using Utf8JsonWriter writer = new(
-            text, new() { Indented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
-        document.WriteTo(writer);
-        writer.Flush();
-        return Encoding.UTF8.GetString(text.WrittenSpan).Split('\n');
+        return JsonText.Of(document.WriteTo, isIndented: true).Split('\n');
     }
 
     /// <summary>Marks removed and added lines. Aligns the lines after the first change, up to a limit.</summary>
@@ -44,10 +37,16 @@ internal static class SchemaLines
 
         for (int i = 0, j = 0; i < old.Length || j < now.Length;)
         {
-            bool isSame = i < old.Length && j < now.Length && old[i] == now[j];
-            bool isRemoved = i < old.Length && Common(i + 1, j) >= Common(i, j + 1);
-            lines.Add(isSame ? "  " + old[i++] : isRemoved ? "- " + old[i++] : "+ " + now[j++]);
-            j += isSame ? 1 : 0;
+            if (i < old.Length && j < now.Length && old[i] == now[j])
+            {
+                lines.Add("  " + old[i++]);
+                j++;
+            }
+            else
+            {
+                bool isRemoved = i < old.Length && Common(i + 1, j) >= Common(i, j + 1);
+                lines.Add(isRemoved ? "- " + old[i++] : "+ " + now[j++]);
+            }
         }
 
         return string.Join('\n', lines);

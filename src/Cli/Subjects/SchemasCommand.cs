@@ -30,15 +30,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
             schemas.List(), schemas.Show(), schemas.Register(), schemas.Check(), schemas.Delete(), schemas.Config(),
             schemas._registry.Url,
         };
-        options.AddTo(command);
-        return command;
-    }
-
-    private static void Done(ToolContext context, string text, params (string, Cell)[] facts)
-    {
-        ChangeReport changes = new();
-        changes.Done(text, facts);
-        context.Finish(changes);
+        return options.AddTo(command);
     }
 
     private static string IncompatibleHint(string reasons) =>
@@ -49,7 +41,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
 
     private Command With(Command command, Handler handle)
     {
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, cancellation) =>
         {
             using SchemaRegistryClient registry = _registry.Connect(context);
             try
@@ -68,7 +60,6 @@ internal sealed class SchemasCommand(ClusterOptions options)
                 });
             }
         });
-        return command;
     }
 
     private SchemaDefinition ReadFile(ToolContext context) =>
@@ -134,7 +125,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
         {
             (int id, _, string subject, int version, _) = await registry.RegisterAsync(
                 context.Required(_subject), ReadFile(context), context.Value(normalize), cancellation);
-            Done(context, $"{subject} version {version} has id {id}", ("subject", subject), ("version", version),
+            context.Done($"{subject} version {version} has id {id}", ("subject", subject), ("version", version),
                 ("id", id));
         });
     }
@@ -153,7 +144,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
                     : new ToolException($"incompatible with {subject}: {reasons}", IncompatibleHint(reasons));
             }
 
-            Done(context, $"compatible with {subject}", ("subject", subject), ("compatible", true));
+            context.Done($"compatible with {subject}", ("subject", subject), ("compatible", true));
         });
 
     private Command Delete()
@@ -171,7 +162,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
             Cell versions =
                 Cell.Ids(await registry.DeleteAsync(
                     subject, context.Value(version), context.Value(permanent), cancellation));
-            Done(context, $"deleted {subject} version {versions.Text}", ("subject", subject), ("versions", versions));
+            context.Done($"deleted {subject} version {versions.Text}", ("subject", subject), ("versions", versions));
         });
     }
 

@@ -23,15 +23,13 @@ internal static class DeleteRecordsCommand
         {
             where, before, time, all,
         };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, cancellation) =>
         {
             long? offset = context.Value(before);
             string? moment = context.Value(time);
-            if ((offset is null ? 0 : 1) + (moment is null ? 0 : 1) + (context.Value(all) ? 1 : 0) != 1)
-            {
-                throw new ArgumentException("give one of --before-offset, --before-time or --all");
-            }
-
+            Usage.RejectIf(
+                (offset is null ? 0 : 1) + (moment is null ? 0 : 1) + (context.Value(all) ? 1 : 0) != 1,
+                "give one of --before-offset, --before-time or --all");
             await using KafkaAdmin admin = context.Admin();
             List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, long> limits = moment is null
@@ -52,6 +50,5 @@ internal static class DeleteRecordsCommand
 
             return context.Finish(changes);
         });
-        return command;
     }
 }

@@ -22,7 +22,7 @@ internal static class TopicsAlterCommand
             name, partitions, configs, deleted, validateOnly,
         };
         name.CompleteWith(Completions.Topics(options));
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, cancellation) =>
         {
             string topic = context.Required(name);
             bool checkOnly = context.Value(validateOnly);
@@ -33,11 +33,9 @@ internal static class TopicsAlterCommand
                 .. (context.Value(deleted) ?? []).Select(ConfigChange.Delete),
             ];
             int? count = context.Value(partitions);
-            if (changes.Count == 0 && count is null)
-            {
-                throw new ArgumentException("nothing to change: give --partitions, --config or --delete-config");
-            }
-
+            Usage.RejectIf(
+                changes.Count == 0 && count is null,
+                "nothing to change: give --partitions, --config or --delete-config");
             await using KafkaAdmin admin = context.Admin();
             await TopicLookup.FindAsync(admin, [topic], cancellation);
             if (changes.Count > 0)
@@ -51,14 +49,11 @@ internal static class TopicsAlterCommand
                     [new NewPartitions(topic, grown)], checkOnly, cancellation))[topic].ThrowIfFailed();
             }
 
-            ChangeReport log = new();
-            log.Done(
+            return context.Done(
                 checkOnly ? $"topic {topic} could be altered" : $"altered topic {topic}",
                 ("topic", topic), ("altered", !checkOnly),
                 ("configs", (string[])[.. changes.Select(change => change.Name)]),
                 ("partitions", count is { } number ? number : Cell.None));
-            return context.Finish(log);
         });
-        return command;
     }
 }

@@ -10,11 +10,7 @@ internal static class TopicsCreateCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> names = new("topic")
-        {
-            Description = "Topic names",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        Argument<string[]> names = ListArgument.Required("topic", "Topic names");
         Option<int?> partitions = new("--partitions", "-p")
         {
             Description = "Number of partitions (default: the broker's num.partitions)",
@@ -30,7 +26,7 @@ internal static class TopicsCreateCommand
         {
             names, partitions, replication, configs, ifNotExists, validateOnly,
         };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, cancellation) =>
         {
             Dictionary<string, string> settings = KeyValueOption.Parse(context.Value(configs)).ToDictionary();
             bool checkOnly = context.Value(validateOnly);
@@ -72,7 +68,6 @@ internal static class TopicsCreateCommand
 
             return context.Finish(changes);
         });
-        return command;
     }
 
     // Brokers learn of a new topic asynchronously. Wait, so that the user's next command finds it.

@@ -9,17 +9,12 @@ internal static class TopicsDeleteCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> names = new("topic")
-        {
-            Description = "Topic names",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        Argument<string[]> names = ListArgument.Required("topic", "Topic names");
         Option<bool> ifExists = new("--if-exists") { Description = "Succeed if the topic does not exist" };
         Command command = new("delete", "Delete topics and their records") { names, ifExists };
         names.CompleteWith(Completions.Topics(options));
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             ChangeReport changes = new();
             foreach ((string name, Outcome result) in await admin.Topics.DeleteAsync(
                 context.Required(names), cancellation))
@@ -34,8 +29,7 @@ internal static class TopicsDeleteCommand
                 }
             }
 
-            return context.Finish(changes);
+            context.Finish(changes);
         });
-        return command;
     }
 }

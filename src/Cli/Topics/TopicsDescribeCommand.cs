@@ -2,26 +2,20 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Topics;
 
 internal static class TopicsDescribeCommand
 {
-    private const sbyte SetOnTopic = 1;
-
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> names = new("topic")
-        {
-            Description = "Topic names (default: all topics)",
-            Arity = ArgumentArity.ZeroOrMore,
-        };
+        Argument<string[]> names = ListArgument.Optional("topic", "Topic names (default: all topics)");
         Option<bool> all = new("--all-configs") { Description = "Include default and inherited configs" };
         Command command = new("describe", "Show topics with their partitions and configurations") { names, all };
         names.CompleteWith(Completions.Topics(options));
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             string[] wanted = context.Value(names) ?? [];
             IReadOnlyList<TopicView> topics = wanted.Length == 0
                 ? await admin.Topics.ListAsync(includeInternal: false, cancellation)
@@ -33,9 +27,7 @@ internal static class TopicsDescribeCommand
                 .ToDictionary(pair => pair.Key.Name, pair => pair.Value));
             context.Screen.Show([.. topics.Select(topic => Describe(
                 topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all)))]);
-            return 0;
         });
-        return command;
     }
 
     private static Page Describe(TopicView topic, IReadOnlyList<ConfigEntry> configs, bool all)
@@ -56,7 +48,7 @@ internal static class TopicsDescribeCommand
             .Fact("id", topic.Id)
             .Fact("partitions", topic.Partitions.Count)
             .Fact("replication factor", topic.Partitions.Count > 0 ? topic.Partitions[0].Replicas.Count : 0)
-            .Add("configs", configs.Where(config => all || config.Source == SetOnTopic).Select(
+            .Add("configs", configs.Where(one => all || (ConfigSource)one.Source == ConfigSource.DynamicTopic).Select(
                 config => KeyValuePair.Create(config.Name, config.Value)))
             .Add("partitionStates", partitions);
     }

@@ -33,9 +33,8 @@ internal static class TopicsListCommand
         {
             isInternal, underReplicated, underMinIsr, atMinIsr, unavailable, offline,
         };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             Option<bool>[] filters = [underReplicated, underMinIsr, atMinIsr, unavailable, offline];
             bool isFiltered = filters.Any(filter => context.Value(filter));
             IReadOnlyList<TopicView> topics = await admin.Topics.ListAsync(context.Value(isInternal), cancellation);
@@ -67,9 +66,7 @@ internal static class TopicsListCommand
             }
 
             context.Screen.Show(report);
-            return 0;
         });
-        return command;
     }
 
     /// <summary>Returns each partition's in-sync replicas above the minimum, which is capped at its replicas.</summary>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
@@ -18,16 +17,13 @@ internal static class AbortCommand
         {
             where, start, producer,
         };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             TopicPartition[] named = [.. await TopicLookup.PartitionsAsync(
                 admin, [context.Required(where)], cancellation)];
-            if (named.Length != 1 || (context.Value(start) is null) == (context.Value(producer) is null))
-            {
-                throw new ArgumentException("give one partition (topic:3), and --start-offset or --producer-id");
-            }
-
+            Usage.RejectIf(
+                named.Length != 1 || (context.Value(start) is null) == (context.Value(producer) is null),
+                "give one partition (topic:3), and --start-offset or --producer-id");
             TopicPartition partition = named[0];
             ProducerDescription[] open =
             [
@@ -43,17 +39,11 @@ internal static class AbortCommand
                     $"'kraftsharp transactions producers {partition.Topic}:{partition.Partition}' shows them");
             }
 
-            await admin.Transactions.AbortAsync(
-                new AbortSpec(
-                    partition, found.ProducerId, (short)found.Epoch, Math.Max(found.CoordinatorEpoch, 0)),
-                cancellation);
-            ChangeReport changes = new();
-            changes.Done(
+            await admin.Transactions.AbortAsync(OpenTransactions.AbortOf(partition, found), cancellation);
+            context.Done(
                 $"{partition}: the transaction of producer {found.ProducerId} is aborted",
                 ("partition", partition.ToString()), ("producerId", found.ProducerId),
                 ("startOffset", found.TransactionStartOffset));
-            return context.Finish(changes);
         });
-        return command;
     }
 }

@@ -10,19 +10,14 @@ internal static class FenceCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> ids = new("transactional-id")
-        {
-            Description = "Transactional ids",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        Argument<string[]> ids = ListArgument.Required("transactional-id", "Transactional ids");
         Command command = new("fence", "Fence producers and abort their open transactions (KIP-939 force-terminate)")
         {
             ids,
         };
         ids.CompleteWith(Completions.Transactions(options));
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             ChangeReport changes = new();
             foreach ((string id, Outcome<FencedProducer> result) in await admin.Transactions.FenceAsync(
                 context.Required(ids), cancellation))
@@ -34,8 +29,7 @@ internal static class FenceCommand
                     ("epoch", Cell.Known(now.Epoch)));
             }
 
-            return context.Finish(changes);
+            context.Finish(changes);
         });
-        return command;
     }
 }

@@ -21,7 +21,7 @@ internal static class FindHangingCommand
         {
             where, age,
         };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, cancellation) =>
         {
             TimeSpan limit = Quantities.ParseDuration(context.Value(age)!);
             await using KafkaAdmin admin = context.Admin();
@@ -29,46 +29,14 @@ internal static class FindHangingCommand
                 ? await where.FindAsync(context, admin, cancellation)
                 : [.. (await admin.Topics.ListAsync(includeInternal: true, cancellation)).SelectMany(
                     topic => topic.Partitions.Select(one => new TopicPartition(topic.Name, one.Index)))];
-            List<(TopicPartition Partition, ProducerDescription Producer)> open = await OpenAsync(
-                context, admin, partitions, limit, cancellation);
-            HashSet<(long, TopicPartition)> known = await KnownAsync(
-                admin, [.. open.Select(one => one.Producer.ProducerId).Distinct()], cancellation);
-            context.Screen.Show(Show(open.Where(
-                one => !known.Contains((one.Producer.ProducerId, one.Partition)))));
+            long latestMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)limit.TotalMilliseconds;
+            var producers = context.SkipFailed(
+                "partition", await admin.Transactions.DescribeProducersAsync(partitions, cancellation));
+            context.Screen.Show(Show(await OpenTransactions.FindHangingAsync(
+                admin, producers.OrderBy(one => one.Key.Topic).ThenBy(one => one.Key.Partition), latestMs,
+                cancellation)));
             return 0;
         });
-        return command;
-    }
-
-    private static async Task<List<(TopicPartition, ProducerDescription)>> OpenAsync(
-        ToolContext context, KafkaAdmin admin, List<TopicPartition> partitions, TimeSpan limit,
-        CancellationToken cancellation)
-    {
-        long latest = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)limit.TotalMilliseconds;
-        return [.. from found in context.SkipFailed(
-                       "partition", await admin.Transactions.DescribeProducersAsync(partitions, cancellation))
-                   from producer in found.Value
-                   where producer.TransactionStartOffset >= 0 && producer.LastTimestampMs <= latest
-                   orderby found.Key.Topic, found.Key.Partition
-                   select (found.Key, producer)];
-    }
-
-    /// <summary>Returns the partitions that the coordinators track for these producers.</summary>
-    public static async Task<HashSet<(long, TopicPartition)>> KnownAsync(
-        KafkaAdmin admin, long[] producers, CancellationToken cancellation)
-    {
-        if (producers.Length == 0)
-        {
-            return [];
-        }
-
-        IReadOnlyList<TransactionListing> listed = await admin.Transactions.ListAsync(
-            new TransactionFilter { ProducerIds = producers }, cancellation);
-        return [.. from result in (await admin.Transactions.DescribeAsync(
-                       listed.Select(one => one.TransactionalId), cancellation)).Values
-                   where result.IsOk
-                   from partition in result.Value.Partitions
-                   select (result.Value.ProducerId, partition)];
     }
 
     private static Report Show(IEnumerable<(TopicPartition Partition, ProducerDescription Producer)> hanging)

@@ -13,9 +13,8 @@ internal static class ProducersCommand
     {
         PartitionsArgument where = new(options);
         Command command = new("producers", "Show the producer state of partitions") { where };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, IReadOnlyList<ProducerDescription>> found = context.SkipFailed(
                 "partition", await admin.Transactions.DescribeProducersAsync(partitions, cancellation));
@@ -38,8 +37,6 @@ internal static class ProducersCommand
             }
 
             context.Screen.Show(report);
-            return 0;
         });
-        return command;
     }
 }

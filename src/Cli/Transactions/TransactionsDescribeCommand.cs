@@ -9,16 +9,11 @@ internal static class TransactionsDescribeCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Argument<string[]> ids = new("transactional-id")
-        {
-            Description = "Transactional ids",
-            Arity = ArgumentArity.OneOrMore,
-        };
+        Argument<string[]> ids = ListArgument.Required("transactional-id", "Transactional ids");
         Command command = new("describe", "Show transactional ids with their transactions") { ids };
         ids.CompleteWith(Completions.Transactions(options));
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             List<Page> pages = [];
             foreach ((string id, TransactionDescription found) in context.SkipFailed(
                 "transactional id", await admin.Transactions.DescribeAsync(context.Required(ids), cancellation)))
@@ -39,8 +34,6 @@ internal static class TransactionsDescribeCommand
             }
 
             context.Screen.Show(pages);
-            return 0;
         });
-        return command;
     }
 }

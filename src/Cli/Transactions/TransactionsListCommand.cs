@@ -12,7 +12,7 @@ internal static class TransactionsListCommand
         Option<string?> longer = new("--longer-than") { Description = "Minimum time open, such as 15m" };
         Option<string?> pattern = new("--id-pattern") { Description = "Filter ids by regular expression" };
         Command command = new("list", "List transactional ids") { states, longer, pattern };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, cancellation) =>
         {
             TransactionFilter filter = new()
             {
@@ -33,6 +33,5 @@ internal static class TransactionsListCommand
             context.Screen.Show(report);
             return 0;
         });
-        return command;
     }
 }

@@ -59,11 +59,13 @@ internal sealed class ApiVersionsTool : KafkaCommand
     private static string Describe(ApiRange api)
     {
         ApiInfo? known = ApiTable.Get(api.Key);
-        return $"{known?.Name ?? "UNKNOWN"}({(int)api.Key}): {api.Lowest}"
-            + (api.Lowest == api.Highest ? "" : $" to {api.Highest}")
-            + (known is null ? ""
-                : known.LatestUnstable < api.Lowest ? " [unusable: node too new]"
-                : known.LowestVersion > api.Highest ? " [unusable: node too old]"
-                : $" [usable: {Math.Min(known.LatestUnstable, api.Highest)}]");
+        string versions = api.Lowest == api.Highest ? $"{api.Lowest}" : $"{api.Lowest} to {api.Highest}";
+        return $"{known?.Name ?? "UNKNOWN"}({(int)api.Key}): {versions}" + known switch
+        {
+            null => "",
+            _ when known.LatestUnstable < api.Lowest => " [unusable: node too new]",
+            _ when known.LowestVersion > api.Highest => " [unusable: node too old]",
+            _ => $" [usable: {Math.Min(known.LatestUnstable, api.Highest)}]",
+        };
     }
 }

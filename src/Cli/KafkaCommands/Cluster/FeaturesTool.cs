@@ -1,3 +1,4 @@
+using KRaftSharp.Cli.Cluster;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 
@@ -84,9 +85,7 @@ internal sealed class FeaturesTool : KafkaCommand
     private async Task UpdateAsync()
     {
         (string verb, bool isDry) = (Args.Subcommand, Args.Has("dry-run"));
-        FeatureUpdateType type = verb == "upgrade" ? FeatureUpdateType.Upgrade
-            : Args.Has("unsafe") ? FeatureUpdateType.UnsafeDowngrade
-            : FeatureUpdateType.SafeDowngrade;
+        FeatureUpdateType type = FeaturesCommand.UpdateType(verb == "upgrade", Args.Has("unsafe"));
         FeatureUpdate[] updates = [.. ReadLevels().OrderBy(one => one.Key, StringComparer.Ordinal)
             .Select(one => new FeatureUpdate(one.Key, one.Value, type))];
         FailIf(updates.Length == 0, $"You must specify at least one feature to {verb}");

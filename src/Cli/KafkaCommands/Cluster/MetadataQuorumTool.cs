@@ -55,8 +55,7 @@ internal sealed class MetadataQuorumTool : KafkaCommand
                 .Add("LogEndOffset", one => one.LogEndOffset).Add("Lag", one => leader.LogEndOffset - one.LogEndOffset)
                 .Add("LastFetchTimestamp", one => Time(one.LastFetchMs))
                 .Add("LastCaughtUpTimestamp", one => Time(one.LastCaughtUpMs))
-                .Add("Status", one => one == leader ? "Leader" : quorum.Voters.Contains(one) ? "Follower" : "Observer")
-                .Tabbed);
+                .Add("Status", one => one == leader ? "Leader" : RoleOf(one)).Tabbed);
             return;
         }
 
@@ -71,6 +70,8 @@ internal sealed class MetadataQuorumTool : KafkaCommand
             CurrentVoters:          [{quorum.Voters.Select(Node).Joined(", ")}]
             CurrentObservers:       [{quorum.Observers.Select(Node).Joined(", ")}]
             """);
+
+        string RoleOf(QuorumReplica one) => quorum.Voters.Contains(one) ? "Follower" : "Observer";
 
         string Node(QuorumReplica one) => $"{{\"id\": {one.Id}"
             + (one.DirectoryId.IsZero ? "" : $", \"directoryId\": \"{one.DirectoryId}\"")
@@ -105,7 +106,7 @@ internal sealed class MetadataQuorumTool : KafkaCommand
         }
 
         FailIf(endpoints.Count == 0, $"controller.listener.names was not found {Hint}");
-        await (Args.Has("dry-run") ? Task.CompletedTask : Admin.Quorum.AddVoterAsync(id, directoryId, endpoints));
+        await UnlessDryRun(() => Admin.Quorum.AddVoterAsync(id, directoryId, endpoints));
         Print($"{(Args.Has("dry-run") ? "DRY RUN of adding" : "Added")} controller {id} with directory id "
             + $"{directoryId} and endpoints: {endpoints.Select(one => $"{one.Key}://{one.Value}").Joined(", ")}");
 
@@ -116,11 +117,13 @@ internal sealed class MetadataQuorumTool : KafkaCommand
             ?? throw new CommandException($"{keys.Joined(" or ")} not found {Hint}");
     }
 
+    private Task UnlessDryRun(Func<Task> change) => Args.Has("dry-run") ? Task.CompletedTask : change();
+
     private async Task RemoveAsync(int id, string? directory)
     {
         FailIf(id < 0, $"Invalid negative --controller-id: {id}");
         Uuid directoryId = KafkaText.ParseUuid(directory, "controller-directory-id");
-        await (Args.Has("dry-run") ? Task.CompletedTask : Admin.Quorum.RemoveVoterAsync(id, directoryId));
+        await UnlessDryRun(() => Admin.Quorum.RemoveVoterAsync(id, directoryId));
         Print($"{(Args.Has("dry-run") ? "DRY RUN of removing" : "Removed")}  KRaft controller {id} with directory id "
             + directoryId);
     }

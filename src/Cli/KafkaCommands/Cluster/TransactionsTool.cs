@@ -118,8 +118,7 @@ internal sealed class TransactionsTool : KafkaCommand
                 (await ProducersAsync()).FirstOrDefault(one => offset >= 0 && one.TransactionStartOffset == offset)
                 ?? throw new CommandException(
                     $"Could not find any open transactions starting at offset {offset} on partition {Partition}");
-            await Admin.Transactions.AbortAsync(new AbortSpec(
-                Partition, producer.ProducerId, (short)producer.Epoch, Math.Max(producer.CoordinatorEpoch, 0)));
+            await Admin.Transactions.AbortAsync(OpenTransactions.AbortOf(Partition, producer));
             return;
         }
 
@@ -147,17 +146,10 @@ internal sealed class TransactionsTool : KafkaCommand
             : topics.SelectMany(topic => topic.AllPartitions().Where(
                 one => broker is not { } id || topic.Partitions[one.Partition].Replicas.Contains(id)));
         long beforeMs = NowMs - ((Args.Number<int>("max-transaction-timeout") ?? 15L) * MinuteMs);
-        (TopicPartition Partition, ProducerDescription Producer)[] open =
-        [
-            .. from found in await Admin.Transactions.ProducersAtAsync(partitions, broker)
-               from producer in found.Value.Value
-               where producer.TransactionStartOffset >= 0 && producer.LastTimestampMs < beforeMs
-               select (found.Key, producer),
-        ];
-        var known = await FindHangingCommand.KnownAsync(
-            Admin, [.. open.Select(one => one.Producer.ProducerId).Distinct()], Stopping);
+        var producers = (await Admin.Transactions.ProducersAtAsync(partitions, broker))
+            .Select(found => KeyValuePair.Create(found.Key, found.Value.Value));
         Print(new TextTable<(TopicPartition Partition, ProducerDescription Producer)>(
-                open.Where(one => !known.Contains((one.Producer.ProducerId, one.Partition))))
+                await OpenTransactions.FindHangingAsync(Admin, producers, beforeMs - 1, Stopping))
             .Add("Topic", one => one.Partition.Topic).Add("Partition", one => one.Partition.Partition)
             .Add("ProducerId", one => one.Producer.ProducerId).Add("ProducerEpoch", one => one.Producer.Epoch)
             .Add("CoordinatorEpoch", one => one.Producer.CoordinatorEpoch)

@@ -5,4 +5,12 @@ namespace KRaftSharp.Cli.KafkaCommands;
 internal sealed class CommandException(string message, bool showsUsage = false) : Exception(message)
 {
     public bool ShowsUsage => showsUsage;
+
+    public static void ThrowIf(bool condition, string message, bool showsUsage = false)
+    {
+        if (condition)
+        {
+            throw new CommandException(message, showsUsage);
+        }
+    }
 }

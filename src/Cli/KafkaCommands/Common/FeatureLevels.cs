@@ -26,20 +26,23 @@ internal static class FeatureLevels
         ? Of(Release(args["release-version"])).Select(one => Show(one.Name, one.Level, args["release-version"]))
         : args.All("feature").Select(Parse).Select(feature => Dependencies(feature.Name, feature.Level));
 
-    public static MetadataVersion Release(string? text) =>
-        text is null ? MetadataVersion.LatestProduction
-        : text.Contains('.') && MetadataVersion.TryParse(text.Split('.').Take(2).Joined("."), out var version) ? version
-        : throw new CommandException($"Unknown metadata.version '{text}'. Supported metadata.version are: "
+    public static MetadataVersion Release(string? text) => text?.Split('.') switch
+    {
+        null => MetadataVersion.LatestProduction,
+        [var major, var minor, ..] when MetadataVersion.TryParse($"{major}.{minor}", out var version) => version,
+        _ => throw new CommandException($"Unknown metadata.version '{text}'. Supported metadata.version are: "
             + Enumerable.Range(0, MetadataVersion.LatestProduction.Level + 1)
-                .Select(level => new MetadataVersion((short)level)).Where(one => one.IsKnown).Joined(", "));
+                .Select(level => new MetadataVersion((short)level)).Where(one => one.IsKnown).Joined(", ")),
+    };
 
     public static IEnumerable<(string Name, short Level)> Of(MetadataVersion release) =>
         PrintOrder.Select(name => (name, Find(name).DefaultAt(release))).Prepend((Metadata, release.Level));
 
-    public static string LevelName(string feature, short level) =>
-        feature != Metadata ? $"{level}"
-        : new MetadataVersion(level) is { IsKnown: true } version ? version.Name
-        : $"UNKNOWN {level}";
+    public static string LevelName(string feature, short level) => feature switch
+    {
+        Metadata => new MetadataVersion(level) is { IsKnown: true } version ? version.Name : $"UNKNOWN {level}",
+        _ => $"{level}",
+    };
 
     public static Dictionary<string, short> ParseAll(string[] texts)
     {
@@ -48,12 +51,15 @@ internal static class FeatureLevels
     }
 
     private static (string Name, short Level) Parse(string text) =>
-        text.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var number]
-            ? throw new CommandException($"Can't parse feature=level string {text}: equals sign not found. "
-                + "Expected format: 'feature=version' (e.g. 'group.version=1')")
-            : short.TryParse(number, CultureInfo.InvariantCulture, out short level) ? (name, level)
-            : throw new CommandException(
-                $"Can't parse feature=level string {text}: unable to parse {number} as a short.");
+        text.Split('=', 2, StringSplitOptions.TrimEntries) switch
+        {
+            [var name, var number] when short.TryParse(number, CultureInfo.InvariantCulture, out short level) =>
+                (name, level),
+            [_, var number] => throw new CommandException(
+                $"Can't parse feature=level string {text}: unable to parse {number} as a short."),
+            _ => throw new CommandException($"Can't parse feature=level string {text}: equals sign not found. "
+                + "Expected format: 'feature=version' (e.g. 'group.version=1')"),
+        };
 
     private static FeatureDefinition Find(string name) => KnownFeatures.TryGet(name, out FeatureDefinition? feature)
         ? feature
@@ -62,12 +68,13 @@ internal static class FeatureLevels
     private static string Show(string name, short level, string? release = null) =>
         name == Metadata ? $"{name}={level} ({release ?? LevelName(name, level)})" : $"{name}={level}";
 
-    private static string Dependencies(string name, short level) =>
-        !Find(name).Supported.Contains(level)
-            ? throw new CommandException(name == Metadata
-                ? $"Unknown metadata.version {level}"
-                : $"Feature level {level} is not supported for feature {name}")
-            : Find(name).Requires.TryGetValue(level, out MetadataVersion needed)
-                ? $"{name}={level} requires:\n    {Show(Metadata, needed.Level)}"
-                : $"{Show(name, level)} has no dependencies.";
+    private static string Dependencies(string name, short level)
+    {
+        CommandException.ThrowIf(!Find(name).Supported.Contains(level), name == Metadata
+            ? $"Unknown metadata.version {level}"
+            : $"Feature level {level} is not supported for feature {name}");
+        return Find(name).Requires.TryGetValue(level, out MetadataVersion needed)
+            ? $"{name}={level} requires:\n    {Show(Metadata, needed.Level)}"
+            : $"{Show(name, level)} has no dependencies.";
+    }
 }

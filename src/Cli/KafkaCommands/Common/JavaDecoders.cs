@@ -8,10 +8,13 @@ namespace KRaftSharp.Cli.KafkaCommands;
 /// <summary>The built-in equivalents of Kafka's deserializer and decoder classes.</summary>
 internal static class JavaDecoders
 {
+    /// <summary>Returns the name of a class without its package; empty if the class is not below a package.</summary>
+    public static string SimpleName(string className, string package) =>
+        className.StartsWith(package, StringComparison.Ordinal) ? className.Split('.')[^1] : "";
+
     public static Func<ReadOnlySpan<byte>, string> Find(string className, string? encoding = null)
     {
-        string name = className.StartsWith("org.apache.kafka.", StringComparison.Ordinal) ? className.Split('.')[^1]
-            : "";
+        string name = SimpleName(className, "org.apache.kafka.");
         return name switch
         {
             "StringDeserializer" or "StringDecoder" or "UUIDDeserializer" =>

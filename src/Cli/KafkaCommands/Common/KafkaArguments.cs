@@ -64,11 +64,7 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
 
     public void CheckRequired()
     {
-        if (Subcommand == "" && HasSubcommands)
-        {
-            throw Error("too few arguments");
-        }
-
+        RejectIf(Subcommand == "" && HasSubcommands, "too few arguments");
         Require([.. _lines.Where(line => line.IsRequired && (line.Subcommand == "" || line.Subcommand == Subcommand))
             .Select(line => line.Name)]);
     }
@@ -84,12 +80,13 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
         string.Join(',', All(name)).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     public T? Number<T>(string name)
-        where T : struct, INumber<T> =>
-        this[name] is not { } text ? null
-        : T.TryParse(text, CultureInfo.InvariantCulture, out T number) ? number
-        : throw (isArgparse
-            ? Error($"argument {Label(name)}: could not convert '{text}' to a number")
-            : new CommandException($"Cannot parse argument '{text}' of option {name}"));
+        where T : struct, INumber<T> => this[name] switch
+        {
+            null => null,
+            var text when T.TryParse(text, CultureInfo.InvariantCulture, out T number) => number,
+            var text when isArgparse => throw Error($"argument {Label(name)}: could not convert '{text}' to a number"),
+            var text => throw new CommandException($"Cannot parse argument '{text}' of option {name}"),
+        };
 
     public void Require(params string[] names)
     {
@@ -113,14 +110,9 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
     }
 
     /// <summary>Rejects options that apply only to other actions.</summary>
-    public void AllowOnlyIf(bool isAllowed, params string[] names)
-    {
-        if (!isAllowed && Has(names))
-        {
-            throw Error($"Option(s) [{names.Where(name => Has(name)).Joined(", ")}] are unavailable given other "
-                + "options on the command line");
-        }
-    }
+    public void AllowOnlyIf(bool isAllowed, params string[] names) => RejectIf(
+        !isAllowed && Has(names),
+        $"Option(s) [{names.Where(x => Has(x)).Joined(", ")}] are unavailable given other options on the command line");
 
     public void Exclusive(params string[] names) => Array.ForEach(names, name => Exclude(name, names));
 
@@ -142,9 +134,14 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
         : throw Error($"Command must include exactly one action: --{string.Join(", --", names)}");
 
     /// <summary>Returns the name by which an option with a deprecated second name is given.</summary>
-    public string Spelling(string name, string deprecated) => Count(name, deprecated) == 2
-        ? throw Error($"Options --{name} and --{deprecated} cannot be specified together.")
-        : Has(deprecated) ? deprecated : name;
+    public string Spelling(string name, string deprecated)
+    {
+        RejectIf(Count(name, deprecated) == 2, $"Options --{name} and --{deprecated} cannot be specified together.");
+        return Has(deprecated) ? deprecated : name;
+    }
+
+    private static void RejectIf(bool condition, string message) =>
+        CommandException.ThrowIf(condition, message, showsUsage: true);
 
     private static bool IsOption(string word) => word is ['-', not (>= '0' and <= '9'), ..];
 
@@ -159,10 +156,9 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
         }
 
         List<SyntaxLine> choices = _lines.FindAll(line => !line.IsOption);
-        Subcommand = Subcommand != "" || choices.Count == 0
-            ? throw Error($"unrecognized arguments: '{word}'")
-            : Complete(choices, word)?.Name ?? throw Error(
-                $"invalid choice: '{word}' (choose from {string.Join(", ", choices.Select(one => $"'{one.Name}'"))})");
+        RejectIf(Subcommand != "" || choices.Count == 0, $"unrecognized arguments: '{word}'");
+        Subcommand = Complete(choices, word)?.Name ?? throw Error(
+            $"invalid choice: '{word}' (choose from {choices.Select(one => $"'{one.Name}'").Joined(", ")})");
     }
 
     private void ReadOption(string word, Queue<string> rest)
@@ -173,18 +169,27 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
         SyntaxLine option = isArgparse
             ? Complete(options, parts[0]) ?? throw Error($"unrecognized arguments: '{word}'")
             : options.Find(line => line.Name == name) ?? throw Error($"{name} is not a recognized option");
-        bool isOptional = option.Value.StartsWith('[');
-        Given.Add((option.Name, parts.Length == 2 ? parts[1]
-            : option.Value == "" ? ""
-            : rest.Count > 0 && (!IsOption(rest.Peek()) || !(isArgparse || isOptional)) ? rest.Dequeue()
-            : isOptional ? ""
-            : throw Error(isArgparse
-                ? $"argument {Label(option.Name)}: expected one argument"
-                : $"Option {name} requires an argument")));
+        Given.Add((option.Name, parts.Length == 2 ? parts[1] : ReadValue(option, rest)));
         while (option.Value.EndsWith("...", StringComparison.Ordinal) && rest.Count > 0 && !IsOption(rest.Peek()))
         {
             Given.Add((option.Name, rest.Dequeue()));
         }
+    }
+
+    private string ReadValue(SyntaxLine option, Queue<string> rest)
+    {
+        // JOpt Simple takes even an option as a required value.
+        bool isOptional = option.Value.StartsWith('[');
+        bool takesAnyWord = !isArgparse && !isOptional;
+        if (option.Value != "" && rest.TryPeek(out string? next) && (takesAnyWord || !IsOption(next)))
+        {
+            return rest.Dequeue();
+        }
+
+        RejectIf(option.Value != "" && !isOptional, isArgparse
+            ? $"argument {Label(option.Name)}: expected one argument"
+            : $"Option {option.Name} requires an argument");
+        return "";
     }
 
     private static SyntaxLine? Complete(List<SyntaxLine> lines, string word) =>

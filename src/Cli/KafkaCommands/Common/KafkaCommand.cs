@@ -106,21 +106,10 @@ internal abstract class KafkaCommand
     }
 
     /// <summary>Rejects the command line unless the condition holds.</summary>
-    protected static void Check(bool condition, string message)
-    {
-        if (!condition)
-        {
-            throw KafkaArguments.Error(message);
-        }
-    }
+    protected static void Check(bool condition, string message) =>
+        CommandException.ThrowIf(!condition, message, showsUsage: true);
 
-    protected static void FailIf(bool condition, string message)
-    {
-        if (condition)
-        {
-            throw new CommandException(message);
-        }
-    }
+    protected static void FailIf(bool condition, string message) => CommandException.ThrowIf(condition, message);
 
     protected abstract Task RunAsync();
 
@@ -137,6 +126,8 @@ internal abstract class KafkaCommand
             Print(line);
         }
     }
+
+    protected void PrintIf(bool condition, string line) => Print(condition ? [line] : []);
 
     protected void Warn(string line) => Io.Error.WriteLine(line);
 

@@ -21,13 +21,15 @@ internal static class KafkaErrors
         _ => error.Message,
     };
 
-    public static string Explain(this Outcome result) =>
-        result.Text == ErrorCodes.Message(result.Error) ? ErrorCodes.KafkaMessage(result.Error)
-        : result.Error is ErrorCode.NetworkException or ErrorCode.BrokerNotAvailable
-            ? $"Timed out waiting for a node assignment. Cause: {result.Text}"
-        : result.Text is [>= 'a' and <= 'z', ..] && ClientSummary(result.Error) is { } summary
-            ? $"{summary} Cause: {result.Text}"
-        : result.Text;
+    public static string Explain(this Outcome result) => result switch
+    {
+        _ when result.Text == ErrorCodes.Message(result.Error) => ErrorCodes.KafkaMessage(result.Error),
+        { Error: ErrorCode.NetworkException or ErrorCode.BrokerNotAvailable } =>
+            $"Timed out waiting for a node assignment. Cause: {result.Text}",
+        { Text: [>= 'a' and <= 'z', ..] } when ClientSummary(result.Error) is { } summary =>
+            $"{summary} Cause: {result.Text}",
+        _ => result.Text,
+    };
 
     public static string WithClass(this Outcome result) => $"{ClassOf(result.Error)}: {result.Explain()}";
 

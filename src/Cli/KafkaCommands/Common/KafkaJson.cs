@@ -1,10 +1,8 @@
-using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using KRaftSharp.Cli.Input;
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Compression;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
@@ -42,18 +40,7 @@ internal static class KafkaJson
     public static TopicPartition Partition(JsonElement entry) =>
         new(entry.Field("topic").GetString()!, entry.Field("partition").GetInt32());
 
-    public static string Quote(string? text) => Write(json => json.WriteStringValue(text));
+    public static string Quote(string? text) => JsonText.Of(json => json.WriteStringValue(text));
 
-    public static string Of(IMessage message, short version) => Write(json => message.WriteJson(json, version));
-
-    public static string Write(Action<Utf8JsonWriter> write)
-    {
-        using PooledBytes bytes = new();
-        using (Utf8JsonWriter json = new(bytes, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
-        {
-            write(json);
-        }
-
-        return Encoding.UTF8.GetString(bytes.WrittenSpan);
-    }
+    public static string Of(IMessage message, short version) => JsonText.Of(json => message.WriteJson(json, version));
 }

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
@@ -37,8 +36,6 @@ internal static class KafkaText
         : throw new CommandException($"Failed to parse --{option}: Input string `{text}` is not decoded as the "
             + "expected 16 bytes of a base64-encoded UUID");
 
-    public static Uuid RandomUuid() => new Prng((ulong)Random.Shared.NextInt64()).NextUuid();
-
     public static IEnumerable<TopicPartition> Sorted(this IEnumerable<TopicPartition> partitions) =>
         partitions.OrderBy(one => one.Topic, StringComparer.Ordinal).ThenBy(one => one.Partition);
 
@@ -47,11 +44,8 @@ internal static class KafkaText
 
     public static void RejectDuplicates<T>(this IEnumerable<T> items, string message)
     {
-        if (items.GroupBy(item => item).Where(same => same.Count() > 1).Select(same => same.Key).Joined()
-            is { Length: > 0 } duplicates)
-        {
-            throw new CommandException($"{message}: {duplicates}");
-        }
+        string duplicates = items.GroupBy(item => item).Where(same => same.Count() > 1).Select(x => x.Key).Joined();
+        CommandException.ThrowIf(duplicates != "", $"{message}: {duplicates}");
     }
 
     /// <summary>Returns a filter for whole names. A comma separates alternatives; null matches all.</summary>

@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Admin;
+using static KRaftSharp.Client.Admin.AclOperation;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
@@ -67,19 +68,16 @@ internal sealed class AclsTool : KafkaCommand
 
     private static string Entries(IEnumerable<AclBinding> acls) => acls.Select(acl => $"\t{Entry(acl)}").Joined("\n");
 
-    private static string[] SupportedOn(AclResourceType type) => type switch
+    // In the order of Kafka's error message.
+    private static AclOperation[] SupportedOn(AclResourceType type) => type switch
     {
-        AclResourceType.Topic =>
-            ["ALL", "READ", "WRITE", "CREATE", "DESCRIBE", "DELETE", "ALTER", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"],
-        AclResourceType.Group => ["ALL", "READ", "DESCRIBE", "DELETE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"],
+        AclResourceType.Topic => [All, Read, Write, Create, Describe, Delete, Alter, DescribeConfigs, AlterConfigs],
+        AclResourceType.Group => [All, Read, Describe, Delete, DescribeConfigs, AlterConfigs],
         AclResourceType.Cluster =>
-        [
-            "ALL", "CREATE", "CLUSTER_ACTION", "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "IDEMPOTENT_WRITE", "ALTER",
-            "DESCRIBE",
-        ],
-        AclResourceType.TransactionalId => ["ALL", "DESCRIBE", "WRITE", "TWO_PHASE_COMMIT"],
-        AclResourceType.DelegationToken => ["ALL", "DESCRIBE"],
-        _ => ["ALL", "CREATE_TOKENS", "DESCRIBE_TOKENS"],
+            [All, Create, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite, Alter, Describe],
+        AclResourceType.TransactionalId => [All, Describe, Write, TwoPhaseCommit],
+        AclResourceType.DelegationToken => [All, Describe],
+        _ => [All, CreateTokens, DescribeTokens],
     };
 
     private string CheckOptions()
@@ -132,23 +130,23 @@ internal sealed class AclsTool : KafkaCommand
         if (!Args.Has("producer", "consumer"))
         {
             return Args.All("operation").DefaultIfEmpty("All").Select(name =>
-                KafkaText.Member<AclOperation>(name) is { } one && SupportedOn(type).Contains(KafkaText.Constant(one))
+                KafkaText.Member<AclOperation>(name) is { } one && SupportedOn(type).Contains(one)
                     ? one
                     : throw KafkaArguments.Error($"ResourceType {KafkaText.Constant(type)} only supports operations "
-                        + $"[{SupportedOn(type).Joined(", ")}]"));
+                        + $"[{SupportedOn(type).Select(known => KafkaText.Constant(known)).Joined(", ")}]"));
         }
 
         AclOperation[] producer = !Args.Has("producer") ? [] : type switch
         {
-            AclResourceType.Topic => [AclOperation.Write, AclOperation.Describe, AclOperation.Create],
-            AclResourceType.TransactionalId => [AclOperation.Write, AclOperation.Describe],
-            AclResourceType.Cluster when Args.Has("idempotent") => [AclOperation.IdempotentWrite],
+            AclResourceType.Topic => [Write, Describe, Create],
+            AclResourceType.TransactionalId => [Write, Describe],
+            AclResourceType.Cluster when Args.Has("idempotent") => [IdempotentWrite],
             _ => [],
         };
         AclOperation[] consumer = !Args.Has("consumer") ? [] : type switch
         {
-            AclResourceType.Topic => [AclOperation.Read, AclOperation.Describe],
-            AclResourceType.Group => [AclOperation.Read],
+            AclResourceType.Topic => [Read, Describe],
+            AclResourceType.Group => [Read],
             _ => [],
         };
         return producer.Concat(consumer);
@@ -209,7 +207,7 @@ internal sealed class AclsTool : KafkaCommand
             .SelectMany(found => found).Distinct()];
         foreach (string? principal in principals.DefaultIfEmpty())
         {
-            Print(principal is null ? [] : [$"ACLs for principal `{principal}`"]);
+            PrintIf(principal is not null, $"ACLs for principal `{principal}`");
             Print(acls.Where(acl => principal is null || acl.Principal == principal)
                 .GroupBy(acl => Pattern(AclFilter.Of(acl)))
                 .Select(group => $"Current ACLs for resource `{group.Key}`:\n{Entries(group)}\n"));

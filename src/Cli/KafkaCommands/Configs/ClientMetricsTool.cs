@@ -1,3 +1,4 @@
+using KRaftSharp.Cli.Server;
 using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Cli.KafkaCommands;
@@ -43,7 +44,7 @@ internal sealed class ClientMetricsTool : KafkaCommand
 
     private async Task ChangeAsync(bool deletes)
     {
-        string name = Args["name"] ?? $"{KafkaText.RandomUuid()}";
+        string name = Args["name"] ?? $"{StorageRandomUuidCommand.Next()}";
         await Admin.Configs.AlterAsync(
             ConfigResource.ClientMetrics(name),
             Keys.Where(one => deletes || Args.Has(one.Option)).Select(one =>

@@ -2,20 +2,13 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Controller;
+using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
 /// <summary><c>kafka-configs</c>.</summary>
 internal sealed class ConfigsTool : KafkaCommand
 {
-    // Indexed by the protocol's number of the source.
-    private static readonly string[] Sources =
-    [
-        "UNKNOWN", "DYNAMIC_TOPIC_CONFIG", "DYNAMIC_BROKER_CONFIG", "DYNAMIC_DEFAULT_BROKER_CONFIG",
-        "STATIC_BROKER_CONFIG", "DEFAULT_CONFIG", "DYNAMIC_BROKER_LOGGER_CONFIG", "DYNAMIC_CLIENT_METRICS_CONFIG",
-        "DYNAMIC_GROUP_CONFIG",
-    ];
-
     public override string Syntax => $"""
         This tool describes and alters the config of a topic, client, user, broker, ip, client-metrics or group.
         {ControllerSyntax}
@@ -50,12 +43,21 @@ internal sealed class ConfigsTool : KafkaCommand
         FailIf(addresses == 0, "Either --bootstrap-server or --bootstrap-controller must be specified.");
         FailIf(addresses == 2, "Only one of --bootstrap-server or --bootstrap-controller can be specified");
         ConfigEntity[] entities = ConfigEntity.Read(Args);
-        await (action == "alter" ? AlterAsync(entities)
-            : entities[0].ResourceType is { } type ? DescribeAsync(entities[0], type)
-            : new QuotaConfigs(Admin, entities).DescribeAsync(Print));
+        await ((action, entities[0].ResourceType) switch
+        {
+            ("alter", _) => AlterAsync(entities),
+            (_, { } type) => DescribeAsync(entities[0], type),
+            _ => new QuotaConfigs(Admin, entities).DescribeAsync(Print),
+        });
     }
 
-    private static string SourceName(sbyte source) => Sources.ElementAtOrDefault(source) ?? Sources[0];
+    private static string SourceName(sbyte number) => (ConfigSource)number switch
+    {
+        <= ConfigSource.Unknown or > ConfigSource.Group => "UNKNOWN",
+        ConfigSource.ClientMetrics => "DYNAMIC_CLIENT_METRICS_CONFIG",
+        ConfigSource.Group => "DYNAMIC_GROUP_CONFIG",
+        var source => $"{KafkaText.Constant(source)}_CONFIG",
+    };
 
     private static IEnumerable<string> SplitOutsideBrackets(string text, char separator)
     {

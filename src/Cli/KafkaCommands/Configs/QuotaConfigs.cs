@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using KRaftSharp.Cli.Security;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
@@ -11,7 +12,7 @@ internal sealed class QuotaConfigs(KafkaAdmin admin, ConfigEntity[] entities)
 {
     private const int MinIterations = ScramAlgorithm.MinIterations;
 
-    private bool IsUser => entities is [{ Type: "users" }];
+    private bool IsUser => entities is [{ Type: ConfigEntity.Users }];
 
     public async Task DescribeAsync(Action<string> print)
     {
@@ -32,7 +33,7 @@ internal sealed class QuotaConfigs(KafkaAdmin admin, ConfigEntity[] entities)
             foreach ((string user, var result) in users.Where(one => one.Value.Error != ErrorCode.ResourceNotFound))
             {
                 print($"SCRAM credential configs for user-principal '{user}' are "
-                    + result.Value.Select(one => $"{NameOf(one.Mechanism)}=iterations={one.Iterations}").Joined(", "));
+                    + result.Value.Select(one => $"{one.Mechanism.Name()}=iterations={one.Iterations}").Joined(", "));
             }
         }
     }
@@ -40,10 +41,10 @@ internal sealed class QuotaConfigs(KafkaAdmin admin, ConfigEntity[] entities)
     public async Task AlterAsync(Dictionary<string, string> added, string[] deleted)
     {
         string[] keys = [.. added.Keys, .. deleted];
-        string[] quotaKeys = entities[0].Type == "ips"
+        string[] quotaKeys = entities[0].Type == ConfigEntity.Ips
             ? ["connection_creation_rate"]
             : ["producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"];
-        string[] scramKeys = [.. keys.Where(key => IsUser && key is "SCRAM-SHA-256" or "SCRAM-SHA-512")];
+        string[] scramKeys = [.. keys.Where(key => IsUser && ScramAlgorithm.Find(key) is not null)];
         if (keys.Except([.. quotaKeys, .. scramKeys]).ToArray() is [var first, ..] unknown)
         {
             throw new CommandException($"Only quota {(IsUser ? "and SCRAM credential " : "")}configs can be "
@@ -58,47 +59,34 @@ internal sealed class QuotaConfigs(KafkaAdmin admin, ConfigEntity[] entities)
         }
 
         string user = entities[0].Name!;
-        if (user == "" || scramKeys.Length < keys.Length)
-        {
-            throw new CommandException(user == ""
-                ? "The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials."
-                : "Cannot alter both quota and SCRAM credential configs simultaneously for 'users'.");
-        }
-
+        CommandException.ThrowIf(
+            user == "", "The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials.");
+        CommandException.ThrowIf(
+            scramKeys.Length < keys.Length,
+            "Cannot alter both quota and SCRAM credential configs simultaneously for 'users'.");
         (await admin.Users.AlterAsync(
         [
-            .. deleted.Select(key => ScramChange.Delete(user, MechanismOf(key))),
+            .. deleted.Select(key => ScramChange.Delete(user, ScramNames.Parse(key))),
             .. added.Select(pair => ParseCredential(user, pair.Key, pair.Value)),
         ])).ThrowFirst();
     }
 
-    private static string NameOf(ScramMechanism one) =>
-        one == ScramMechanism.Sha256 ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
-
-    private static ScramMechanism MechanismOf(string key) =>
-        Enum.GetValues<ScramMechanism>().First(x => NameOf(x) == key);
-
     private static ScramChange ParseCredential(string user, string key, string value)
     {
-        if (Regex.Match(value, "^(?:iterations=(?:-1|(-?[0-9]+)),)?password=(.+)$") is not { Success: true } match)
-        {
-            throw new CommandException($"Invalid credential property {key}: expected [iterations=N,password=TEXT]");
-        }
-
+        Match match = Regex.Match(value, "^(?:iterations=(?:-1|(-?[0-9]+)),)?password=(.+)$");
+        CommandException.ThrowIf(
+            !match.Success, $"Invalid credential property {key}: expected [iterations=N,password=TEXT]");
         int iterations = match.Groups[1].Success ? KafkaText.ParseInt(match.Groups[1].Value) : MinIterations;
         return iterations >= MinIterations
-            ? ScramChange.Set(user, MechanismOf(key), match.Groups[2].Value, iterations)
+            ? ScramChange.Set(user, ScramNames.Parse(key), match.Groups[2].Value, iterations)
             : throw new CommandException(
                 $"Iterations {iterations} is less than the minimum {MinIterations} required for {key}");
     }
 
     private async Task AlterQuotasAsync(Dictionary<string, string> added, string[] deleted)
     {
-        if (deleted.Except((await QuotasAsync()).Values.SelectMany(one => one.Keys)).Joined() is { Length: > 0 } unset)
-        {
-            throw new CommandException($"Invalid config(s): {unset}");
-        }
-
+        string unset = deleted.Except((await QuotasAsync()).Values.SelectMany(one => one.Keys)).Joined();
+        CommandException.ThrowIf(unset != "", $"Invalid config(s): {unset}");
         Dictionary<string, double?> changes = deleted.Distinct().ToDictionary(key => key, _ => (double?)null);
         foreach ((string key, string text) in added)
         {
@@ -113,10 +101,12 @@ internal sealed class QuotaConfigs(KafkaAdmin admin, ConfigEntity[] entities)
     }
 
     private Task<IReadOnlyDictionary<QuotaEntity, IReadOnlyDictionary<string, double>>> QuotasAsync() =>
-        admin.Quotas.DescribeAsync(
-            entities.Select(one => new QuotaFilter(
-                one.QuotaType, one.Name is null ? QuotaMatch.Any : one.Name == "" ? QuotaMatch.Default
-                    : QuotaMatch.Exact,
-                one.Name)),
-            strict: true);
+        admin.Quotas.DescribeAsync(entities.Select(FilterOf), strict: true);
+
+    private static QuotaFilter FilterOf(ConfigEntity entity) => entity.Name switch
+    {
+        null => new(entity.QuotaType, QuotaMatch.Any),
+        "" => new(entity.QuotaType, QuotaMatch.Default, ""),
+        _ => new(entity.QuotaType, QuotaMatch.Exact, entity.Name),
+    };
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using KRaftSharp.Cli.Dump;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
@@ -10,10 +11,6 @@ namespace KRaftSharp.Cli.KafkaCommands;
 /// <summary><c>kafka-dump-log</c>.</summary>
 internal sealed class DumpLogTool : KafkaCommand
 {
-    private const int OffsetEntryBytes = 8;
-    private const int TimeEntryBytes = 12;
-    private const int TransactionEntryBytes = 34;
-
     private readonly List<(string Heading, string Line)> _findings = [];
 
     public override string Syntax => """
@@ -78,9 +75,12 @@ internal sealed class DumpLogTool : KafkaCommand
 
     private void DumpSegment(string path)
     {
-        Print(Path.GetExtension(path) == ".log" ? $"Log starting offset: {BaseOffset(path)}"
-            : Path.GetFileName(path) == "bootstrap.checkpoint" ? "KRaft bootstrap snapshot"
-            : $"Snapshot end offset: {BaseOffset(path)}, epoch: {BaseOffset(path, part: 1)}");
+        Print((Path.GetExtension(path), Path.GetFileName(path)) switch
+        {
+            (".log", _) => $"Log starting offset: {BaseOffset(path)}",
+            (_, "bootstrap.checkpoint") => "KRaft bootstrap snapshot",
+            _ => $"Snapshot end offset: {BaseOffset(path)}, epoch: {BaseOffset(path, part: 1)}",
+        });
         RecordDecoder decoder = new(Args);
         using BatchFile file = new(path);
         (long at, long last, long end) = (0, -1, Args.Number<int>("max-bytes") ?? file.Length);
@@ -145,12 +145,12 @@ internal sealed class DumpLogTool : KafkaCommand
     private void DumpOffsetIndex(string path)
     {
         using BatchFile log = new(Path.ChangeExtension(path, ".log"));
-        byte[][] entries = Entries(path, OffsetEntryBytes);
+        byte[][] entries = Entries(path, IndexDump.OffsetEntryBytes);
         if (entries.Length == 0)
         {
             Print($"{path} is empty.");
         }
-        else if (!CheckedSanity(path, OffsetEntryBytes, [.. entries.Select(entry => Int32At(entry, 0))]))
+        else if (!CheckedSanity(path, IndexDump.OffsetEntryBytes, [.. entries.Select(entry => Int32At(entry, 0))]))
         {
             int maxBytes = Args.Number<int>("max-message-size") ?? int.MaxValue;
             foreach (byte[] entry in entries)
@@ -163,7 +163,7 @@ internal sealed class DumpLogTool : KafkaCommand
                     _findings.Add(($"Mismatches in :{path}", $"Index offset: {offset}, log offset: {found}"));
                 }
 
-                Print(Args.Has("verify-index-only") ? [] : [$"offset: {offset} position: {position}"]);
+                PrintIf(!Args.Has("verify-index-only"), $"offset: {offset} position: {position}");
             }
         }
     }
@@ -171,9 +171,9 @@ internal sealed class DumpLogTool : KafkaCommand
     private void DumpTimeIndex(string path)
     {
         using BatchFile log = new(Path.ChangeExtension(path, ".log"));
-        byte[][] entries = Entries(path, TimeEntryBytes);
+        byte[][] entries = Entries(path, IndexDump.TimeEntryBytes);
         (long at, long previous) = (0, -1);
-        bool isDone = CheckedSanity(path, TimeEntryBytes, [.. entries.Select(entry => Int64At(entry, 0))]);
+        bool isDone = CheckedSanity(path, IndexDump.TimeEntryBytes, [.. entries.Select(entry => Int64At(entry, 0))]);
         foreach (byte[] entry in isDone ? [] : entries)
         {
             (long time, long offset) = (Int64At(entry, 0), BaseOffset(path) + Int32At(entry, 8));
@@ -184,34 +184,36 @@ internal sealed class DumpLogTool : KafkaCommand
                 at += foundOffset < offset ? batch.SizeInBytes : 0;
             }
 
-            if (foundOffset != offset || foundTime != time || time <= previous)
+            if (foundOffset != offset)
             {
-                _findings.Add(foundOffset != offset
-                    ? ($"The following indexed offsets are not found in :{path}",
-                        $"Indexed offset: {offset}, found log offset: {foundOffset}")
-                    : foundTime != time
-                    ? ($"Found timestamp mismatch in :{path}", $"Index timestamp: {time}, log timestamp: {foundTime}")
-                    : ($"Found out of order timestamp in :{path}",
-                        $"Index timestamp: {time}, Previously indexed timestamp: {previous}"));
+                _findings.Add(($"The following indexed offsets are not found in :{path}",
+                    $"Indexed offset: {offset}, found log offset: {foundOffset}"));
+            }
+            else if (foundTime != time)
+            {
+                _findings.Add(
+                    ($"Found timestamp mismatch in :{path}", $"Index timestamp: {time}, log timestamp: {foundTime}"));
+            }
+            else if (time <= previous)
+            {
+                _findings.Add(($"Found out of order timestamp in :{path}",
+                    $"Index timestamp: {time}, Previously indexed timestamp: {previous}"));
             }
 
             previous = time;
-            Print(Args.Has("verify-index-only") ? [] : [$"timestamp: {time} offset: {offset}"]);
+            PrintIf(!Args.Has("verify-index-only"), $"timestamp: {time} offset: {offset}");
         }
     }
 
-    private void DumpTransactionIndex(string path) => Print(Entries(path, TransactionEntryBytes).Select(entry =>
-        $"version: {BinaryPrimitives.ReadInt16BigEndian(entry)} producerId: {Int64At(entry, 2)} "
-        + $"firstOffset: {Int64At(entry, 10)} lastOffset: {Int64At(entry, 18)} "
-        + $"lastStableOffset: {Int64At(entry, 26)}"));
+    private void DumpTransactionIndex(string path) => Print(Entries(path, IndexDump.TransactionEntryBytes).Select(
+        entry => IndexDump.TransactionFields(entry).Select(field => $"{field.Name}: {field.Value}").Joined(" ")));
 
     private void DumpProducers(string path)
     {
-        const int EntriesAt = sizeof(short) + sizeof(uint);
         byte[] bytes = File.ReadAllBytes(path);
         ProducerSnapshot snapshot = new();
         if (!VersionPrefixCodec.TryDecode(bytes, snapshot, out _, out WireError _)
-            || snapshot.Crc != Crc32C.Compute(bytes.AsSpan(EntriesAt)))
+            || snapshot.Crc != Crc32C.Compute(bytes.AsSpan(ProducerSnapshotDump.EntriesAt)))
         {
             Warn($"Snapshot is corrupt: {path} has a wrong checksum or layout.");
             return;

@@ -13,6 +13,16 @@ internal sealed class RecordDecoder(KafkaArguments args)
 {
     private const string DefaultClass = "org.apache.kafka.tools.api.StringDecoder";
 
+    // The first one that is given wins.
+    private static readonly (string Option, Func<RecordView, string> Decode)[] Decoders =
+    [
+        ("offsets-decoder", record => Coordinator(CoordinatorKind.Group, record)),
+        ("transaction-log-decoder", record => Coordinator(CoordinatorKind.Transaction, record)),
+        ("share-group-state-decoder", record => Coordinator(CoordinatorKind.Share, record)),
+        ("cluster-metadata-decoder", record => Metadata(MessageFactory.NewMetadataRecord, record)),
+        ("remote-log-metadata-decoder", record => Metadata(MessageFactory.NewRemoteLogRecord, record)),
+    ];
+
     private readonly Func<ReadOnlySpan<byte>, string> _key =
         JavaDecoders.Find(args["key-decoder-class"] ?? DefaultClass);
 
@@ -24,15 +34,8 @@ internal sealed class RecordDecoder(KafkaArguments args)
     private readonly bool _printsData =
         args.Has("print-data-log") || args.Given.Exists(one => one.Name.Contains("decoder", StringComparison.Ordinal));
 
-    private readonly Func<short, IMetadataRecord?>? _metadata =
-        args.Has("cluster-metadata-decoder") ? MessageFactory.NewMetadataRecord
-        : args.Has("remote-log-metadata-decoder") ? MessageFactory.NewRemoteLogRecord
-        : null;
-
-    private readonly CoordinatorKind? _coordinator = args.Has("offsets-decoder") ? CoordinatorKind.Group
-        : args.Has("transaction-log-decoder") ? CoordinatorKind.Transaction
-        : args.Has("share-group-state-decoder") ? CoordinatorKind.Share
-        : null;
+    private readonly Func<RecordView, string>? _internal =
+        Array.Find(Decoders, decoder => args.Has(decoder.Option)).Decode;
 
     public bool IsEnabled => _printsData || args.Has("deep-iteration");
 
@@ -53,13 +56,17 @@ internal sealed class RecordDecoder(KafkaArguments args)
                 + $"headerKeys: [{headers.Joined()}]{(batch.IsControl ? Control(record) : "")}";
         }
 
-        line += !_printsData || batch.IsControl ? ""
-            : _coordinator is { } kind ? Coordinator(kind, record)
-            : _metadata is not null ? $" payload: {Metadata(record)}"
-            : (record.HasKey ? $" key: {_key(record.Key)}" : "")
-                + (record.HasValue ? $" payload: {_value(record.Value)}" : "");
+        if (_printsData && !batch.IsControl)
+        {
+            line += _internal?.Invoke(record) ?? Plain(record);
+        }
+
         return line == "" ? "" : $"|{line}";
     }
+
+    private string Plain(RecordView record) =>
+        (record.HasKey ? $" key: {_key(record.Key)}" : "")
+        + (record.HasValue ? $" payload: {_value(record.Value)}" : "");
 
     private static string Control(RecordView record)
     {
@@ -68,12 +75,15 @@ internal sealed class RecordDecoder(KafkaArguments args)
             return " controlType: UNKNOWN";
         }
 
-        return RecordContents.NewBody(type) is { } body
-            ? $" {type}{(type == ControlRecordType.LeaderChange ? ":" : "")} "
-                + Versioned(record.Value.ToArray(), 0, body)
-            : ControlRecords.TryReadEndTxnMarker(record.Value, out int epoch)
-                ? $" endTxnMarker: {KafkaText.Constant(type)} coordinatorEpoch: {epoch}"
-                : $" controlType: {KafkaText.Constant(type)}({(int)type})";
+        if (RecordContents.NewBody(type) is { } body)
+        {
+            string colon = type == ControlRecordType.LeaderChange ? ":" : "";
+            return $" {type}{colon} {Versioned(record.Value.ToArray(), 0, body)}";
+        }
+
+        return ControlRecords.TryReadEndTxnMarker(record.Value, out int epoch)
+            ? $" endTxnMarker: {KafkaText.Constant(type)} coordinatorEpoch: {epoch}"
+            : $" controlType: {KafkaText.Constant(type)}({(int)type})";
     }
 
     /// <summary>Decodes bytes that start with a version. Returns null if they are malformed.</summary>
@@ -105,11 +115,15 @@ internal sealed class RecordDecoder(KafkaArguments args)
                 : $" key: Error at offset {record.Offset}, skipping. Could not read version from key's buffer.";
         }
 
-        string value = !record.HasValue ? "<DELETE>"
-            : CoordinatorRecordCodec.TryDecodeValue(
+        string value = "<DELETE>";
+        if (record.HasValue)
+        {
+            value = CoordinatorRecordCodec.TryDecodeValue(
                 kind, key!.RecordKey, record.Value.ToArray(), out var data, out short version, out error)
                 ? $$"""{"version":"{{version}}","data":{{WithDecodedMembers(data!, version)}}}"""
                 : $"Error at offset {record.Offset}, skipping. {error}";
+        }
+
         return $$""" key: {"type":"{{key!.RecordKey}}","data":{{KafkaJson.Of(key, 0)}}} payload: {{value}}""";
     }
 
@@ -132,12 +146,17 @@ internal sealed class RecordDecoder(KafkaArguments args)
         ? Regex.Replace(KafkaJson.Of(data, version), "(?<=,\"value\":)[^,]+", JavaNumbers.Write(quota.Value))
         : KafkaJson.Of(data, version);
 
-    private string Metadata(RecordView record) =>
-        MetadataRecordCodec.TryRead(record.Value.ToArray(), _metadata!, out var data, out short version, out var error)
-            ? $"{{\"type\":\"{KafkaText.Constant(data!.GetType().Name)}\",\"version\":{version},"
-                + $"\"data\":{WithJavaNumbers(data, version)}}}"
-            : $"Error at {record.Offset}, skipping. Could not deserialize metadata record due to "
-                + (record.Value is [not 1 and < 128 and var frame, ..]
-                    ? $"unknown frame version {frame}(only frame version 1 is supported)"
-                    : $"{error}");
+    private static string Metadata(Func<short, IMetadataRecord?> create, RecordView record)
+    {
+        if (MetadataRecordCodec.TryRead(record.Value.ToArray(), create, out var data, out short version, out var error))
+        {
+            return $" payload: {{\"type\":\"{KafkaText.Constant(data!.GetType().Name)}\",\"version\":{version},"
+                + $"\"data\":{WithJavaNumbers(data, version)}}}";
+        }
+
+        string cause = record.Value is [not 1 and < 128 and var frame, ..]
+            ? $"unknown frame version {frame}(only frame version 1 is supported)"
+            : $"{error}";
+        return $" payload: Error at {record.Offset}, skipping. Could not deserialize metadata record due to {cause}";
+    }
 }

@@ -47,7 +47,7 @@ internal sealed class StorageTool : KafkaCommand
         Args.Exclusive("standalone", "no-initial-controllers", "initial-controllers");
         if (Args["config"] is not { } file)
         {
-            Print(Args.Subcommand == "random-uuid" ? [$"{KafkaText.RandomUuid()}"] : FeatureLevels.Run(Args));
+            Print(Args.Subcommand == "random-uuid" ? [$"{StorageRandomUuidCommand.Next()}"] : FeatureLevels.Run(Args));
             return Task.CompletedTask;
         }
 
@@ -88,12 +88,16 @@ internal sealed class StorageTool : KafkaCommand
         {
             MetaProperties? found = MetaProperties.Read(_storage, directory);
             first ??= found;
-            errors.AddRange(File.Exists(directory) ? [$"{directory} is not a directory"]
-                : !Directory.Exists(directory) ? [$"{directory} does not exist"]
-                : found is null ? [$"{directory} is not formatted."]
-                : found.ClusterId != first!.ClusterId ? ["Mismatched cluster IDs between storage directories."]
-                : found.NodeId != first.NodeId ? ["Mismatched node IDs between storage directories."]
-                : Array.Empty<string>());
+            string? error = found switch
+            {
+                _ when File.Exists(directory) => $"{directory} is not a directory",
+                _ when !Directory.Exists(directory) => $"{directory} does not exist",
+                null => $"{directory} is not formatted.",
+                _ when found.ClusterId != first!.ClusterId => "Mismatched cluster IDs between storage directories.",
+                _ when found.NodeId != first.NodeId => "Mismatched node IDs between storage directories.",
+                _ => null,
+            };
+            errors.AddRange(error is null ? [] : [error]);
         }
 
         PrintList("log directory", "log directories", [.. directories.Where(Directory.Exists)]);
@@ -108,8 +112,8 @@ internal sealed class StorageTool : KafkaCommand
         ExitCode = errors.Count == 0 ? 0 : 1;
     }
 
-    private void PrintList(string singular, string plural, List<string> items) => Print(
-        items.Count == 0 ? [] : [$"Found {(items.Count == 1 ? singular : plural)}:\n  {items.Joined("\n  ")}\n"]);
+    private void PrintList(string singular, string plural, List<string> items) =>
+        PrintIf(items.Count > 0, $"Found {(items.Count == 1 ? singular : plural)}:\n  {items.Joined("\n  ")}\n");
 
     private MetadataVersion ReadRelease(Dictionary<string, short> levels)
     {
@@ -131,7 +135,7 @@ internal sealed class StorageTool : KafkaCommand
         }
 
         FailIf(
-            Args.Has("add-scram") && release < FeatureLevels.Release("3.5-IV2"),
+            Args.Has("add-scram") && release.Level < ScramArgument.MinMetadataLevel,
             "SCRAM is only supported in metadata.version 3.5-IV2 or later.");
         return release;
     }
@@ -174,11 +178,11 @@ internal sealed class StorageTool : KafkaCommand
             }
         }
 
-        string metadataKind = format.IsStandalone || format.InitialControllers?.Any(x => x.Id == config.NodeId) == true
-            ? "dynamic metadata voter"
-            : format.InitialControllers is null ? "metadata" : "dynamic metadata";
+        bool isVoter = format.IsStandalone || format.InitialControllers?.Any(one => one.Id == config.NodeId) == true;
+        string otherKind = format.InitialControllers is null ? "metadata" : "dynamic metadata";
+        string metadataKind = isVoter ? "dynamic metadata voter" : otherKind;
         IReadOnlyList<string> formatted = StorageFormatter.Format(_storage, config, format);
-        Print(formatted.Count == 0 ? [] : [Summary(format, release)]);
+        PrintIf(formatted.Count > 0, Summary(format, release));
         Print(formatted.Select(directory =>
                 $"Formatting {(directory == config.MetadataDirectory ? metadataKind : "data")} directory {directory} "
                 + $"with metadata.version {release}.")

@@ -68,12 +68,10 @@ internal sealed class ConsumerPerfTool : KafkaCommand, IRebalanceListener
         properties["max.partition.fetch.bytes"] = $"{Args.Number<int>("fetch-size") ?? 1 << 20}";
         properties["auto.offset.reset"] = Args.Has("from-latest") ? "latest" : "earliest";
         properties["check.crcs"] = "false";
-        if (!Args.Has("hide-header"))
-        {
-            Print($"{(isDetailed ? "time, threadId" : "start.time, end.time")}, data.consumed.in.MB, MB.sec, "
-                + "data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec");
-        }
-
+        PrintIf(
+            !Args.Has("hide-header"),
+            $"{(isDetailed ? "time, threadId" : "start.time, end.time")}, data.consumed.in.MB, MB.sec, "
+            + "data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec");
         using MetricsTable? metrics = Args.Has("print-metrics") ? new MetricsTable() : null;
         await using KafkaConsumer consumer = KafkaConsumer.Create(Logging(ConsumerOptions.FromProperties(properties)));
         if (Args["include"] is { } pattern)
@@ -87,7 +85,7 @@ internal sealed class ConsumerPerfTool : KafkaCommand, IRebalanceListener
 
         string start = Now;
         await ConsumeAsync(consumer, count, isDetailed ? intervalMs : long.MaxValue);
-        Print(isDetailed ? [] : [$"{start}, {Now}, {Current.Since(default)}"]);
+        PrintIf(!isDetailed, $"{start}, {Now}, {Current.Since(default)}");
         Print(metrics?.Lines("consumer-fetch-manager-metrics", properties["client.id"]) ?? []);
     }
 
@@ -105,7 +103,8 @@ internal sealed class ConsumerPerfTool : KafkaCommand, IRebalanceListener
                 lastRecordMs = Current.Ms;
                 foreach (RecordView record in records)
                 {
-                    (_records, _bytes) = (_records + 1, _bytes + record.Key.Length + record.Value.Length);
+                    _records++;
+                    _bytes += record.Key.Length + record.Value.Length;
                 }
             }
 

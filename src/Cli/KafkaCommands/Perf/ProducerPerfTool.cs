@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
+using KRaftSharp.Cli.Server;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
@@ -82,7 +83,7 @@ internal sealed class ProducerPerfTool : KafkaCommand
         }
         else if (Args.Has("transaction-duration-ms"))
         {
-            properties.TryAdd("transactional.id", $"performance-producer-{KafkaText.RandomUuid()}");
+            properties.TryAdd("transactional.id", $"performance-producer-{StorageRandomUuidCommand.Next()}");
         }
 
         return Logging(ProducerOptions.FromProperties(properties));

@@ -86,7 +86,7 @@ internal abstract class ConsoleReader : KafkaCommand
             _output.Dispose();
             _line.Dispose();
             Warn($"Processed a total of {_count} messages");
-            Print(Args.Has("enable-systest-events") ? ["shutdown_complete"] : []);
+            PrintIf(Args.Has("enable-systest-events"), "shutdown_complete");
         }
     }
 

@@ -31,9 +31,8 @@ internal sealed class ConsoleShareConsumerTool : ConsoleReader
 
     private async Task ConsumeAsync(ShareConsumerOptions options)
     {
-        AcknowledgeType type = Args.Has("reject") ? AcknowledgeType.Reject
-            : Args.Has("release") ? AcknowledgeType.Release
-            : AcknowledgeType.Accept;
+        AcknowledgeType unlessRejected = Args.Has("release") ? AcknowledgeType.Release : AcknowledgeType.Accept;
+        AcknowledgeType type = Args.Has("reject") ? AcknowledgeType.Reject : unlessRejected;
         await using KafkaShareConsumer consumer = KafkaShareConsumer.Create(options);
         consumer.Subscribe(Args["topic"]!);
         while (Remaining > 0)

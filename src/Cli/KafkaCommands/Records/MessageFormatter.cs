@@ -9,10 +9,7 @@ namespace KRaftSharp.Cli.KafkaCommands;
 /// <summary>The built-in equivalents of the formatter classes of Kafka's console consumers.</summary>
 internal sealed class MessageFormatter
 {
-    private static readonly string[] AllColumns =
-        ["timestamp", "partition", "offset", "delivery", "epoch", "headers", "key", "value"];
-
-    private readonly string[] _columns;
+    private readonly Column[] _columns;
     private readonly (CoordinatorKind Kind, short[] Types)? _coordinator;
     private readonly byte[] _columnEnd;
     private readonly byte[] _lineEnd;
@@ -24,9 +21,9 @@ internal sealed class MessageFormatter
 
     public MessageFormatter(string? className, Dictionary<string, string> properties)
     {
-        string name = className is null ? "DefaultMessageFormatter"
-            : className.StartsWith("org.apache.kafka.tools.", StringComparison.Ordinal) ? className.Split('.')[^1]
-            : "";
+        string name = className is null
+            ? "DefaultMessageFormatter"
+            : JavaDecoders.SimpleName(className, "org.apache.kafka.tools.");
         _coordinator = name switch
         {
             "DefaultMessageFormatter" or "LoggingMessageFormatter" or "NoOpMessageFormatter" => null,
@@ -40,7 +37,8 @@ internal sealed class MessageFormatter
                 + "org.apache.kafka.tools.consumer are built in."),
         };
         properties.TryAdd("print.value", "true");
-        _columns = name == "NoOpMessageFormatter" ? [] : [.. AllColumns.Where(x => properties.IsTrue($"print.{x}"))];
+        Column[] offered = name == "NoOpMessageFormatter" ? [] : Enum.GetValues<Column>();
+        _columns = Array.FindAll(offered, column => properties.IsTrue($"print.{column}".ToLowerInvariant()));
         (_columnEnd, _lineEnd) = (Bytes("key.separator", "\t"), Bytes("line.separator", "\n"));
         (_headerSeparator, _null) = (Bytes("headers.separator", ","), Bytes("null.literal", "null"));
         (_key, _value, _header) = (Decoder("key"), Decoder("value"), Decoder("headers"));
@@ -51,6 +49,19 @@ internal sealed class MessageFormatter
             properties.GetValueOrDefault($"{part}.deserializer") is { Length: > 0 } type
                 ? JavaDecoders.Find(type, properties.GetValueOrDefault($"{part}.deserializer.deserializer.encoding"))
                 : null;
+    }
+
+    // In the order of printing.
+    private enum Column
+    {
+        Timestamp,
+        Partition,
+        Offset,
+        Delivery,
+        Epoch,
+        Headers,
+        Key,
+        Value,
     }
 
     /// <exception cref="FormatException">The record cannot be decoded.</exception>
@@ -66,22 +77,22 @@ internal sealed class MessageFormatter
         {
             switch (_columns[i])
             {
-                case "value":
+                case Column.Value:
                     WritePart(line, record.HasValue, record.Value, _value);
                     break;
-                case "key":
+                case Column.Key:
                     WritePart(line, record.HasKey, record.Key, _key);
                     break;
-                case "headers":
+                case Column.Headers:
                     WriteHeaders(line, record.Headers);
                     break;
                 default:
                     WriteText(line, _columns[i] switch
                     {
-                        "timestamp" => $"{timestampType}:{record.TimestampMs}",
-                        "partition" => $"Partition:{record.Partition.Partition}",
-                        "offset" => $"Offset:{record.Offset}",
-                        "delivery" => $"Delivery:{(object?)record.DeliveryCount ?? "NOT_PRESENT"}",
+                        Column.Timestamp => $"{timestampType}:{record.TimestampMs}",
+                        Column.Partition => $"Partition:{record.Partition.Partition}",
+                        Column.Offset => $"Offset:{record.Offset}",
+                        Column.Delivery => $"Delivery:{(object?)record.DeliveryCount ?? "NOT_PRESENT"}",
                         // Kafka's tools do not pass the epoch to the formatter.
                         _ => "Epoch:NOT_PRESENT",
                     });
@@ -102,11 +113,15 @@ internal sealed class MessageFormatter
             return "";
         }
 
-        string value = !record.HasValue ? "null"
-            : CoordinatorRecordCodec.TryDecodeValue(
+        string value = "null";
+        if (record.HasValue)
+        {
+            value = CoordinatorRecordCodec.TryDecodeValue(
                 kind, key.RecordKey, record.Value.ToArray(), out var data, out short version, out WireError error)
                 ? $$"""{"version":{{version}},"data":{{KafkaJson.Of(data!, version)}}}"""
                 : throw new FormatException($"Could not read record at offset {record.Offset} due to: {error}");
+        }
+
         return $$"""{"key":{"type":{{key.RecordKey}},"data":{{KafkaJson.Of(key, 0)}}},"value":{{value}}}""";
     }
 

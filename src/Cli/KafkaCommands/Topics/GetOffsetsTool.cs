@@ -62,7 +62,12 @@ internal sealed class GetOffsetsTool : KafkaCommand
         FailIf(!range.All(bound => bound.All(char.IsAsciiDigit)), $"Invalid rule specification: {rule}");
         Func<string, bool> matches = KafkaText.TopicFilter(parts[0] == "" ? null : parts[0]);
         int first = range[0] == "" ? 0 : KafkaText.ParseInt(range[0]);
-        int last = range[^1] == "" ? int.MaxValue : range.Length == 1 ? first : KafkaText.ParseInt(range[1]) - 1;
+        int last = range switch
+        {
+            [.., ""] => int.MaxValue,
+            [_, var end] => KafkaText.ParseInt(end) - 1,
+            _ => first,
+        };
         return one => one.Partition >= first && one.Partition <= last && matches(one.Topic);
     }
 

@@ -30,23 +30,20 @@ internal sealed class LeaderElectionTool : KafkaCommand
         Check(Args.Has("topic") || !Args.Has("partition"), "Option partition is only allowed if topic is used");
         ElectionType type = KafkaText.Member<ElectionType>(Args["election-type"]!)
             ?? throw KafkaArguments.Error($"Cannot parse argument '{Args["election-type"]}' of option election-type");
-        List<TopicPartition>? partitions = Args["path-to-json-file"] is { } file
-            ? KafkaJson.ReadList(file, "partitions", KafkaJson.Partition)
-            : Args["topic"] is { } topic ? [new(topic, Args.Number<int>("partition")!.Value)] : null;
+        List<TopicPartition>? partitions = (Args["path-to-json-file"], Args["topic"]) switch
+        {
+            ({ } file, _) => KafkaJson.ReadList(file, "partitions", KafkaJson.Partition),
+            (_, { } topic) => [new(topic, Args.Number<int>("partition")!.Value)],
+            _ => null,
+        };
         partitions?.RejectDuplicates("Replica election data contains duplicate partitions");
         var results = await Admin.Partitions.ElectLeadersAsync(type, partitions);
         ILookup<ErrorCode, TopicPartition> byError = results.Keys.Sorted().ToLookup(one => results[one].Error);
         string election = $"leader election ({KafkaText.Constant(type)})";
-        if (byError.Contains(ErrorCode.None))
-        {
-            Print($"Successfully completed {election} for partitions {byError[ErrorCode.None].Joined(", ")}");
-        }
-
-        if (byError.Contains(ErrorCode.ElectionNotNeeded))
-        {
-            Print($"Valid replica already elected for partitions {byError[ErrorCode.ElectionNotNeeded].Joined(", ")}");
-        }
-
+        string elected = byError[ErrorCode.None].Joined(", ");
+        string kept = byError[ErrorCode.ElectionNotNeeded].Joined(", ");
+        PrintIf(elected != "", $"Successfully completed {election} for partitions {elected}");
+        PrintIf(kept != "", $"Valid replica already elected for partitions {kept}");
         string[] errors = [.. results.Where(one => !one.Value.IsOk && one.Value.Error != ErrorCode.ElectionNotNeeded)
             .Select(one => $"Error completing {election} for partition: {one.Key}: {one.Value.WithClass()}")];
         Print(errors);

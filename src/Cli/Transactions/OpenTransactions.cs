@@ -1,0 +1,37 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+
+namespace KRaftSharp.Cli.Transactions;
+
+/// <summary>The rules for finding and aborting hanging transactions (KIP-664).</summary>
+internal static class OpenTransactions
+{
+    public static AbortSpec AbortOf(TopicPartition partition, ProducerDescription producer) =>
+        new(partition, producer.ProducerId, (short)producer.Epoch, Math.Max(producer.CoordinatorEpoch, 0));
+
+    /// <summary>Returns the open transactions without a write after a time that no coordinator tracks.</summary>
+    public static async Task<IEnumerable<(TopicPartition Partition, ProducerDescription Producer)>> FindHangingAsync(
+        KafkaAdmin admin, IEnumerable<KeyValuePair<TopicPartition, IReadOnlyList<ProducerDescription>>> producers,
+        long latestMs, CancellationToken cancellation)
+    {
+        var open = (
+            from found in producers
+            from producer in found.Value
+            where producer.TransactionStartOffset >= 0 && producer.LastTimestampMs <= latestMs
+            select (Partition: found.Key, Producer: producer)).ToList();
+        if (open.Count == 0)
+        {
+            return [];
+        }
+
+        TransactionFilter filter = new() { ProducerIds = [.. open.Select(one => one.Producer.ProducerId).Distinct()] };
+        IReadOnlyList<TransactionListing> listed = await admin.Transactions.ListAsync(filter, cancellation);
+        var described = await admin.Transactions.DescribeAsync(listed.Select(one => one.TransactionalId), cancellation);
+        var tracked = (
+            from result in described.Values
+            where result.IsOk
+            from partition in result.Value.Partitions
+            select (result.Value.ProducerId, partition)).ToHashSet();
+        return open.Where(one => !tracked.Contains((one.Producer.ProducerId, one.Partition)));
+    }
+}

@@ -40,9 +40,9 @@ public sealed class LogScan(PartitionLog log, long from, long to, bool isBackwar
             }
         }
 
-        (int start, int end) = _high - _low <= bytes ? (_low, _high)
-            : isBackward ? (BoundariesAround(_high - bytes).Before, _high)
-            : (_low, BoundariesAround(_low + bytes).After);
+        bool fits = _high - _low <= bytes;
+        int start = !fits && isBackward ? BoundariesAround(_high - bytes).Before : _low;
+        int end = !fits && !isBackward ? BoundariesAround(_low + bytes).After : _high;
         (_low, _high) = isBackward ? (_low, start) : (end, _high);
         chunk.Clear();
         chunk.Advance(UncachedReads.Read(_segment!.File, chunk.GetSpan(end - start)[..(end - start)], start));
@@ -97,9 +97,12 @@ public sealed class LogScan(PartitionLog log, long from, long to, bool isBackwar
 
         LogSegment segment = _segment = _segments[at];
         int size = segment.SizeBytes;
-        _low = _from <= segment.BaseOffset ? 0
-            : SegmentReader.TryFindBatch(segment, _from, size, out int first, out _) ? first
-            : segment.Offsets.Lookup(_from).Position;
+        _low = 0;
+        if (_from > segment.BaseOffset && !SegmentReader.TryFindBatch(segment, _from, size, out _low, out _))
+        {
+            _low = segment.Offsets.Lookup(_from).Position;
+        }
+
         _high = _to < segment.NextOffset
             && SegmentReader.TryFindBatch(segment, _to - 1, size, out int last, out int length) ? last + length : size;
         (_from, _to) = isBackward ? (_from, segment.BaseOffset)

@@ -185,9 +185,12 @@ public sealed class PartitionLog : IDisposable
     /// Null if the producer has written with a newer epoch.</returns>
     /// <remarks>On the owner's strand.</remarks>
     public long? StartVerification(long producerId, short epoch, int firstSequence, bool bumpsEpoch) =>
-        _state.Producers.HasLaterEpoch(producerId, epoch) ? null
-        : _state.Producers.HasOpenTransaction(producerId, epoch) ? 0
-        : _state.Producers.Verifications.Start(producerId, epoch, firstSequence, bumpsEpoch, _state.NowMs());
+        _state.Producers switch
+        {
+            var known when known.HasLaterEpoch(producerId, epoch) => null,
+            var known when known.HasOpenTransaction(producerId, epoch) => 0,
+            var known => known.Verifications.Start(producerId, epoch, firstSequence, bumpsEpoch, _state.NowMs()),
+        };
 
     /// <summary>True if the producer has an open transaction in this log. On the owner's strand.</summary>
     public bool HasOpenTransaction(long producerId, short epoch) =>

@@ -29,10 +29,12 @@ internal static class AccessTable
             : handler;
     }
 
-    public static AccessRule RuleOf(ApiKey key, ListenerKind kind) =>
-        kind == ListenerKind.Broker && BrokerApis.IsForwarded(key) ? Forwarded
-        : kind == ListenerKind.Controller && key == ApiKey.Fetch ? Cluster(AclOperation.ClusterAction)
-        : RuleOf(key);
+    public static AccessRule RuleOf(ApiKey key, ListenerKind kind) => kind switch
+    {
+        ListenerKind.Broker when BrokerApis.IsForwarded(key) => Forwarded,
+        ListenerKind.Controller when key == ApiKey.Fetch => Cluster(AclOperation.ClusterAction),
+        _ => RuleOf(key),
+    };
 
     public static AccessRule Of<TRequest>(Func<RequestAccess, TRequest, ValueTask<IApiMessage?>> rule)
         where TRequest : IApiMessage => access => rule(access, (TRequest)access.Request);

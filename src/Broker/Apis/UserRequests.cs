@@ -36,10 +36,12 @@ internal sealed class UserRequests(NodeApiServices node, ControllerChannel contr
         RequestHeader header = new() { RequestApiKey = (short)key, RequestApiVersion = version };
         RequestContext context = new(connection, header, version, node.Time.MonotonicMs(), new ReceiveBatch());
         RemoteHandler remote = new(channel, timeout);
-        IRequestHandler handler =
-            BrokerApis.IsForwarded(key) ? new ForwardingHandler(new Forwarder(controller, loader, timeout))
-            : key == ApiKey.DescribeDelegationToken ? CommonApis.DescribeTokens(node)
-            : remote;
+        IRequestHandler handler = key switch
+        {
+            _ when BrokerApis.IsForwarded(key) => new ForwardingHandler(new Forwarder(controller, loader, timeout)),
+            ApiKey.DescribeDelegationToken => CommonApis.DescribeTokens(node),
+            _ => remote,
+        };
         if (node.Access.Authorizer.IsEnabled)
         {
             AccessRule rule = key == ApiKey.Fetch

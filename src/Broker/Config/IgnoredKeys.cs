@@ -86,9 +86,12 @@ internal static class IgnoredKeys
         string? prefix = ListenerConfig.UsedBy(config).Select(listener => listener.Prefix)
             .Where(one => key.StartsWith(one, StringComparison.Ordinal)).MaxBy(one => one.Length);
         string bare = SecurityConfigRules.WithoutMechanism(key[(prefix?.Length ?? 0)..]);
-        return prefix is null ? "this node has no such listener (write the listener name in lower case)"
-            : ReadPerListener.Contains(key[prefix.Length..]) ? null
-            : Find(bare) ?? (SecurityConfigRules.IsSecurityKey(bare) ? null : "the key is not read per listener");
+        return prefix switch
+        {
+            null => "this node has no such listener (write the listener name in lower case)",
+            _ when ReadPerListener.Contains(key[prefix.Length..]) => null,
+            _ => Find(bare) ?? (SecurityConfigRules.IsSecurityKey(bare) ? null : "the key is not read per listener"),
+        };
     }
 
     /// <summary>Returns the reason why a dynamic value of a key (KIP-226) has no effect, or null.</summary>

@@ -47,10 +47,13 @@ internal sealed class GroupCoordinator(
 
     public async Task<JoinGroupResponse> JoinAsync(JoinGroupRequest request, GroupClient client)
     {
-        ErrorCode rejection = request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
-            : request.SessionTimeoutMs < options.MinSessionTimeoutMs
-                || request.SessionTimeoutMs > options.MaxSessionTimeoutMs ? ErrorCode.InvalidSessionTimeout
-            : ErrorCode.None;
+        ErrorCode rejection = request switch
+        {
+            { GroupId: "" } => ErrorCode.InvalidGroupId,
+            { SessionTimeoutMs: var ms } when ms < options.MinSessionTimeoutMs || ms > options.MaxSessionTimeoutMs =>
+                ErrorCode.InvalidSessionTimeout,
+            _ => ErrorCode.None,
+        };
         if (rejection != ErrorCode.None)
         {
             return ClassicResponses.JoinError(rejection, request.MemberId);

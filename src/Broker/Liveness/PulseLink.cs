@@ -68,7 +68,8 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
 
             bool isUnsupported = result.Status == RpcStatus.UnsupportedVersion
                 || response?.ErrorCode is ErrorCode.InvalidRequest or ErrorCode.InconsistentClusterId;
-            _skippedTicks = isUnsupported ? UnsupportedTicks : _isEstablished ? 0 : RetryTicks;
+            int retryTicks = _isEstablished ? 0 : RetryTicks;
+            _skippedTicks = isUnsupported ? UnsupportedTicks : retryTicks;
             _isEstablished &= _inFlight > 0;
             RespondedAtMs = isUnsupported ? null : RespondedAtMs;
             ended(Target.NodeId, null);

@@ -244,9 +244,10 @@ public sealed class KafkaNode
     {
         bool isController = Config.IsControllerListener(listener.Name);
         bool isEarly = !Config.IsSet(EarlyListeners) || Config.GetList(EarlyListeners).Contains(listener.Name);
+        Task controllerReady = isEarly ? Task.CompletedTask : Authorizer.Loaded;
         return new NodeListener(
             listener.Name, listener.Host, listener.Port, isController ? ListenerKind.Controller : ListenerKind.Broker,
             isController ? _controller!.Processor : _broker!.Processor,
-            !isController ? _broker!.Lifecycle.MayServe : isEarly ? Task.CompletedTask : Authorizer.Loaded);
+            isController ? controllerReady : _broker!.Lifecycle.MayServe);
     }
 }

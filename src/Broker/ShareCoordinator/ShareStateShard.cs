@@ -24,10 +24,13 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
         SharePartitionKey key, int stateEpoch, long startOffset, DeferredResponse<ShareStateResult> deferred)
     {
         Entry? known = _known.GetValueOrDefault(key);
-        ShareStateResult? error = key.Partition < 0 ? Negative("partition id")
-            : stateEpoch < 0 ? Negative("state epoch")
-            : known is not null && known.StateEpoch > stateEpoch ? ShareStateResult.Failed(ErrorCode.FencedStateEpoch)
-            : CheckPartitionExists(key);
+        ShareStateResult? error = known switch
+        {
+            _ when key.Partition < 0 => Negative("partition id"),
+            _ when stateEpoch < 0 => Negative("state epoch"),
+            _ when known?.StateEpoch > stateEpoch => ShareStateResult.Failed(ErrorCode.FencedStateEpoch),
+            _ => CheckPartitionExists(key),
+        };
         if (error is not null)
         {
             return deferred.AfterPendingWrites(error);
@@ -49,11 +52,14 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
     public CoordinatorDecision Read(SharePartitionKey key, int leaderEpoch, DeferredResponse<ShareStateResult> deferred)
     {
         Entry? known = _known.GetValueOrDefault(key);
-        ShareStateResult? error = key.Partition < 0 ? Negative("partition id")
-            : leaderEpoch < 0 ? Negative("leader epoch")
-            : known is null ? Invalid("Read operation on uninitialized share partition not allowed.")
-            : known.LeaderEpoch > leaderEpoch ? ShareStateResult.Failed(ErrorCode.FencedLeaderEpoch)
-            : CheckPartitionExists(key);
+        ShareStateResult? error = known switch
+        {
+            _ when key.Partition < 0 => Negative("partition id"),
+            _ when leaderEpoch < 0 => Negative("leader epoch"),
+            null => Invalid("Read operation on uninitialized share partition not allowed."),
+            _ when known.LeaderEpoch > leaderEpoch => ShareStateResult.Failed(ErrorCode.FencedLeaderEpoch),
+            _ => CheckPartitionExists(key),
+        };
         if (error is not null)
         {
             return deferred.AfterPendingWrites(error);
@@ -69,13 +75,16 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
         SharePartitionKey key, StateWrite write, DeferredResponse<ShareStateResult> deferred)
     {
         Entry? known = _known.GetValueOrDefault(key);
-        ShareStateResult? error = key.Partition < 0 ? Negative("partition id")
-            : write.LeaderEpoch < 0 ? Negative("leader epoch")
-            : write.StateEpoch < 0 ? Negative("state epoch")
-            : known is null ? Invalid("Write operation on uninitialized share partition not allowed.")
-            : known.LeaderEpoch > write.LeaderEpoch ? ShareStateResult.Failed(ErrorCode.FencedLeaderEpoch)
-            : known.StateEpoch > write.StateEpoch ? ShareStateResult.Failed(ErrorCode.FencedStateEpoch)
-            : CheckPartitionExists(key);
+        ShareStateResult? error = known switch
+        {
+            _ when key.Partition < 0 => Negative("partition id"),
+            _ when write.LeaderEpoch < 0 => Negative("leader epoch"),
+            _ when write.StateEpoch < 0 => Negative("state epoch"),
+            null => Invalid("Write operation on uninitialized share partition not allowed."),
+            _ when known.LeaderEpoch > write.LeaderEpoch => ShareStateResult.Failed(ErrorCode.FencedLeaderEpoch),
+            _ when known.StateEpoch > write.StateEpoch => ShareStateResult.Failed(ErrorCode.FencedStateEpoch),
+            _ => CheckPartitionExists(key),
+        };
         if (error is not null)
         {
             return deferred.AfterPendingWrites(error);
@@ -83,9 +92,12 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
 
         // A leader's writes may be reordered. Keep the highest start offset and the count that belongs to it.
         PersistedState before = known!.State;
-        int count = write.StartOffset == before.StartOffset
-            ? Math.Max(write.DeliveryCompleteCount, before.DeliveryCompleteCount)
-            : write.StartOffset > before.StartOffset ? write.DeliveryCompleteCount : before.DeliveryCompleteCount;
+        int count = write.StartOffset.CompareTo(before.StartOffset) switch
+        {
+            < 0 => before.DeliveryCompleteCount,
+            0 => Math.Max(write.DeliveryCompleteCount, before.DeliveryCompleteCount),
+            > 0 => write.DeliveryCompleteCount,
+        };
         PersistedState after = before with
         {
             StartOffset = Math.Max(write.StartOffset, before.StartOffset),

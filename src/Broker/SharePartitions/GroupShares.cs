@@ -148,11 +148,12 @@ internal sealed class GroupShares
 
         if (Services.Replicas.Get(name.TopicId, name.Partition) is not { } partition)
         {
-            return (null, !Services.Image().Topics.TryGet(name.TopicId, out TopicImage? topic)
-                ? ErrorCode.UnknownTopicId
-                : topic.Partitions.ContainsKey(name.Partition)
-                    ? ErrorCode.NotLeaderOrFollower
-                    : ErrorCode.UnknownTopicOrPartition);
+            return (null, Services.Image().Topics.ById.GetValueOrDefault(name.TopicId) switch
+            {
+                null => ErrorCode.UnknownTopicId,
+                var topic when topic.Partitions.ContainsKey(name.Partition) => ErrorCode.NotLeaderOrFollower,
+                _ => ErrorCode.UnknownTopicOrPartition,
+            });
         }
 
         ReplicaView view = partition.View;

@@ -93,10 +93,12 @@ internal sealed class ShareExchange(GroupShares group, ShareRequest request, Act
         return error;
     }
 
-    private ErrorCode Check(ShareSession? known) => known is null ? ErrorCode.ShareSessionNotFound
-        : request.SessionEpoch != ShareSession.FinalEpoch && request.SessionEpoch != known.Epoch
-            ? ErrorCode.InvalidShareSessionEpoch
-        : ErrorCode.None;
+    private ErrorCode Check(ShareSession? known) => known switch
+    {
+        null => ErrorCode.ShareSessionNotFound,
+        _ when request.SessionEpoch == ShareSession.FinalEpoch || request.SessionEpoch == known.Epoch => ErrorCode.None,
+        _ => ErrorCode.InvalidShareSessionEpoch,
+    };
 
     /// <summary>Rotates the partitions by the session epoch, so that each one comes first in turn.</summary>
     private IEnumerable<TopicIdPartition> Rotated()

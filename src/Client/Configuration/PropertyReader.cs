@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 using KRaftSharp.Protocol.Properties;
 
 namespace KRaftSharp.Client.Configuration;
@@ -75,41 +76,25 @@ internal sealed class PropertyReader
         throw Invalid(key, value, $"String must be one of (case insensitive): {string.Join(", ", allowed)}");
     }
 
-    public bool Bool(string key, bool defaultValue) => Text(key) is not { } text
-        ? defaultValue
-        : bool.TryParse(text, out bool value)
-            ? value
-            : throw Invalid(key, text, "Expected value to be either true or false");
-
-    public int Int(string key, int defaultValue, int min = int.MinValue, int max = int.MaxValue)
+    public bool Bool(string key, bool defaultValue) => Text(key) switch
     {
-        if (Text(key) is not { } text)
-        {
-            return defaultValue;
-        }
+        null => defaultValue,
+        var text when bool.TryParse(text, out bool value) => value,
+        var text => throw Invalid(key, text, "Expected value to be either true or false"),
+    };
 
-        return int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int value)
-            ? (int)InRange(key, value, min, max)
-            : throw Invalid(key, text, "Not a number of type INT");
-    }
+    public int Int(string key, int defaultValue, int min = int.MinValue, int max = int.MaxValue) =>
+        Whole(key, defaultValue, min, max, "INT");
 
-    public long Long(string key, long defaultValue, long min = long.MinValue, long max = long.MaxValue)
+    public long Long(string key, long defaultValue, long min = long.MinValue, long max = long.MaxValue) =>
+        Whole(key, defaultValue, min, max, "LONG");
+
+    public double Double(string key, double defaultValue) => Text(key) switch
     {
-        if (Text(key) is not { } text)
-        {
-            return defaultValue;
-        }
-
-        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value)
-            ? InRange(key, value, min, max)
-            : throw Invalid(key, text, "Not a number of type LONG");
-    }
-
-    public double Double(string key, double defaultValue) => Text(key) is not { } text
-        ? defaultValue
-        : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double value)
-            ? value
-            : throw Invalid(key, text, "Not a number of type DOUBLE");
+        null => defaultValue,
+        var text when double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) => value,
+        var text => throw Invalid(key, text, "Not a number of type DOUBLE"),
+    };
 
     /// <summary>Reads milliseconds of Kafka's type INT.</summary>
     public TimeSpan IntMs(string key, TimeSpan defaultValue, int min = 0) =>
@@ -125,11 +110,22 @@ internal sealed class PropertyReader
 
     private KafkaConfigException Invalid(string key, string value, string rule) => new(NameOf(key), value, rule);
 
-    private long InRange(string key, long value, long min, long max)
+    private T Whole<T>(string key, T defaultValue, T min, T max, string type)
+        where T : struct, IBinaryInteger<T>
     {
-        string text = value.ToString(CultureInfo.InvariantCulture);
-        return value < min ? throw Invalid(key, text, $"Value must be at least {min}")
-            : value > max ? throw Invalid(key, text, $"Value must be no more than {max}")
-            : value;
+        if (Text(key) is not { } text)
+        {
+            return defaultValue;
+        }
+
+        if (!T.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out T value))
+        {
+            throw Invalid(key, text, $"Not a number of type {type}");
+        }
+
+        string bound = value < min ? $"at least {min}" : $"no more than {max}";
+        return value >= min && value <= max
+            ? value
+            : throw Invalid(key, value.ToString(null, CultureInfo.InvariantCulture), $"Value must be {bound}");
     }
 }

@@ -67,9 +67,12 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         lock (_gate)
         {
             long nowMs = NowMs;
-            BrokerResponse? failure = IsClosed
-                ? BrokerResponse.Failed(ResponseStatus.Unreachable, "the client is closed")
-                : _state == ChannelState.Idle ? _backoff.BackoffResultAt(nowMs) : null;
+            BrokerResponse? failure = _state switch
+            {
+                _ when IsClosed => BrokerResponse.Failed(ResponseStatus.Unreachable, "the client is closed"),
+                ChannelState.Idle => _backoff.BackoffResultAt(nowMs),
+                _ => null,
+            };
             if (failure is not null)
             {
                 return Task.FromResult(failure);
@@ -155,10 +158,10 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         }
         catch (Exception error) when (ConnectionErrors.IsExpected(error))
         {
-            string reason = IsClosed ? "the client is closed"
-                : ending.IsCancellationRequested ? $"{Address} does not respond, and the cluster has fenced it"
+            string reason = ending.IsCancellationRequested
+                ? $"{Address} does not respond, and the cluster has fenced it"
                 : ConnectionErrors.Describe(error, Address, timeout, _telemetry.SlowestStep);
-            await EndAsync(reason, error, hasResponded);
+            await EndAsync(IsClosed ? "the client is closed" : reason, error, hasResponded);
         }
     }
 

@@ -78,10 +78,13 @@ internal static class TlsStreams
             && (options.TrustedCertificates is null || !CertificateTrust.IsTrusted(chain, options.TrustedCertificates)))
         {
             X509ChainStatusFlags status = CertificateTrust.ErrorsOf(chain);
-            return status.HasFlag(X509ChainStatusFlags.NotTimeValid)
-                ? $"the broker's certificate (valid until {certificate.NotAfter.ToUniversalTime():u}) or its issuer "
-                    + "has expired or is not valid yet; renew it on the broker, or correct the client's clock"
-                : status.HasFlag(X509ChainStatusFlags.NotValidForUsage)
+            if (status.HasFlag(X509ChainStatusFlags.NotTimeValid))
+            {
+                return $"the broker's certificate (valid until {certificate.NotAfter.ToUniversalTime():u}) or its "
+                    + "issuer has expired or is not valid yet; renew it on the broker, or correct the client's clock";
+            }
+
+            return status.HasFlag(X509ChainStatusFlags.NotValidForUsage)
                 ? "the broker's certificate is not for servers; give the broker one with the usage serverAuth"
                 : $"the broker's certificate is not trusted ({status}); add its issuer {certificate.Issuer} to the "
                     + "client's ssl.truststore.location or ssl.ca.location";

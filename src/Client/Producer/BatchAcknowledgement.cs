@@ -46,15 +46,19 @@ internal sealed class BatchAcknowledgement(
         waiters?.ForEach(waiter => runtime.RunContinuation(waiter.Callback, waiter.State, waiters.Count > 1));
     }
 
-    RecordMetadata IValueTaskSource<RecordMetadata>.GetResult(short token) =>
-        !_hasEnded ? throw new InvalidOperationException("the record is not acknowledged yet")
-        : _result.ErrorOf(first + token) is { } error ? throw Received(error)
-        : _result.MetadataOf(partition, first + token);
+    RecordMetadata IValueTaskSource<RecordMetadata>.GetResult(short token) => _hasEnded switch
+    {
+        false => throw new InvalidOperationException("the record is not acknowledged yet"),
+        true when _result.ErrorOf(first + token) is { } error => throw Received(error),
+        true => _result.MetadataOf(partition, first + token),
+    };
 
-    ValueTaskSourceStatus IValueTaskSource<RecordMetadata>.GetStatus(short token) =>
-        !_hasEnded ? ValueTaskSourceStatus.Pending
-        : _result.IsAcknowledged(first + token) ? ValueTaskSourceStatus.Succeeded
-        : ValueTaskSourceStatus.Faulted;
+    ValueTaskSourceStatus IValueTaskSource<RecordMetadata>.GetStatus(short token) => _hasEnded switch
+    {
+        false => ValueTaskSourceStatus.Pending,
+        true when _result.IsAcknowledged(first + token) => ValueTaskSourceStatus.Succeeded,
+        true => ValueTaskSourceStatus.Faulted,
+    };
 
     void IValueTaskSource<RecordMetadata>.OnCompleted(
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)

@@ -32,10 +32,13 @@ internal sealed class RecordAppender(
 
     /// <summary>Waits until the metadata has the topic and the partition of the lane.</summary>
     public ValueTask<KafkaException?> WaitForMetadataAsync(SendLane lane, PendingSend send) =>
-        transaction?.SendError is { } error ? new(error)
-        : FindRoute(lane.Topic, lane.Partition) is not null ? default
-        : lane.MetadataFailure is { } failure && send.DeadlineMs <= failure.MaxDeadlineMs ? new(failure.Error)
-        : RequestMetadataAsync(lane, send, lane.Partition);
+        transaction?.SendError switch
+        {
+            { } error => new(error),
+            null when FindRoute(lane.Topic, lane.Partition) is not null => default,
+            null when lane.MetadataFailure is { } last && send.DeadlineMs <= last.MaxDeadlineMs => new(last.Error),
+            null => RequestMetadataAsync(lane, send, lane.Partition),
+        };
 
     public async ValueTask<KafkaException?> AppendAsync(SendLane lane, PendingSend send)
     {

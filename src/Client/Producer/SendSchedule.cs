@@ -84,9 +84,13 @@ internal sealed class SendSchedule(ClientRuntime runtime, MemoryBudget memory) :
     {
         lock (queue.Gate)
         {
-            (queue.State, long atMs) = queue.First is not { } first ? (QueueState.Idle, long.MaxValue)
-                : DueMs(first) is var dueMs && dueMs > nowMs ? (QueueState.Lingering, Math.Min(dueMs, first.DeadlineMs))
-                : (QueueState.Ready, first.DeadlineMs);
+            (queue.State, long atMs) = queue.First switch
+            {
+                null => (QueueState.Idle, long.MaxValue),
+                var first when DueMs(first) is var dueMs && dueMs > nowMs =>
+                    (QueueState.Lingering, Math.Min(dueMs, first.DeadlineMs)),
+                var first => (QueueState.Ready, first.DeadlineMs),
+            };
             nextMs = Math.Min(nextMs, atMs);
             return queue.State == QueueState.Ready;
         }

@@ -233,9 +233,12 @@ internal sealed class TransactionFlow(
 
     // Final errors rank first, then retriable ones, then OPERATION_NOT_ATTEMPTED.
     private static ErrorCode SelectError(IEnumerable<ErrorCode> errors) => errors
-        .OrderBy(error => error == ErrorCode.None ? 3
-            : error == ErrorCode.OperationNotAttempted ? 2
-            : ErrorCodes.IsRetriable(error) ? 1 : 0)
+        .OrderBy(error => error switch
+        {
+            ErrorCode.None => 3,
+            ErrorCode.OperationNotAttempted => 2,
+            _ => ErrorCodes.IsRetriable(error) ? 1 : 0,
+        })
         .FirstOrDefault();
 
     private static ErrorCode FirstError(TxnOffsetCommitResponse response) => SelectError(

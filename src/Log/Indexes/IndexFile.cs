@@ -76,11 +76,14 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         }
 
         byte[]? memory = Volatile.Read(ref _memory);
-        return memory is not null && memory.Length >= length
-            ? memory.AsSpan(0, length)
-            : Volatile.Read(ref _sealed) is { } index && index.Length >= length
-                ? index.ReadEntries().AsSpan(0, length)
-                : [];
+        if (memory is not null && memory.Length >= length)
+        {
+            return memory.AsSpan(0, length);
+        }
+
+        return Volatile.Read(ref _sealed) is { } index && index.Length >= length
+            ? index.ReadEntries().AsSpan(0, length)
+            : [];
     }
 
     public void Append(ReadOnlySpan<byte> entry)

@@ -34,7 +34,8 @@ internal static class SegmentReader
                 firstBatchBytes = SizeAt(segment, position, end);
             }
 
-            length = firstBatchBytes <= maxBytes ? Math.Max(maxBytes, 0) : minOneBatch ? firstBatchBytes : 0;
+            int beyondLimit = minOneBatch ? firstBatchBytes : 0;
+            length = firstBatchBytes <= maxBytes ? Math.Max(maxBytes, 0) : beyondLimit;
         }
 
         return true;

@@ -41,7 +41,9 @@ internal sealed partial class DirectoryLock : IDisposable
     }
 
     /// <summary>The error code for a lock that is taken: EWOULDBLOCK outside Windows.</summary>
-    private static int Conflict => OperatingSystem.IsWindows() ? SharingViolation : OperatingSystem.IsLinux() ? 11 : 35;
+    private static int Conflict => OperatingSystem.IsWindows() ? SharingViolation : WouldBlock;
+
+    private static int WouldBlock => OperatingSystem.IsLinux() ? 11 : 35;
 
     public void Dispose()
     {

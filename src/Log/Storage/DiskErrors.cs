@@ -4,8 +4,8 @@ namespace KRaftSharp.Log.Storage;
 internal static class DiskErrors
 {
     // The codes for a full disk and an exceeded quota.
-    private static readonly int[] NoSpace =
-        OperatingSystem.IsWindows() ? [39, 112, 1295] : OperatingSystem.IsLinux() ? [28, 122] : [28, 69];
+    private static readonly int[] UnixNoSpace = OperatingSystem.IsLinux() ? [28, 122] : [28, 69];
+    private static readonly int[] NoSpace = OperatingSystem.IsWindows() ? [39, 112, 1295] : UnixNoSpace;
 
     public static bool IsStorageError(Exception error) =>
         error is IOException and not StorageException or UnauthorizedAccessException;

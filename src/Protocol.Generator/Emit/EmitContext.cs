@@ -14,7 +14,12 @@ internal sealed class EmitContext(MessageModel message, StructModel model)
     public bool AlwaysFlexible => model.Versions.Low >= message.FlexibleFrom;
 
     /// <summary>An expression that is true for flexible versions.</summary>
-    public string Flexible => NeverFlexible ? "false" : AlwaysFlexible ? "true" : "flexible";
+    public string Flexible => (NeverFlexible, AlwaysFlexible) switch
+    {
+        (true, _) => "false",
+        (_, true) => "true",
+        _ => "flexible",
+    };
 
     /// <summary>The condition that guards tagged fields. Empty if all versions are flexible.</summary>
     public string FlexibleCondition => AlwaysFlexible ? "" : "flexible";

@@ -45,9 +45,12 @@ internal sealed class Lz4Codec(ILz4Blocks blocks) : IPayloadCodec
 
             // One byte less than the input, so that a block that does not shrink is stored uncompressed.
             Span<byte> body = room.Slice(sizeof(uint), block.Length - 1);
-            int written = body.IsEmpty ? 0
-                : level == DefaultLevel ? blocks.Compress(block, body)
-                : blocks.CompressHigh(block, body, Math.Clamp(level, 1, HighestLibraryLevel));
+            int written = body.Length switch
+            {
+                0 => 0,
+                _ when level == DefaultLevel => blocks.Compress(block, body),
+                _ => blocks.CompressHigh(block, body, Math.Clamp(level, 1, HighestLibraryLevel)),
+            };
             if (written > 0)
             {
                 BinaryPrimitives.WriteUInt32LittleEndian(room, (uint)written);

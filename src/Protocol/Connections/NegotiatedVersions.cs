@@ -65,9 +65,11 @@ public sealed class NegotiatedVersions
     }
 
     /// <summary>Returns the reason why <see cref="TryChoose"/> found no version.</summary>
-    public string Explain(ApiKey key) => _peer.TryGetValue(key, out (short Lowest, short Highest) theirs)
-        ? $"the broker supports only versions {theirs.Lowest} to {theirs.Highest} of {key}"
-        : _peer.ContainsKey(ApiKey.Vote)
-            ? $"this is a controller listener, which does not support {key}; use the port of a broker listener"
-            : $"the broker does not support {key}";
+    public string Explain(ApiKey key) => _peer.TryGetValue(key, out (short Lowest, short Highest) theirs) switch
+    {
+        true => $"the broker supports only versions {theirs.Lowest} to {theirs.Highest} of {key}",
+        false when _peer.ContainsKey(ApiKey.Vote) =>
+            $"this is a controller listener, which does not support {key}; use the port of a broker listener",
+        false => $"the broker does not support {key}",
+    };
 }

@@ -17,9 +17,11 @@ internal sealed class AllowedPaths
     }
 
     /// <summary>Returns the path to open, or null if access is not allowed.</summary>
-    public string? Open(string path) => _roots is null
-        ? path
-        : _sources.RealPath(path) is { } real && _roots.Exists(root => IsWithin(real, root)) ? real : null;
+    public string? Open(string path) => _roots switch
+    {
+        null => path,
+        _ => _sources.RealPath(path) is { } real && _roots.Exists(root => IsWithin(real, root)) ? real : null,
+    };
 
     private string Root(string path) => !Path.IsPathRooted(path)
         ? throw new ConfigProviderException($"Path {path} is not absolute")

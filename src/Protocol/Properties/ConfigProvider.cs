@@ -47,10 +47,12 @@ internal abstract class ConfigProvider(IConfigSources sources)
             }
         }
 
-        public override string? Find(string path, string key) => path.Length > 0
-            ? throw new ConfigProviderException(
-                $"Path is not supported for EnvVarConfigProvider, invalid value '{path}'")
-            : _allowed.IsMatch(key) ? Sources.Variable(key) : null;
+        public override string? Find(string path, string key) => path switch
+        {
+            "" => _allowed.IsMatch(key) ? Sources.Variable(key) : null,
+            _ => throw new ConfigProviderException(
+                $"Path is not supported for EnvVarConfigProvider, invalid value '{path}'"),
+        };
     }
 
     private sealed class FileProvider(IConfigSources sources, AllowedPaths allowed) : ConfigProvider(sources)

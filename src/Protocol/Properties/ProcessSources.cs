@@ -32,7 +32,11 @@ public sealed class ProcessSources : IConfigSources
             }
 
             string? target = info.ResolveLinkTarget(returnFinalTarget: false)?.FullName;
-            string? followed = target is null ? next : links > 0 ? RealPath(target, links - 1) : null;
+            string? followed = target switch
+            {
+                null => next,
+                _ => links > 0 ? RealPath(target, links - 1) : null,
+            };
             if (followed is null)
             {
                 return null;

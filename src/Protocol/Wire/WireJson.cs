@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 
 namespace KRaftSharp.Protocol;
@@ -26,7 +27,7 @@ internal static class WireJson
         }
         else
         {
-            json.WriteString(name, double.IsNaN(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity");
+            json.WriteString(name, value.ToString(CultureInfo.InvariantCulture)); // NaN, Infinity or -Infinity
         }
     }
 

@@ -56,9 +56,12 @@ public sealed class AclIndex
         const int AfterLiteral = PatternMap<AclRule[]>.AfterLiteral;
         return RulesOf(principal).Values.Concat(RulesOf(AclRule.AnyPrincipal).Values).SelectMany(static rules => rules)
             .Where(rule => rule.IsAllow && rule.ResourceType == type)
-            .Select(static rule => rule.PatternType == AclPatternType.Prefixed ? (rule.ResourceName, AfterLiteral)
-                : rule.ResourceName == AclRule.Wildcard ? ("", AfterLiteral)
-                : (rule.ResourceName, 0))
+            .Select(static rule => rule switch
+            {
+                { PatternType: AclPatternType.Prefixed } => (rule.ResourceName, AfterLiteral),
+                { ResourceName: AclRule.Wildcard } => ("", AfterLiteral),
+                _ => (rule.ResourceName, 0),
+            })
             .Any(((string Name, int Start) pattern) =>
                 Find(principal, address, operation, type, pattern.Name, pattern.Start) is { IsAllow: true });
     }

@@ -32,9 +32,14 @@ internal readonly record struct AddressRange(UInt128 Bits, int PrefixLength, boo
         }
 
         AddressRange single = Of(address);
-        return slash < 0 ? single
-            : int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int length)
-                && length <= single.PrefixLength && !address.IsIPv4MappedToIPv6 ? single with { PrefixLength = length }
+        if (slash < 0)
+        {
+            return single;
+        }
+
+        return int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int length)
+            && length <= single.PrefixLength && !address.IsIPv4MappedToIPv6
+            ? single with { PrefixLength = length }
             : null;
     }
 

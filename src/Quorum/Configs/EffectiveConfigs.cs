@@ -142,9 +142,11 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
     public string? GroupValue(ConfigsImage configs, string group, string name)
     {
         ConfigKey key = GroupConfigs.All[name];
-        string? value = configs.For(new(ConfigResourceType.Group, group)).TryGetValue(name, out string? own) ? own
-            : key.Synonyms.Count > 0 ? BrokerText(configs, key.Synonyms[0].Name)
-            : key.Default;
+        if (!configs.For(new(ConfigResourceType.Group, group)).TryGetValue(name, out string? value))
+        {
+            value = key.Synonyms.Count > 0 ? BrokerText(configs, key.Synonyms[0].Name) : key.Default;
+        }
+
         return ConfigValue.Normalize(key, value) is { } known
             ? GroupConfigs.Clamp(name, known, bound => BrokerText(configs, bound))
             : null;
@@ -212,11 +214,15 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
         return (key.Default, ConfigSource.Default);
     }
 
-    private static string Scale(string value, long factor) => factor == 1
-        ? value
-        : long.TryParse(value, CultureInfo.InvariantCulture, out long number)
-            ? (number < 0 ? number : number * factor).ToString(CultureInfo.InvariantCulture)
-            : value;
+    private static string Scale(string value, long factor)
+    {
+        if (factor == 1 || !long.TryParse(value, CultureInfo.InvariantCulture, out long number))
+        {
+            return value;
+        }
+
+        return (number < 0 ? number : number * factor).ToString(CultureInfo.InvariantCulture);
+    }
 
     private void AddBrokerChain(ConfigsImage configs, string name, List<SourcedValue> chain)
     {

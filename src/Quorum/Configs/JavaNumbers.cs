@@ -34,7 +34,8 @@ public static partial class JavaNumbers
         string unsigned = text.TrimStart('+', '-');
         if (unsigned is "NaN" or "Infinity")
         {
-            value = unsigned == "NaN" ? double.NaN : text[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
+            double infinity = text[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
+            value = unsigned == "NaN" ? double.NaN : infinity;
             return text.Length - unsigned.Length <= 1;
         }
 
@@ -82,7 +83,7 @@ public static partial class JavaNumbers
     {
         if (!double.IsFinite(value))
         {
-            return double.IsNaN(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
+            return value.ToString(CultureInfo.InvariantCulture); // NaN, Infinity or -Infinity
         }
 
         string[] parts = Math.Abs(value).ToString("R", CultureInfo.InvariantCulture).Split('E');

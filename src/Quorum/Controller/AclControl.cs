@@ -87,12 +87,16 @@ internal sealed class AclControl(ControllerState state)
     private static bool IsKnown<T>(T value)
         where T : struct, Enum => Enum.IsDefined(value) && !EqualityComparer<T>.Default.Equals(value, default);
 
-    private static ApiError Check(AclSelector filter) =>
-        !IsKnown((AclResourceType)filter.ResourceType) || !IsKnown((AclPatternType)filter.PatternType)
-            ? Invalid("Unknown patternFilter.")
-        : !IsKnown((AclOperation)filter.Operation) || !IsKnown((AclPermission)filter.PermissionType)
-            ? Invalid("Unknown entryFilter.")
-        : ApiError.None;
+    private static ApiError Check(AclSelector filter)
+    {
+        if (!IsKnown((AclResourceType)filter.ResourceType) || !IsKnown((AclPatternType)filter.PatternType))
+        {
+            return Invalid("Unknown patternFilter.");
+        }
+
+        bool isKnown = IsKnown((AclOperation)filter.Operation) && IsKnown((AclPermission)filter.PermissionType);
+        return isKnown ? ApiError.None : Invalid("Unknown entryFilter.");
+    }
 
     private ApiError Check(AclRule rule) => rule switch
     {

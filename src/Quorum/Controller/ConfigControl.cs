@@ -30,9 +30,12 @@ internal sealed class ConfigControl(ControllerState state)
         foreach (IncrementalAlterConfigsRequest.AlterConfigsResource wanted in request.Resources)
         {
             ConfigResource resource = Resource(wanted);
-            ApiError error = !isValid ? new(ErrorCode.UnknownServerError)
-                : repeated.Contains(resource) ? Repeated()
-                : AlterIncrementally(wanted, resource, records);
+            ApiError error = (isValid, repeated.Contains(resource)) switch
+            {
+                (false, _) => new(ErrorCode.UnknownServerError),
+                (_, true) => Repeated(),
+                _ => AlterIncrementally(wanted, resource, records),
+            };
             response.Responses.Add(new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
             {
                 ResourceType = wanted.ResourceType,

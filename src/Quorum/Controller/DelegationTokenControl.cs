@@ -16,9 +16,11 @@ internal sealed class DelegationTokenControl(ControllerState state)
 
     private IEnumerable<DelegationToken> Tokens => state.Image.DelegationTokens.Tokens.Values;
 
-    private ErrorCode Availability => _options.SecretKey.Length == 0 ? ErrorCode.DelegationTokenAuthDisabled
-        : state.MetadataVersion.IsDelegationTokenSupported ? ErrorCode.None
-        : ErrorCode.UnsupportedVersion;
+    private ErrorCode Availability => _options.SecretKey.Length switch
+    {
+        0 => ErrorCode.DelegationTokenAuthDisabled,
+        _ => state.MetadataVersion.IsDelegationTokenSupported ? ErrorCode.None : ErrorCode.UnsupportedVersion,
+    };
 
     public ControllerDecision Create(CreateDelegationTokenRequest request, string requester, short version)
     {
@@ -103,11 +105,12 @@ internal sealed class DelegationTokenControl(ControllerState state)
     private static VersionedRecord Removal(DelegationToken token) =>
         new(new RemoveDelegationTokenRecord { TokenId = token.TokenId }, 0);
 
-    private ErrorCode Check(DelegationToken? token, string principal) =>
-        Availability != ErrorCode.None ? Availability
-        : token is null ? ErrorCode.DelegationTokenNotFound
-        : token.MayRenew(principal) ? ErrorCode.None
-        : ErrorCode.DelegationTokenOwnerMismatch;
+    private ErrorCode Check(DelegationToken? token, string principal) => token switch
+    {
+        _ when Availability != ErrorCode.None => Availability,
+        null => ErrorCode.DelegationTokenNotFound,
+        _ => token.MayRenew(principal) ? ErrorCode.None : ErrorCode.DelegationTokenOwnerMismatch,
+    };
 
     private DelegationToken? Find(ReadOnlySpan<byte> hmac)
     {

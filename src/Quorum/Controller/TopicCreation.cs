@@ -52,10 +52,12 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
     }
 
     /// <summary>Returns the number of partitions requested, before validation.</summary>
-    private long CountRequestedPartitions(CreateTopicsRequest.CreatableTopic topic) =>
-        topic.Assignments.Count > 0 ? topic.Assignments.Count
-        : topic.NumPartitions == -1 ? state.Configs.BrokerInt(state.Image.Configs, "num.partitions")
-        : Math.Max(0, topic.NumPartitions);
+    private long CountRequestedPartitions(CreateTopicsRequest.CreatableTopic topic) => topic switch
+    {
+        { Assignments.Count: > 0 } => topic.Assignments.Count,
+        { NumPartitions: -1 } => state.Configs.BrokerInt(state.Image.Configs, "num.partitions"),
+        _ => Math.Max(0, topic.NumPartitions),
+    };
 
     private ApiError CheckName(string name)
     {

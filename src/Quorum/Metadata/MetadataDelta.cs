@@ -125,9 +125,8 @@ public sealed class MetadataDelta(MetadataImage before)
     // An empty name stands for all topics.
     private void Replay(ClearElrRecord clear)
     {
-        IEnumerable<TopicImage> topics = clear.TopicName.Length == 0
-            ? Topics.After.ById.Values
-            : Topics.After.TryGet(clear.TopicName, out TopicImage? one) ? [one] : [];
+        TopicImage[] named = Topics.After.TryGet(clear.TopicName, out TopicImage? one) ? [one] : [];
+        IEnumerable<TopicImage> topics = clear.TopicName.Length == 0 ? Topics.After.ById.Values : named;
         foreach (TopicImage topic in topics)
         {
             foreach ((int id, PartitionRegistration partition) in topic.Partitions)

@@ -20,7 +20,11 @@ internal sealed class LimitedSources : IConfigSources
         // Pipes and devices have no length. Reading one could block for ever.
         long length = new FileInfo(RealPath(path) ?? path).Length;
         _bytes += length;
-        return _bytes > MaxBytes ? throw new IOException($"dynamic configs may read at most {MaxBytes} bytes")
-            : length == 0 ? "" : ProcessSources.Instance.ReadText(path);
+        if (_bytes > MaxBytes)
+        {
+            throw new IOException($"dynamic configs may read at most {MaxBytes} bytes");
+        }
+
+        return length == 0 ? "" : ProcessSources.Instance.ReadText(path);
     }
 }

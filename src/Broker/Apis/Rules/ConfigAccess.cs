@@ -39,13 +39,17 @@ internal static class ConfigAccess
             AclOperation operation = isController && isLogger ? AclOperation.ClusterAction : AclOperation.AlterConfigs;
 
             // Kafka reports a malformed item first, and has no text for a denial that the node itself decides.
-            return Check(access, operation, resource) is not { } denial ? null
-                : byResource[resource].Count() > 1
-                    ? new Denial(ErrorCode.InvalidRequest, "Each resource must appear at most once.")
-                : ConfigChecks.CheckForm(alteration) is { IsFailure: true } error
-                    ? new Denial(error.Code, error.Message)
-                : !isController && (isLogger || resource.Type == ConfigResourceType.Broker) ? new Denial(denial.Error)
-                : denial.WithMessage();
+            return Check(access, operation, resource) switch
+            {
+                null => null,
+                _ when byResource[resource].Count() > 1 =>
+                    new Denial(ErrorCode.InvalidRequest, "Each resource must appear at most once."),
+                _ when ConfigChecks.CheckForm(alteration) is { IsFailure: true } error =>
+                    new Denial(error.Code, error.Message),
+                { } denial when !isController && (isLogger || resource.Type == ConfigResourceType.Broker) =>
+                    new Denial(denial.Error),
+                { } denial => denial.WithMessage(),
+            };
         };
     }
 

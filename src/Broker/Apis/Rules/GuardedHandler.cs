@@ -16,10 +16,13 @@ internal sealed class GuardedHandler(ApiKey key, AccessRule rule, IRequestHandle
         Permissions permissions =
             services.Authorizer.For(new Caller(context.Principal, context.Connection.ClientAddress), _name);
         RequestAccess access = new(permissions, context, request, handler, services);
-        return !services.Authorizer.IsReadyFor(context.Principal)
-            ? access.Reject(new Denial(ErrorCode.UnknownServerError, "The node has not loaded the ACLs yet."))
-            : handler is IFeatureHandler { IsEnabled: false }
-                ? access.Reject(new Denial(ErrorCode.UnsupportedVersion).WithMessage())
-                : rule(access);
+        if (!services.Authorizer.IsReadyFor(context.Principal))
+        {
+            return access.Reject(new Denial(ErrorCode.UnknownServerError, "The node has not loaded the ACLs yet."));
+        }
+
+        return handler is IFeatureHandler { IsEnabled: false }
+            ? access.Reject(new Denial(ErrorCode.UnsupportedVersion).WithMessage())
+            : rule(access);
     }
 }

@@ -20,8 +20,10 @@ internal static class OffsetAccess
             static (OffsetCommitResponse response) => response.Topics);
 
     public static ValueTask<IApiMessage?> Fetch(RequestAccess access, OffsetFetchRequest request) =>
-        access.Version >= FirstFetchWithSeveralGroups ? FetchGroups(access, request)
-        : access.Group(AclOperation.Describe, request.GroupId) is { } denial ? access.Reject(denial)
+        access.Version >= FirstFetchWithSeveralGroups ? FetchGroups(access, request) : FetchGroup(access, request);
+
+    private static ValueTask<IApiMessage?> FetchGroup(RequestAccess access, OffsetFetchRequest request) =>
+        access.Group(AclOperation.Describe, request.GroupId) is { } denial ? access.Reject(denial)
         : access.PassAsync((OffsetFetchResponse response) =>
         {
             if (request.Topics is null)

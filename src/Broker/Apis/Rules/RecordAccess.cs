@@ -16,9 +16,11 @@ internal static class RecordAccess
         // The batches decide whether the request is transactional (CVE-2018-17196). The check stops at a corrupt batch,
         // so such a request must end here.
         (ErrorCode error, string? message) = ProduceChecks.CheckRequest(request, out bool isTransactional);
-        Denial? denial = error != ErrorCode.None ? new Denial(error, message)
-            : isTransactional ? access.TransactionalId(AclOperation.Write, request.TransactionalId!)
-            : null;
+        Denial? denial = error switch
+        {
+            not ErrorCode.None => new Denial(error, message),
+            _ => isTransactional ? access.TransactionalId(AclOperation.Write, request.TransactionalId!) : null,
+        };
         return denial is not null ? access.Reject(denial) : access.PassAllowed(
             request.TopicData,
             topic => access.Topic(

@@ -66,9 +66,10 @@ internal readonly struct RequestAccess(
     /// <summary>Checks a topic by name or by id, depending on the version. An unknown id never reaches the handler,
     /// which might know it a moment later.</summary>
     public Denial? Topic(AclOperation operation, string name, Uuid id, short firstVersionWithId, int partitions = 1) =>
-        Version < firstVersionWithId ? Topic(operation, name, partitions)
-        : Topics.TryGet(id, out TopicImage? topic) ? Topic(operation, topic.Name, partitions)
-        : Denial.UnknownTopicId;
+        Version < firstVersionWithId ? Topic(operation, name, partitions) : TopicById(operation, id, partitions);
+
+    private Denial? TopicById(AclOperation operation, Uuid id, int partitions) =>
+        Topics.TryGet(id, out TopicImage? topic) ? Topic(operation, topic.Name, partitions) : Denial.UnknownTopicId;
 
     /// <summary>Requires CREATE on the cluster or the topic.</summary>
     public Denial? CreateTopic(string name) =>
@@ -131,9 +132,11 @@ internal readonly struct RequestAccess(
         List<TItem> items, Func<TItem, Denial?> check, Func<TResponse, List<TResult>> resultsOf,
         Action<TResponse>? edit = null)
         where TResponse : IApiMessage =>
-        TakeDenied(items, check) is { } denied ? PassWithErrors(items, denied, resultsOf, edit)
-        : edit is null ? Pass()
-        : PassAsync(edit);
+        TakeDenied(items, check) switch
+        {
+            { } denied => PassWithErrors(items, denied, resultsOf, edit),
+            null => edit is null ? Pass() : PassAsync(edit),
+        };
 
     private ValueTask<IApiMessage?> PassWithErrors<TItem, TResponse, TResult>(
         List<TItem> items, List<(TItem Item, Denial Denial)> denied, Func<TResponse, List<TResult>> resultsOf,

@@ -24,10 +24,13 @@ internal static class TopicAccess
         HashSet<string> withoutConfigs = Denied(access.Silent, AclOperation.DescribeConfigs, names);
         return access.PassAllowed(
             request.Topics,
-            topic => !denied.Contains(topic.Name) ? null
-                : byName[topic.Name].Count() > 1 ? Duplicate
-                : topic.Name == "__cluster_metadata" ? Reserved
-                : NotCreatable,
+            topic => topic.Name switch
+            {
+                var name when !denied.Contains(name) => null,
+                var name when byName[name].Count() > 1 => Duplicate,
+                "__cluster_metadata" => Reserved,
+                _ => NotCreatable,
+            },
             static (CreateTopicsResponse response) => response.Topics,
             response =>
             {
@@ -84,13 +87,14 @@ internal static class TopicAccess
 
         string? NameOf(string? name, Uuid id) => name ?? (topics.TryGet(id, out TopicImage? topic) ? topic.Name : null);
 
-        Denial? Check(string? name, Uuid id) =>
-            (name is null) == id.IsZero || items[(name, id)].Count() > 1 ? new Denial(ErrorCode.InvalidRequest)
-            : NameOf(name, id) is not { } known ? Denial.UnknownTopicId
-            : name is not null && hidden.Contains(name) ? Denial.Topic
-            : !denied.Contains(known) ? null
-            : topics.TryGet(known, out _) ? Denial.Topic
-            : new Denial(ErrorCode.UnknownTopicOrPartition);
+        Denial? Check(string? name, Uuid id) => NameOf(name, id) switch
+        {
+            _ when (name is null) == id.IsZero || items[(name, id)].Count() > 1 => new Denial(ErrorCode.InvalidRequest),
+            null => Denial.UnknownTopicId,
+            _ when name is not null && hidden.Contains(name) => Denial.Topic,
+            var known when !denied.Contains(known) => null,
+            var known => topics.TryGet(known, out _) ? Denial.Topic : new Denial(ErrorCode.UnknownTopicOrPartition),
+        };
 
         // The error for an id has the topic's name only if the caller may describe the topic.
         Denial? CheckAndName(DeleteTopicsRequest.DeleteTopicState topic)

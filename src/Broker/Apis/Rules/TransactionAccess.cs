@@ -12,11 +12,13 @@ internal static class TransactionAccess
     private const short FirstCommitWithIds = 6;
 
     public static ValueTask<IApiMessage?> InitProducer(RequestAccess access, InitProducerIdRequest request) =>
-        access.PassUnless(request.TransactionalId is { } id
-            ? access.TransactionalId(AclOperation.Write, id)
-                ?? (request.Enable2Pc ? access.TransactionalId(AclOperation.TwoPhaseCommit, id) : null)
-            : access.Silent.Cluster(AclOperation.IdempotentWrite) is null
-                || access.Permissions.AllowsAny(AclOperation.Write, AclResourceType.Topic) ? null : Denial.Cluster);
+        access.PassUnless(request.TransactionalId switch
+        {
+            { } id => access.TransactionalId(AclOperation.Write, id)
+                ?? (request.Enable2Pc ? access.TransactionalId(AclOperation.TwoPhaseCommit, id) : null),
+            null when access.Silent.Cluster(AclOperation.IdempotentWrite) is null => null,
+            null => access.Permissions.AllowsAny(AclOperation.Write, AclResourceType.Topic) ? null : Denial.Cluster,
+        });
 
     public static ValueTask<IApiMessage?> AddPartitions(RequestAccess access, AddPartitionsToTxnRequest request)
     {

@@ -162,9 +162,8 @@ internal sealed class ClassicMemberRequests(
             return rejection.Error;
         }
 
-        return !member!.IsClassic ? ErrorCode.UnknownMemberId
-            : generation != member.Epoch ? ErrorCode.IllegalGeneration
-            : ErrorCode.None;
+        ErrorCode byGeneration = generation == member!.Epoch ? ErrorCode.None : ErrorCode.IllegalGeneration;
+        return member.IsClassic ? byGeneration : ErrorCode.UnknownMemberId;
     }
 
     private ErrorCode CheckJoin(
@@ -250,9 +249,12 @@ internal sealed class ClassicMemberRequests(
         {
             InstanceId = request.GroupInstanceId ?? member.InstanceId,
             RackId = string.IsNullOrEmpty(subscription.RackId) ? member.RackId : subscription.RackId,
-            RebalanceTimeoutMs = client.Version == 0 ? request.SessionTimeoutMs
-                : request.RebalanceTimeoutMs == -1 ? member.RebalanceTimeoutMs
-                : request.RebalanceTimeoutMs,
+            RebalanceTimeoutMs = (client.Version, request.RebalanceTimeoutMs) switch
+            {
+                (0, _) => request.SessionTimeoutMs,
+                (_, -1) => member.RebalanceTimeoutMs,
+                _ => request.RebalanceTimeoutMs,
+            },
             Topics = subscription.Topics.ToImmutableSortedSet(StringComparer.Ordinal),
             Regex = "",
             ClientId = client.Id,

@@ -69,7 +69,7 @@ internal sealed record ConsumerMember(string Id)
     /// <summary>Returns the epoch in which the partition was assigned, or null if the member does not hold
     /// it.</summary>
     public int? AssignmentEpochOf(TopicIdPartition partition) =>
-        !Holds(partition) ? null : AssignmentEpochs.TryGetValue(partition, out int epoch) ? epoch : Epoch;
+        Holds(partition) ? AssignmentEpochs.GetValueOrDefault(partition, Epoch) : null;
 
     /// <summary>Returns a copy with the given partitions. New ones get assignment epoch
     /// <paramref name="epoch"/>.</summary>

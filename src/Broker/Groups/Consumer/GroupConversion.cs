@@ -13,13 +13,13 @@ internal static class GroupConversion
     /// <summary>Returns Kafka's error message if the classic group cannot be upgraded, otherwise null.</summary>
     public static string? CheckUpgrade(ClassicGroup group, GroupCoordinatorOptions options)
     {
-        string? reason = !options.Migration.HasFlag(MigrationPolicy.Upgrade)
-            ? "online upgrade is disabled"
-            : group.ProtocolType != ClassicGroup.ConsumerType
-                ? "the group does not use the consumer embedded protocol"
-                : group.Count > options.ConsumerMaxSize
-                    ? "the group size exceeds the consumer group maximum size"
-                    : null;
+        string? reason = group switch
+        {
+            _ when !options.Migration.HasFlag(MigrationPolicy.Upgrade) => "online upgrade is disabled",
+            { ProtocolType: not ClassicGroup.ConsumerType } => "the group does not use the consumer embedded protocol",
+            _ when group.Count > options.ConsumerMaxSize => "the group size exceeds the consumer group maximum size",
+            _ => null,
+        };
         return reason is null ? null : UpgradeError(group, reason);
     }
 

@@ -61,7 +61,8 @@ internal static class Re2Classes
             (true, All) => "",
             _ => Complement(members),
         };
-        return inClass ? members : members.Length == 0 ? $"[^{All}]" : $"[{members}]";
+        string bracketed = members.Length == 0 ? $"[^{All}]" : $"[{members}]";
+        return inClass ? members : bracketed;
     }
 
     /// <summary>Returns the ranges of all other ASCII characters and all non-ASCII characters.</summary>

@@ -75,7 +75,7 @@ public sealed class Re2Syntax(string regex)
         }
 
         string rest = regex[(_at + 2)..];
-        int named = rest.StartsWith("P<", Ordinal) ? 2 : rest.StartsWith('<') ? 1 : 0;
+        int named = rest is ['P', '<', ..] or ['<', ..] ? rest.IndexOf('<', Ordinal) + 1 : 0;
         if (named > 0)
         {
             int end = rest.IndexOf('>', Ordinal);
@@ -109,7 +109,8 @@ public sealed class Re2Syntax(string regex)
         string kept = flags.Replace("U", "", Ordinal).TrimEnd('-');
         bool isGroup = rest[end] == ':';
         _depth += isGroup ? 1 : 0;
-        _out.Append(isGroup ? $"(?{kept}:" : kept.Length == 0 ? "" : $"(?{kept})");
+        string setting = kept.Length == 0 ? "" : $"(?{kept})";
+        _out.Append(isGroup ? $"(?{kept}:" : setting);
         _at += 2 + end + 1;
         _mayRepeat = false;
         return null;

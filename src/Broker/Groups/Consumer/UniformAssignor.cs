@@ -8,9 +8,12 @@ namespace KRaftSharp.Broker.Groups.Consumer;
 internal static class UniformAssignor
 {
     public static Dictionary<string, ImmutableSortedSet<TopicIdPartition>> Assign(AssignmentInput input) =>
-        input.Members.Count == 0 ? new(StringComparer.Ordinal)
-        : input.IsHomogeneous ? AssignHomogeneous(input)
-        : new HeterogeneousAssignment(input).Build();
+        input switch
+        {
+            { Members.Count: 0 } => new(StringComparer.Ordinal),
+            { IsHomogeneous: true } => AssignHomogeneous(input),
+            _ => new HeterogeneousAssignment(input).Build(),
+        };
 
     /// <summary>Assigns identical subscriptions with quotas that differ by at most one. The larger quotas go first to
     /// members that already fill them, then to the last of the other members.</summary>

@@ -16,9 +16,10 @@ internal sealed class PartitionCounts(StreamsTopology topology, TopicsImage topi
     public TopologyError? Error { get; private set; }
 
     /// <summary>Returns the existing or computed partition count, or null if there is neither.</summary>
-    public int? Of(string topic) => topics.TryGet(topic, out TopicImage? existing) ? existing.Partitions.Count
-        : _decided.TryGetValue(topic, out int decided) ? decided
-        : null;
+    public int? Of(string topic) =>
+        topics.TryGet(topic, out TopicImage? existing) ? existing.Partitions.Count : Computed(topic);
+
+    private int? Computed(string topic) => _decided.TryGetValue(topic, out int count) ? count : null;
 
     public int Decided(string topic) => _decided[topic];
 

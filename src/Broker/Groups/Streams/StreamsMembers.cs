@@ -15,14 +15,14 @@ internal static class StreamsMembers
         if (request.InstanceId is { } instance)
         {
             member = group.StaticMember(instance);
-            return member is null
-                ? new GroupError(ErrorCode.UnknownMemberId, $"Instance id {instance} is unknown.")
-                : member.Id != request.MemberId
-                    ? new GroupError(
-                        ErrorCode.FencedInstanceId,
-                        $"Static member {request.MemberId} with instance id {instance} was fenced by member "
-                        + $"{member.Id}.")
-                    : null;
+            return member switch
+            {
+                null => new GroupError(ErrorCode.UnknownMemberId, $"Instance id {instance} is unknown."),
+                _ when member.Id == request.MemberId => null,
+                _ => new GroupError(
+                    ErrorCode.FencedInstanceId,
+                    $"Static member {request.MemberId} with instance id {instance} was fenced by member {member.Id}."),
+            };
         }
 
         return group.Members.TryGetValue(request.MemberId, out member)
@@ -92,9 +92,11 @@ internal static class StreamsMembers
             ProcessId = request.ProcessId ?? member.ProcessId,
             ClientId = client.Id,
             ClientHost = client.Host,
-            Endpoint = request.UserEndpoint is { } endpoint
-                ? new StreamsEndpoint(endpoint.Host, endpoint.Port)
-                : request.MemberEpoch == 0 ? null : member.Endpoint,
+            Endpoint = request.UserEndpoint switch
+            {
+                { } endpoint => new StreamsEndpoint(endpoint.Host, endpoint.Port),
+                null => request.MemberEpoch == 0 ? null : member.Endpoint,
+            },
             Tags = request.ClientTags is { } tags
                 ? StreamsMember.NoTags.SetItems(tags.Select(tag => KeyValuePair.Create(tag.Key, tag.Value)))
                 : member.Tags,

@@ -26,9 +26,10 @@ internal sealed class StreamsRequests(GroupServices services, ShardTimers timers
 
         if (!isJoining || found is not (null or ClassicGroup { IsEmpty: true }))
         {
-            string message = found is not null ? $"Group {request.GroupId} is not a streams group."
-                : request.MemberEpoch < 0 ? $"Group {request.GroupId} not found."
-                : $"Streams group {request.GroupId} not found.";
+            string kind = request.MemberEpoch < 0 ? "Group" : "Streams group";
+            string message = found is null
+                ? $"{kind} {request.GroupId} not found."
+                : $"Group {request.GroupId} is not a streams group.";
             return deferred.AfterPendingWrites(StreamsHeartbeatResult.Failed(ErrorCode.GroupIdNotFound, message));
         }
 

@@ -57,10 +57,11 @@ internal sealed class AlterReplicaLogDirsHandler(LogManager logs, ReplicaManager
             return ErrorCode.InvalidTopic;
         }
 
-        LogDirectory? directory = logs.Directories.FirstOrDefault(
-            directory => directory.Path == path.TrimEnd('/'));
-        return directory is null ? ErrorCode.LogDirNotFound
-            : !directory.IsOnline ? ErrorCode.KafkaStorageError
-            : replicas.Move(name, directory);
+        return logs.Directories.FirstOrDefault(directory => directory.Path == path.TrimEnd('/')) switch
+        {
+            null => ErrorCode.LogDirNotFound,
+            { IsOnline: false } => ErrorCode.KafkaStorageError,
+            var directory => replicas.Move(name, directory),
+        };
     }
 }

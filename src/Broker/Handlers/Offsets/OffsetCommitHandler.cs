@@ -102,8 +102,9 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         MetadataImage now, OffsetCommitRequest.OffsetCommitRequestTopic topic, short version)
     {
         TopicImage? known;
-        return version >= WithTopicIds
-            ? now.Topics.TryGet(topic.TopicId, out known) ? known : null
-            : now.Topics.TryGet(topic.Name, out known) ? known : null;
+        bool isKnown = version >= WithTopicIds
+            ? now.Topics.TryGet(topic.TopicId, out known)
+            : now.Topics.TryGet(topic.Name, out known);
+        return isKnown ? known : null;
     }
 }

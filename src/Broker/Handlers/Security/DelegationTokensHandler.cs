@@ -12,15 +12,16 @@ internal sealed class DelegationTokensHandler(IRequestHandler next) : IRequestHa
 {
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
-        ErrorCode error =
-            request is CreateDelegationTokenRequest { OwnerPrincipalName.Length: > 0, OwnerPrincipalType: null }
-                ? ErrorCode.UnknownServerError
-            : context.Connection.IsTokenAuthenticated || context.User == ConnectionContext.Anonymous
-                ? ErrorCode.DelegationTokenRequestNotAllowed
-            : ErrorCode.None;
-        return error == ErrorCode.None ? next.HandleAsync(context, request)
-            : request is CreateDelegationTokenRequest create
-                ? new(TokenResponses.Create(create, context.Principal, error, context.Version))
+        bool lacksType = request
+            is CreateDelegationTokenRequest { OwnerPrincipalName.Length: > 0, OwnerPrincipalType: null };
+        if (!lacksType && !context.Connection.IsTokenAuthenticated && context.User != ConnectionContext.Anonymous)
+        {
+            return next.HandleAsync(context, request);
+        }
+
+        ErrorCode error = lacksType ? ErrorCode.UnknownServerError : ErrorCode.DelegationTokenRequestNotAllowed;
+        return request is CreateDelegationTokenRequest create
+            ? new(TokenResponses.Create(create, context.Principal, error, context.Version))
             : new(ErrorResponses.Create(request, error));
     }
 }

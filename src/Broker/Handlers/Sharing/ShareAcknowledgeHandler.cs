@@ -22,10 +22,9 @@ internal sealed class ShareAcknowledgeHandler(
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var acknowledge = (ShareAcknowledgeRequest)request;
-        ErrorCode error = !shares.IsEnabled ? ErrorCode.UnsupportedVersion
-            : acknowledge.GroupId is null || !ShareHeartbeatChecks.IsMemberId(acknowledge.MemberId)
-                ? ErrorCode.InvalidRequest
-            : ErrorCode.None;
+        bool isNamed = acknowledge.GroupId is not null && ShareHeartbeatChecks.IsMemberId(acknowledge.MemberId);
+        ErrorCode byForm = isNamed ? ErrorCode.None : ErrorCode.InvalidRequest;
+        ErrorCode error = shares.IsEnabled ? byForm : ErrorCode.UnsupportedVersion;
         if (error != ErrorCode.None)
         {
             return new ShareAcknowledgeResponse { ErrorCode = error };

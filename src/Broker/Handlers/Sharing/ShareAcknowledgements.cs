@@ -24,11 +24,14 @@ internal sealed class ShareAcknowledgements(
 
     public void Add(TopicIdPartition partition, IReadOnlyList<Acknowledgement> acks)
     {
-        ErrorCode error = !image.Topics.TryGet(partition.TopicId, out TopicImage? topic) ? ErrorCode.UnknownTopicId
-            : !IsWellFormed(acks) ? ErrorCode.InvalidRequest
-            : mayRead?.Invoke(topic.Name) == false ? ErrorCode.TopicAuthorizationFailed
-            : !topic.Partitions.ContainsKey(partition.Partition) ? ErrorCode.UnknownTopicOrPartition
-            : ErrorCode.None;
+        ErrorCode error = image.Topics.ById.GetValueOrDefault(partition.TopicId) switch
+        {
+            null => ErrorCode.UnknownTopicId,
+            _ when !IsWellFormed(acks) => ErrorCode.InvalidRequest,
+            var topic when mayRead?.Invoke(topic.Name) == false => ErrorCode.TopicAuthorizationFailed,
+            var topic when !topic.Partitions.ContainsKey(partition.Partition) => ErrorCode.UnknownTopicOrPartition,
+            _ => ErrorCode.None,
+        };
         if (error != ErrorCode.None)
         {
             _errors.Add((partition, new ShareError(error, null)));

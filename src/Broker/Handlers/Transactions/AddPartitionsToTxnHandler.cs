@@ -55,10 +55,12 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
     }
 
     /// <summary>Checks one partition. Clients (v0-3) may not add internal topics.</summary>
-    private static ErrorCode Check(TopicsImage known, TopicPartition partition, short version) =>
-        version < FirstVersionWithSeveral && TopicNames.IsInternal(partition.Topic) ? ErrorCode.TopicAuthorizationFailed
-        : known.Partition(partition.Topic, partition.Partition) is null ? ErrorCode.UnknownTopicOrPartition
-        : ErrorCode.None;
+    private static ErrorCode Check(TopicsImage known, TopicPartition partition, short version) => version switch
+    {
+        < FirstVersionWithSeveral when TopicNames.IsInternal(partition.Topic) => ErrorCode.TopicAuthorizationFailed,
+        _ when known.Partition(partition.Topic, partition.Partition) is null => ErrorCode.UnknownTopicOrPartition,
+        _ => ErrorCode.None,
+    };
 
     private async Task<List<AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult>> RespondAsync(
         short version, TransactionalProducerId requested, bool verifiesOnly,

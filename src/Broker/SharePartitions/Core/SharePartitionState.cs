@@ -334,10 +334,11 @@ internal sealed class SharePartitionState(InFlightRecords records)
         ? RecordState.Archived
         : StateAtDeliveryLimit(run, limits) ?? RecordState.Available;
 
-    private static RecordState? StateAtDeliveryLimit(InFlightRun run, ShareLimits limits) =>
-        run.DeliveryCount < limits.MaxDeliveryCount ? null
-        : limits.HasDeadLetters ? RecordState.Archiving
-        : RecordState.Archived;
+    private static RecordState? StateAtDeliveryLimit(InFlightRun run, ShareLimits limits)
+    {
+        RecordState givenUp = limits.HasDeadLetters ? RecordState.Archiving : RecordState.Archived;
+        return run.DeliveryCount < limits.MaxDeliveryCount ? null : givenUp;
+    }
 
     private void CutAtStart(InFlightBatch batch)
     {

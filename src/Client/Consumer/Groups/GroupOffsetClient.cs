@@ -96,11 +96,12 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
         OffsetFetchRequest request = new() { RequireStable = true };
         request.Groups.Add(group);
         OffsetFetchResponse response = await _link.CallAsync<OffsetFetchResponse>(
-            request, ManyGroups, response => response.Groups.Find(one => one.GroupId == groupId) is { } one
-                ? one.ErrorCode != ErrorCode.None
-                    ? one.ErrorCode
-                    : SelectError(one.Topics.SelectMany(topic => topic.Partitions).Select(part => part.ErrorCode))
-                : ErrorCode.CoordinatorNotAvailable,
+            request, ManyGroups, response => response.Groups.Find(one => one.GroupId == groupId) switch
+            {
+                null => ErrorCode.CoordinatorNotAvailable,
+                { ErrorCode: not ErrorCode.None and var error } => error,
+                var one => SelectError(one.Topics.SelectMany(topic => topic.Partitions).Select(part => part.ErrorCode)),
+            },
             deadlineMs, cancellation);
         Dictionary<TopicPartition, OffsetAndMetadata> found = [];
         foreach (OffsetFetchResponse.OffsetFetchResponseTopics topic in response.Groups.Find(

@@ -67,9 +67,10 @@ internal sealed class FollowerRole(
 
     public long DeadlineMs(FollowerState follower)
     {
+        long withoutElection = log.CanLead ? long.MaxValue : follower.FetchDeadlineMs;
         long next = state.MayStandForElection
             ? Math.Min(follower.FetchDeadlineMs, elections.DueMs(follower.ElectionAtMs))
-            : log.CanLead ? long.MaxValue : follower.FetchDeadlineMs;
+            : withoutElection;
         return VoterUpdate(follower) is null ? next : Math.Min(next, follower.NextVoterUpdateMs);
     }
 

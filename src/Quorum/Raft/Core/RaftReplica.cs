@@ -63,8 +63,11 @@ internal sealed class RaftReplica
     /// <summary>The progress of the other replicas; null unless this one leads.</summary>
     public LeaderProgress? Progress => _state.Leadership?.Progress;
 
-    public PeerEndpoint? LeaderEndpoint =>
-        Leader.LeaderId is not { } leader ? null : leader == _self.Id ? _peers.OwnEndpoint : _peers.EndpointOf(leader);
+    public PeerEndpoint? LeaderEndpoint => Leader.LeaderId switch
+    {
+        null => null,
+        int leader => leader == _self.Id ? _peers.OwnEndpoint : _peers.EndpointOf(leader),
+    };
 
     /// <summary>Processes one input. The effects are valid until the next call.</summary>
     public IReadOnlyList<RaftEffect> Step(long nowMs, RaftInput input)

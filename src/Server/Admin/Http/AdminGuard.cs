@@ -51,10 +51,12 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
             // A browser cannot set headers on the console's event stream.
             : http.Request.Cookies[TokenCookie];
         AdminRole role = token is null ? Signatures.RoleOf(http) : RoleOfToken(token);
-        return role != AdminRole.Admin && UserLogins.CertificateOf(http)?.Principal is { } owner
-            ? UserOf(http, owner, "certificate")
-            : role == AdminRole.None ? AdminCaller.Unknown
-            : new AdminCaller(role, "token");
+        if (role != AdminRole.Admin && UserLogins.CertificateOf(http)?.Principal is { } owner)
+        {
+            return UserOf(http, owner, "certificate");
+        }
+
+        return role == AdminRole.None ? AdminCaller.Unknown : new AdminCaller(role, "token");
     }
 
     /// <summary>True if the credentials of a running stream still belong to its caller.</summary>

@@ -80,7 +80,12 @@ internal sealed class JsonSequence(Stream body, int maxBytes)
 
             _scanned += next + (found == (byte)'\\' ? 2 : 1);
             _isInText = found == (byte)'"' ? !_isInText : _isInText;
-            _depth += found is (byte)'{' or (byte)'[' ? 1 : found is (byte)'}' or (byte)']' ? -1 : 0;
+            _depth += (char)found switch
+            {
+                '{' or '[' => 1,
+                '}' or ']' => -1,
+                _ => 0,
+            };
             if (_depth == 0)
             {
                 return true;

@@ -94,8 +94,12 @@ internal static class OpenApiDocument
         return operation;
     }
 
-    private static JsonObject? ResponseSchema(AdminRoute route) => route.Response is { } response ? SchemaOf(response)
-        : route.Success == 204 ? null : new JsonObject { ["type"] = "string" };
+    private static JsonObject? ResponseSchema(AdminRoute route) => route switch
+    {
+        { Response: { } response } => SchemaOf(response),
+        { Success: 204 } => null,
+        _ => new JsonObject { ["type"] = "string" },
+    };
 
     private static JsonObject Response(string description, string media, JsonObject? schema)
     {

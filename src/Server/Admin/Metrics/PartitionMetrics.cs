@@ -105,8 +105,14 @@ internal sealed class PartitionMetrics : IMetricsSource, IMetadataSubscriber
             {
                 int minIsr = _configs.MinInsyncReplicas(image.Configs, topic);
                 underReplicated += state.IsUnderReplicated() ? 1 : 0;
-                (state.IsUnderMinIsr(minIsr) ? underMinIsr : state.IsAtMinIsr(minIsr) ? atMinIsr : null)
-                    ?.Add(partition);
+                if (state.IsUnderMinIsr(minIsr))
+                {
+                    underMinIsr.Add(partition);
+                }
+                else if (state.IsAtMinIsr(minIsr))
+                {
+                    atMinIsr.Add(partition);
+                }
             }
         }
 

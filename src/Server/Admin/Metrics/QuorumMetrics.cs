@@ -13,9 +13,12 @@ internal sealed class QuorumMetrics(KafkaNode node) : IMetricsSource
     public void Write(MetricsSink sink)
     {
         LeaderAndEpoch leader = node.Quorum.Leader;
-        string state = leader.LeaderId == node.Config.NodeId ? "leader"
-            : leader.LeaderId is null ? "unattached"
-            : node.Quorum.Voters.Contains(node.Config.NodeId) ? "follower" : "observer";
+        string state = leader.LeaderId switch
+        {
+            null => "unattached",
+            int id when id == node.Config.NodeId => "leader",
+            _ => node.Quorum.Voters.Contains(node.Config.NodeId) ? "follower" : "observer",
+        };
         sink.Metric(Prefix + "current_state", "gauge", "1 for the state that this node is in.");
         RaftStats stats = node.RaftStats;
         sink.Sample(

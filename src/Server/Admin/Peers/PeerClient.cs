@@ -23,12 +23,14 @@ internal sealed class PeerClient(AdminOptions options, NodeSecurity security, Pe
         request.Headers.Add(AdminDispatcher.NodeHeader, $"{nodeId}");
         bool isPrivate = url.Scheme == "https" || (url.IsLoopback && isSameHost);
         (string? token, AdminRole role) = options.Tokens.OrderByDescending(entry => entry.Value).FirstOrDefault();
-        request.Headers.Authorization =
-            role != AdminRole.Admin && isPrivate && security.BrokerLogin is var (user, password)
-                ? new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")))
-            : token is null ? null
-            : isPrivate ? new AuthenticationHeaderValue("Bearer", token)
-            : signatures.Sign(token, nodeId, method, url);
+        request.Headers.Authorization = token switch
+        {
+            _ when role != AdminRole.Admin && isPrivate && security.BrokerLogin is var (user, password) =>
+                new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}"))),
+            null => null,
+            _ when isPrivate => new AuthenticationHeaderValue("Bearer", token),
+            _ => signatures.Sign(token, nodeId, method, url),
+        };
         return await Current().SendAsync(request, cancellation);
     }
 

@@ -49,9 +49,8 @@ internal sealed class RegistryEndpoint(
         {
             bool needsLogin = error.Status == 401;
             http.Response.Headers.WWWAuthenticate = needsLogin ? "Basic realm=\"schema-registry\"" : null;
-            await RegistryExchange.RejectAsync(http, error.Status, needsLogin ? "Unauthorized"
-                : error.Status == 403 && caller is not null ? "Forbidden"
-                : error.Message);
+            string message = error.Status == 403 && caller is not null ? "Forbidden" : error.Message;
+            await RegistryExchange.RejectAsync(http, error.Status, needsLogin ? "Unauthorized" : message);
         }
         catch (Exception error) when (error is not (IOException or OperationCanceledException))
         {

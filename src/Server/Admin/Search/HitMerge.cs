@@ -94,8 +94,11 @@ internal sealed class HitMerge
         if (lane.Hits.TryPeek(out SearchHit? hit) || lane.IsOpen)
         {
             int partition = lane.Last.Partition;
-            heads.Enqueue(lane, (hit?.TimestampMs ?? lane.Last.ReachedMs) is not { } ms ? (long.MinValue, int.MinValue)
-                : _isBackward ? (~ms, -partition) : (ms, partition));
+            heads.Enqueue(lane, (hit?.TimestampMs ?? lane.Last.ReachedMs) switch
+            {
+                null => (long.MinValue, int.MinValue),
+                long ms => _isBackward ? (~ms, -partition) : (ms, partition),
+            });
         }
     }
 

@@ -81,10 +81,13 @@ internal sealed class SearchRun(
     private async Task<bool> RunRoundAsync(HitMerge merge, int roundMs)
     {
         bool isLoggedIn = await services.Guard.IsLoggedInAsync(call);
-        string? stop = !services.Image.Topics.TryGet(_topic.Id, out TopicImage? topic) ? "The topic was deleted"
-            : !isLoggedIn ? "The login has ended"
-            : !call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, _topic.Name) ? "READ was revoked"
-            : null;
+        string? stop = services.Image.Topics.TryGet(_topic.Id, out TopicImage? topic) switch
+        {
+            false => "The topic was deleted",
+            true when !isLoggedIn => "The login has ended",
+            true when !call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, _topic.Name) => "READ was revoked",
+            true => null,
+        };
         (_topic, _isStopped) = (topic ?? _topic, stop is not null);
         List<(int Leader, Task<ScanResult[]> Results)> calls = [];
         foreach (var group in merge.Plan().GroupBy(range => _topic.Partitions[range.Partition].Leader))
@@ -153,9 +156,11 @@ internal sealed class SearchRun(
 
     private long?[] CursorOf(HitMerge merge, bool isNewer) =>
     [
-        .. _topic.Partitions.Keys.Select(partition => merge.Covered(partition) is var (start, end)
-            ? (isNewer ? end : start)
-            : OffsetIn(isNewer ? _after ?? query.Before : query.Before ?? _after, partition)),
+        .. _topic.Partitions.Keys.Select(partition => merge.Covered(partition) switch
+        {
+            var (start, end) => isNewer ? end : start,
+            null => OffsetIn(isNewer ? _after ?? query.Before : query.Before ?? _after, partition),
+        }),
     ];
 
     /// <summary>Reads a cursor. A partition that was added later lies entirely after it.</summary>

@@ -59,8 +59,9 @@ internal sealed class GroupSampler(AdminServices services, int broker)
             (long? lag, long total) = (0, 0);
             foreach (Position one in topic)
             {
-                lag += !ends.TryGetValue((one.Topic, one.Partition), out long end) ? null
-                    : one.Lag >= 0 ? one.Lag : Math.Max(0, end - one.Offset);
+                bool isKnown = ends.TryGetValue((one.Topic, one.Partition), out long end);
+                long behind = one.Lag >= 0 ? one.Lag : Math.Max(0, end - one.Offset);
+                lag += isKnown ? behind : null;
                 total += end;
             }
 

@@ -161,9 +161,12 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             _ => throw AdminHttpException.BadRequest("order must be asc or desc"),
         };
         List<T> rows = [.. inNameOrder];
-        IEnumerable<T> sorted = sort == "name" ? (sign > 0 ? rows : Enumerable.Reverse(rows))
-            : keys.TryGetValue(sort, out var key) ? rows.OrderBy(row => sign * key(row) ?? double.MaxValue)
-            : throw AdminHttpException.BadRequest($"sort must be one of name, {string.Join(", ", keys.Keys)}");
+        IEnumerable<T> sorted = sort switch
+        {
+            "name" => sign > 0 ? rows : Enumerable.Reverse(rows),
+            _ when keys.TryGetValue(sort, out var key) => rows.OrderBy(row => sign * key(row) ?? double.MaxValue),
+            _ => throw AdminHttpException.BadRequest($"sort must be one of name, {string.Join(", ", keys.Keys)}"),
+        };
         int offset = (int)call.QueryLong("offset", 0, 0, int.MaxValue / 2);
         return (rows.Count, offset, [.. sorted.Skip(offset).Take((int)call.QueryLong("limit", 50, 1, 1000))]);
     }

@@ -62,9 +62,12 @@ internal sealed class TimeSeries(params string[] names)
             {
                 if (values[i] is { } value)
                 {
-                    row[i] = (float)(++_samples[i] == 1 ? value
-                        : names[i].EndsWith("p99_ms", StringComparison.Ordinal) ? Math.Max(row[i], value)
-                        : row[i] + ((value - row[i]) / _samples[i]));
+                    row[i] = (float)((++_samples[i]) switch
+                    {
+                        1 => value,
+                        _ when names[i].EndsWith("p99_ms", StringComparison.Ordinal) => Math.Max(row[i], value),
+                        var count => row[i] + ((value - row[i]) / count),
+                    });
                 }
             }
         }

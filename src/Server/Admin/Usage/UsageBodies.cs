@@ -30,7 +30,11 @@ internal sealed record GroupRow(
     string Id, string Type, string State, int Coordinator, int? Members, string[] Topics, int Partitions, long? Lag,
     double? Rate, double? ProduceRate)
 {
-    public double? CatchUpSeconds => Lag == 0 ? 0 : Rate > ProduceRate ? Lag / (Rate - ProduceRate) : null;
+    public double? CatchUpSeconds => Lag switch
+    {
+        0 => 0,
+        _ => Rate > ProduceRate ? Lag / (Rate - ProduceRate) : null,
+    };
 
     public static GroupRow Of(GroupUsage group, GroupTopicUsage[] topics) => new(
         group.Id, group.Type, group.State, group.Coordinator, null, [.. topics.Select(one => one.Topic)],

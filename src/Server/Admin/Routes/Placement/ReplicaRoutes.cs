@@ -33,11 +33,12 @@ internal sealed class ReplicaRoutes(AdminServices services)
         PartitionRegistration partition = scope.Partition(topic);
         int index = call.RouteInt("partition_id");
         string path = $"/v1/node/topics/{V3Scope.Escape(topic.Name)}/partitions/{index}";
-        ReplicaState?[] states = await Task.WhenAll(partition.Replicas.Select(broker =>
-            broker == services.Node.Config.NodeId ? Task.FromResult(Local(topic.Name, index))
-                : services.Image.Cluster.IsActive(broker)
-                    ? services.Peers.TryGetAsync(broker, path, AdminJson.Default.ReplicaState)
-                    : Task.FromResult<ReplicaState?>(null)));
+        ReplicaState?[] states = await Task.WhenAll(partition.Replicas.Select(broker => broker switch
+        {
+            _ when broker == services.Node.Config.NodeId => Task.FromResult(Local(topic.Name, index)),
+            _ when !services.Image.Cluster.IsActive(broker) => Task.FromResult<ReplicaState?>(null),
+            _ => services.Peers.TryGetAsync(broker, path, AdminJson.Default.ReplicaState),
+        }));
         IReadOnlyList<ReplicaState> all = [.. states.Zip(partition.Replicas, (state, broker) =>
             state ?? new ReplicaState(broker, null, null, null, null, null, [], []))];
         return AdminResponse.Ok(all, AdminJson.Default.IReadOnlyListReplicaState);

@@ -36,12 +36,14 @@ internal sealed class TokenRoutes(AdminServices services)
     private string Secret => services.Node.Config.GetString("delegation.token.secret.key") ?? "";
 
     // Without a user the request would run as the node, and its token would be that of a super user.
-    private string PrincipalOf(AdminCall call) => Secret.Length == 0
-        ? throw AdminHttpException.Of(
-            ErrorCode.DelegationTokenAuthDisabled, "Delegation tokens are disabled: set delegation.token.secret.key")
-        : call.Caller.User is { Principal: not AdminCaller.Anonymous } user ? user.Principal
-        : throw AdminHttpException.Of(
-            ErrorCode.DelegationTokenRequestNotAllowed, "Delegation tokens need a login as a user of the cluster");
+    private string PrincipalOf(AdminCall call) => call.Caller.User switch
+    {
+        _ when Secret.Length == 0 => throw AdminHttpException.Of(
+            ErrorCode.DelegationTokenAuthDisabled, "Delegation tokens are disabled: set delegation.token.secret.key"),
+        { Principal: not AdminCaller.Anonymous } user => user.Principal,
+        _ => throw AdminHttpException.Of(
+            ErrorCode.DelegationTokenRequestNotAllowed, "Delegation tokens need a login as a user of the cluster"),
+    };
 
     private Task<List<TokenData>> ListAsync(AdminCall call)
     {

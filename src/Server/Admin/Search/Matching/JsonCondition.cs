@@ -22,7 +22,12 @@ internal sealed class JsonCondition
     public JsonCondition(string text)
     {
         text = text.Trim();
-        ReadOnlySpan<char> rest = text is ['$', ..] ? text[1..] : text is ['.' or '[', ..] ? text : "." + text;
+        ReadOnlySpan<char> rest = text switch
+        {
+            ['$', .. var path] => path,
+            ['.' or '[', ..] => text,
+            _ => "." + text,
+        };
         while (rest is ['.' or '[', ..])
         {
             _path.Add(ReadStep(ref rest));
@@ -125,9 +130,12 @@ internal sealed class JsonCondition
     private bool Compare(JsonTokenType type, ReadOnlySpan<byte> value)
     {
         // A string of digits counts as a number, because Protobuf's JSON quotes 64-bit integers.
-        int? order = _type != JsonTokenType.Number ? (type == _type ? value.SequenceCompareTo(_literal) : null)
-            : new JsonNumber(value) is { IsValid: true } number ? number.CompareTo(new JsonNumber(_literal))
-            : null;
+        int? order = _type switch
+        {
+            not JsonTokenType.Number => type == _type ? value.SequenceCompareTo(_literal) : null,
+            _ when new JsonNumber(value) is { IsValid: true } number => number.CompareTo(new JsonNumber(_literal)),
+            _ => null,
+        };
         return _operator switch
         {
             "~" => type is JsonTokenType.String or JsonTokenType.Number && value.IndexOf(_literal) >= 0,
@@ -151,10 +159,13 @@ internal sealed class JsonCondition
             rest = rest is [']', ..] ? rest[1..] : throw new FormatException("a closing ] is missing");
         }
 
-        return !isQuoted && word is [(byte)'*'] ? (null, Any)
-            : isQuoted || !isBracket ? ((byte[]?)word, 0)
-            : int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int index) ? (null, index)
-            : throw new FormatException("brackets must hold an index, * or a quoted name");
+        return word switch
+        {
+            [(byte)'*'] when !isQuoted => (null, Any),
+            _ when isQuoted || !isBracket => (word, 0),
+            _ when int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int index) => (null, index),
+            _ => throw new FormatException("brackets must hold an index, * or a quoted name"),
+        };
     }
 
     private static byte[] ReadWord(ref ReadOnlySpan<char> rest, int end, string expected)

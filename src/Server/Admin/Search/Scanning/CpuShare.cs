@@ -28,9 +28,8 @@ internal sealed class CpuShare(int percent, Func<long> traffic, TimeProvider tim
             }
 
             TimeSpan pause = work * (100 - percent) / percent;
-            return IsWithin(_busyAt, BusyPeriod) ? pause
-                : _hadTraffic ? new TimeSpan(Math.Min(pause.Ticks, SampleInterval.Ticks))
-                : TimeSpan.Zero;
+            TimeSpan whenQuiet = _hadTraffic ? new(Math.Min(pause.Ticks, SampleInterval.Ticks)) : TimeSpan.Zero;
+            return IsWithin(_busyAt, BusyPeriod) ? pause : whenQuiet;
         }
     }
 

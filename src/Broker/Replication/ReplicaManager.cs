@@ -198,11 +198,12 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 
     /// <summary>Returns the error for a partition that this node does not serve.</summary>
     internal ErrorCode MissingPartitionError(string topic, int partition) =>
-        _image.Topics.Partition(topic, partition) is null
-            ? ErrorCode.UnknownTopicOrPartition
-            : _directories.IsLost(new TopicPartition(topic, partition))
-                ? ErrorCode.KafkaStorageError
-                : ErrorCode.NotLeaderOrFollower;
+        _image.Topics.Partition(topic, partition) switch
+        {
+            null => ErrorCode.UnknownTopicOrPartition,
+            _ when _directories.IsLost(new TopicPartition(topic, partition)) => ErrorCode.KafkaStorageError,
+            _ => ErrorCode.NotLeaderOrFollower,
+        };
 
     private void Resolve(FetchEntry entry)
     {

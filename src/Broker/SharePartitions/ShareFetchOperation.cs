@@ -191,11 +191,13 @@ internal sealed class ShareFetchOperation : IWaiter
         return _fetch.MinBytes <= 0;
     }
 
-    private (SharePartition? Partition, ErrorCode Error) Find(TopicIdPartition name) =>
-        _fetch.MayRead is not { } mayRead ? _group.FindOrLoad(name)
-        : !_group.Services.Image().Topics.TryGet(name.TopicId, out var topic) ? (null, ErrorCode.UnknownTopicId)
-        : mayRead(topic.Name) ? _group.FindOrLoad(name)
-        : (null, ErrorCode.TopicAuthorizationFailed);
+    private (SharePartition? Partition, ErrorCode Error) Find(TopicIdPartition name) => _fetch.MayRead switch
+    {
+        null => _group.FindOrLoad(name),
+        var mayRead when _group.Services.Image().Topics.TryGet(name.TopicId, out var topic) =>
+            mayRead(topic.Name) ? _group.FindOrLoad(name) : (null, ErrorCode.TopicAuthorizationFailed),
+        _ => (null, ErrorCode.UnknownTopicId),
+    };
 
     private void Finish(IReadOnlyList<SharePartResult> results)
     {

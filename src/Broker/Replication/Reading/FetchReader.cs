@@ -12,8 +12,11 @@ internal sealed class FetchReader(
     FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services)
 {
     /// <summary>The partitions in the order of reading. The list of a consumer never changes.</summary>
-    public List<FetchEntry> Entries { get; private set; } = !plan.IsIncremental ? UnknownLast(plan.Entries)
-        : fetch.IsFollower ? plan.Entries : InReadOrder([.. plan.Entries]);
+    public List<FetchEntry> Entries { get; private set; } = plan.IsIncremental switch
+    {
+        false => UnknownLast(plan.Entries),
+        true => fetch.IsFollower ? plan.Entries : InReadOrder([.. plan.Entries]),
+    };
 
     /// <summary>The owners of the records in the response.</summary>
     public List<IDisposable> Leases { get; } = [];

@@ -21,10 +21,12 @@ internal sealed class GroupsTool : KafkaCommand
     protected override async Task RunAsync()
     {
         Args.Action("list");
-        GroupType? type = Args["group-type"] is { } name ? KafkaText.Member<GroupType>(name) ?? GroupType.Unknown
-            : Args.Has("share") ? GroupType.Share
-            : Args.Has("streams") ? GroupType.Streams
-            : null;
+        GroupType? type = Args["group-type"] switch
+        {
+            { } name => KafkaText.Member<GroupType>(name) ?? GroupType.Unknown,
+            null when Args.Has("share") => GroupType.Share,
+            null => Args.Has("streams") ? GroupType.Streams : null,
+        };
         Check(type != GroupType.Unknown, "--group-type must be a valid group type.");
         Args.Exclusive("consumer", "share", "streams", "group-type");
         Args.Exclusive("consumer", "share", "streams", "protocol");

@@ -14,6 +14,16 @@ public static class BrokerConfigs
     public static ConfigTable Dynamic { get; } = new(
         [.. All.All.Where(key => key.UpdateMode != UpdateMode.ReadOnly), .. DynamicBrokerConfigTable.Keys]);
 
+    /// <summary>Declares a key of topics or groups that overrides a broker's key, and has its type, default and
+    /// validator.</summary>
+    internal static ConfigKey Inherit(string name, string brokerName, string? doc = null) => All[brokerName] with
+    {
+        Name = name,
+        Doc = doc ?? All[brokerName].Doc,
+        UpdateMode = UpdateMode.ReadOnly,
+        Synonyms = [new(brokerName)],
+    };
+
     /// <summary>Finds a dynamic key, ignoring a listener prefix. Returns null if it is unknown.</summary>
     public static ConfigKey? FindDynamic(string name)
     {

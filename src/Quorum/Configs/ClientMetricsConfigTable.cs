@@ -5,13 +5,11 @@ internal static class ClientMetricsConfigTable
 {
     public static readonly ConfigKey[] Keys =
     [
-        new("interval.ms", ConfigType.Int, "300000", null, ConfigImportance.Medium,
+        new("interval.ms", ConfigType.Int, "300000", null,
             "Interval at which clients push the metrics of this subscription."),
         new("match", ConfigType.List, "", new ConfigValidator.UniqueList(true, false),
-            ConfigImportance.Medium,
             "Client filters as selector=pattern. An empty list matches all clients."),
         new("metrics", ConfigType.List, "", new ConfigValidator.UniqueList(true, false),
-            ConfigImportance.Medium,
             "Prefixes of the metrics that clients push; none when empty, all for *."),
     ];
 }

@@ -8,12 +8,8 @@ public sealed record ConfigKey(
     ConfigType Type,
     string? Default,
     ConfigValidator? Validator,
-    ConfigImportance Importance,
     string Doc)
 {
-    /// <summary>True if the key has no default and must be set.</summary>
-    public bool IsRequired { get; init; }
-
     /// <summary>True if the key is hidden unless it is set.</summary>
     public bool IsInternal { get; init; }
 

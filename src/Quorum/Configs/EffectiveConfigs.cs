@@ -1,5 +1,4 @@
 using System.Globalization;
-using KRaftSharp.Log;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Quorum.Configs;
@@ -52,9 +51,6 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
 
     public int MinInsyncReplicas(ConfigsImage configs, string topic) =>
         int.Parse(TopicValue(configs, topic, "min.insync.replicas")!, CultureInfo.InvariantCulture);
-
-    public LogOptions LogOptions(ConfigsImage configs, string topic) =>
-        TopicConfigs.ToLogOptions(name => TopicValue(configs, topic, name));
 
     public ConfigEntry Broker(ConfigsImage configs, ConfigKey key)
     {
@@ -163,7 +159,7 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
     }
 
     private static ConfigKey Undeclared(string name) =>
-        new(name, ConfigType.Unknown, null, null, ConfigImportance.Low, "");
+        new(name, ConfigType.Unknown, null, null, "");
 
     private static bool IsOfAuthorizer(string name) => name is OwnConfigs.SuperUsers or OwnConfigs.AllowWithoutAcl;
 
@@ -178,7 +174,7 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
         ConfigEntry entry = Broker(configs, Undeclared(name));
         return FindBase(name) is not { } key ? entry : entry with
         {
-            Key = new(name, key.Type, null, null, ConfigImportance.Low, key.Doc),
+            Key = new(name, key.Type, null, null, key.Doc),
             Synonyms = [.. entry.Synonyms.Concat(Broker(configs, key).Synonyms).OrderBy(value => value.Source)],
         };
     }

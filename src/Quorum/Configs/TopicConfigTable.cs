@@ -5,122 +5,60 @@ internal static class TopicConfigTable
 {
     public static readonly ConfigKey[] Keys =
     [
-        new("cleanup.policy", ConfigType.List, "delete",
-            new ConfigValidator.UniqueList(true, false, "compact", "delete"), ConfigImportance.Medium,
+        BrokerConfigs.Inherit("cleanup.policy", "log.cleanup.policy",
             "Cleanup of old segments: delete removes them by age and size, compact keeps the last value of each key. "
-            + "Both can be combined. An empty list keeps all records.")
-        { Synonyms = [new("log.cleanup.policy")] },
-        new("compression.gzip.level", ConfigType.Int, "-1", new ConfigValidator.RangeOr(1, 9, -1),
-            ConfigImportance.Medium,
-            "Compression level when compression.type is gzip; -1 is the codec's own default.")
-        { Synonyms = [new("compression.gzip.level")] },
-        new("compression.lz4.level", ConfigType.Int, "9", new ConfigValidator.Range(1, 17), ConfigImportance.Medium,
-            "Compression level when compression.type is lz4.")
-        { Synonyms = [new("compression.lz4.level")] },
-        new("compression.type", ConfigType.String, "producer",
-            new ConfigValidator.OneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
-            ConfigImportance.Medium,
-            "Codec of stored batches. The value producer keeps the producer's codec.")
-        { Synonyms = [new("compression.type")] },
-        new("compression.zstd.level", ConfigType.Int, "3", new ConfigValidator.Range(-131072, 22),
-            ConfigImportance.Medium,
-            "Compression level when compression.type is zstd.")
-        { Synonyms = [new("compression.zstd.level")] },
-        new("delete.retention.ms", ConfigType.Long, "86400000", new ConfigValidator.Range(0, null),
-            ConfigImportance.Medium,
-            "Retention time of tombstones in a compacted topic. Slower consumers can miss deletions.")
-        { Synonyms = [new("log.cleaner.delete.retention.ms")] },
-        new("errors.deadletterqueue.group.enable", ConfigType.Boolean, "false", null, ConfigImportance.Medium,
+            + "Both can be combined. An empty list keeps all records."),
+        BrokerConfigs.Inherit("compression.gzip.level", "compression.gzip.level"),
+        BrokerConfigs.Inherit("compression.lz4.level", "compression.lz4.level"),
+        BrokerConfigs.Inherit("compression.type", "compression.type"),
+        BrokerConfigs.Inherit("compression.zstd.level", "compression.zstd.level"),
+        BrokerConfigs.Inherit("delete.retention.ms", "log.cleaner.delete.retention.ms",
+            "Retention time of tombstones in a compacted topic. Slower consumers can miss deletions."),
+        new("errors.deadletterqueue.group.enable", ConfigType.Boolean, "false", null,
             "Allows share groups to use this topic as a dead letter queue."),
-        new("file.delete.delay.ms", ConfigType.Long, "60000", new ConfigValidator.Range(0, null),
-            ConfigImportance.Medium,
-            "Delay before the files of a deleted segment are removed.")
-        { Synonyms = [new("log.segment.delete.delay.ms")] },
-        new("flush.messages", ConfigType.Long, "9223372036854775807", new ConfigValidator.Range(1, null),
-            ConfigImportance.Medium,
-            "Number of records after which the log is flushed. Prefer replication for durability.")
-        { Synonyms = [new("log.flush.interval.messages")] },
+        BrokerConfigs.Inherit("file.delete.delay.ms", "log.segment.delete.delay.ms"),
+        BrokerConfigs.Inherit("flush.messages", "log.flush.interval.messages",
+            "Number of records after which the log is flushed. Prefer replication for durability."),
         new("flush.ms", ConfigType.Long, "9223372036854775807", new ConfigValidator.Range(0, null),
-            ConfigImportance.Medium,
             "Time after which the log is flushed.")
         { Synonyms = [new("log.flush.interval.ms"), new("log.flush.scheduler.interval.ms")] },
         new("follower.replication.throttled.replicas", ConfigType.List, "", new ConfigValidator.ThrottledReplicas(),
-            ConfigImportance.Medium,
             "Replicas throttled on the follower side, as partition:broker pairs, or * for all."),
-        new("index.interval.bytes", ConfigType.Int, "4096", new ConfigValidator.Range(0, null),
-            ConfigImportance.Medium,
-            "Approximate number of log bytes between offset index entries.")
-        { Synonyms = [new("log.index.interval.bytes")] },
-        new("internal.segment.bytes", ConfigType.Int, null, null, ConfigImportance.Medium,
+        BrokerConfigs.Inherit("index.interval.bytes", "log.index.interval.bytes",
+            "Approximate number of log bytes between offset index entries."),
+        new("internal.segment.bytes", ConfigType.Int, null, null,
             "Segment size for tests, which may be smaller than segment.bytes allows.")
         { IsInternal = true },
         new("leader.replication.throttled.replicas", ConfigType.List, "", new ConfigValidator.ThrottledReplicas(),
-            ConfigImportance.Medium,
             "Replicas throttled on the leader side, as partition:broker pairs, or * for all."),
-        new("local.retention.bytes", ConfigType.Long, "-2", new ConfigValidator.Range(-2, null),
-            ConfigImportance.Medium,
-            "Bytes kept on local disk when older segments are in remote storage; -2 uses retention.bytes.")
-        { Synonyms = [new("log.local.retention.bytes")] },
-        new("local.retention.ms", ConfigType.Long, "-2", new ConfigValidator.Range(-2, null), ConfigImportance.Medium,
-            "Time that segments stay on local disk when they are in remote storage; -2 uses retention.ms.")
-        { Synonyms = [new("log.local.retention.ms")] },
-        new("max.compaction.lag.ms", ConfigType.Long, "9223372036854775807", new ConfigValidator.Range(1, null),
-            ConfigImportance.Medium,
-            "Maximum time before a record becomes eligible for compaction.")
-        { Synonyms = [new("log.cleaner.max.compaction.lag.ms")] },
-        new("max.decompressed.message.bytes", ConfigType.Int, "2147483639", new ConfigValidator.Range(1, 2147483639),
-            ConfigImportance.Medium,
-            "Maximum size of a batch after decompression.")
-        { Synonyms = [new("max.decompressed.message.bytes")] },
-        new("max.message.bytes", ConfigType.Int, "1048588", new ConfigValidator.Range(0, null),
-            ConfigImportance.Medium,
-            "Maximum size of a batch after compression.")
-        { Synonyms = [new("message.max.bytes")] },
-        new("message.timestamp.after.max.ms", ConfigType.Long, "3600000", new ConfigValidator.Range(0, null),
-            ConfigImportance.Medium,
-            "Maximum time that a record's timestamp may be ahead of the broker's clock.")
-        { Synonyms = [new("log.message.timestamp.after.max.ms")] },
-        new("message.timestamp.before.max.ms", ConfigType.Long, "9223372036854775807",
-            new ConfigValidator.Range(0, null), ConfigImportance.Medium,
-            "Maximum time that a record's timestamp may be behind the broker's clock.")
-        { Synonyms = [new("log.message.timestamp.before.max.ms")] },
-        new("message.timestamp.type", ConfigType.String, "CreateTime",
-            new ConfigValidator.OneOf("CreateTime", "LogAppendTime"), ConfigImportance.Medium,
-            "Source of timestamps: the producer (CreateTime) or the broker (LogAppendTime).")
-        { Synonyms = [new("log.message.timestamp.type")] },
-        new("min.cleanable.dirty.ratio", ConfigType.Double, "0.5", new ConfigValidator.Range(0, 1),
-            ConfigImportance.Medium,
-            "Minimum uncompacted fraction of a log that triggers compaction.")
-        { Synonyms = [new("log.cleaner.min.cleanable.ratio")] },
-        new("min.compaction.lag.ms", ConfigType.Long, "0", new ConfigValidator.Range(0, null),
-            ConfigImportance.Medium,
-            "Minimum age of a record before it can be compacted.")
-        { Synonyms = [new("log.cleaner.min.compaction.lag.ms")] },
-        new("min.insync.replicas", ConfigType.Int, "1", new ConfigValidator.Range(1, null), ConfigImportance.Medium,
-            "Minimum number of in-sync replicas for acks=all. With fewer, these writes are rejected.")
-        { Synonyms = [new("min.insync.replicas")] },
-        new("preallocate", ConfigType.Boolean, "false", null, ConfigImportance.Medium,
-            "Preallocates new segment files at their full size.")
-        { Synonyms = [new("log.preallocate")] },
-        new("remote.copy.lag.bytes", ConfigType.Long, "-1", new ConfigValidator.Range(-1, null),
-            ConfigImportance.Medium,
+        BrokerConfigs.Inherit("local.retention.bytes", "log.local.retention.bytes",
+            "Bytes kept on local disk when older segments are in remote storage; -2 uses retention.bytes."),
+        BrokerConfigs.Inherit("local.retention.ms", "log.local.retention.ms",
+            "Time that segments stay on local disk when they are in remote storage; -2 uses retention.ms."),
+        BrokerConfigs.Inherit("max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"),
+        BrokerConfigs.Inherit("max.decompressed.message.bytes", "max.decompressed.message.bytes"),
+        BrokerConfigs.Inherit("max.message.bytes", "message.max.bytes"),
+        BrokerConfigs.Inherit("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms"),
+        BrokerConfigs.Inherit("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms"),
+        BrokerConfigs.Inherit("message.timestamp.type", "log.message.timestamp.type"),
+        BrokerConfigs.Inherit("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
+        BrokerConfigs.Inherit("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
+        BrokerConfigs.Inherit("min.insync.replicas", "min.insync.replicas"),
+        BrokerConfigs.Inherit("preallocate", "log.preallocate"),
+        BrokerConfigs.Inherit("remote.copy.lag.bytes", "log.remote.copy.lag.bytes",
             "Number of log bytes that may wait to be copied to remote storage; -1 "
-            + "takes local.retention.bytes as the bound.")
-        { Synonyms = [new("log.remote.copy.lag.bytes")] },
-        new("remote.copy.lag.ms", ConfigType.Long, "0", new ConfigValidator.Range(-1, null), ConfigImportance.Medium,
-            "Time that a segment may wait to be copied to remote storage; -1 takes local.retention.ms as the bound.")
-        { Synonyms = [new("log.remote.copy.lag.ms")] },
-        new("remote.log.copy.disable", ConfigType.Boolean, "false", null, ConfigImportance.Medium,
+            + "takes local.retention.bytes as the bound."),
+        BrokerConfigs.Inherit("remote.copy.lag.ms", "log.remote.copy.lag.ms",
+            "Time that a segment may wait to be copied to remote storage; -1 takes local.retention.ms as the bound."),
+        new("remote.log.copy.disable", ConfigType.Boolean, "false", null,
             "Stops copying segments to remote storage. Existing remote segments stay readable."),
-        new("remote.log.delete.on.disable", ConfigType.Boolean, "false", null, ConfigImportance.Medium,
+        new("remote.log.delete.on.disable", ConfigType.Boolean, "false", null,
             "Deletes the remote segments when remote storage is disabled."),
-        new("remote.storage.enable", ConfigType.Boolean, "false", null, ConfigImportance.Medium,
+        new("remote.storage.enable", ConfigType.Boolean, "false", null,
             "Enables remote storage for this topic."),
-        new("retention.bytes", ConfigType.Long, "-1", null, ConfigImportance.Medium,
-            "Maximum size of a partition before old segments are deleted; -1 means no limit.")
-        { Synonyms = [new("log.retention.bytes")] },
+        BrokerConfigs.Inherit("retention.bytes", "log.retention.bytes",
+            "Maximum size of a partition before old segments are deleted; -1 means no limit."),
         new("retention.ms", ConfigType.Long, "604800000", new ConfigValidator.Range(-1, null),
-            ConfigImportance.Medium,
             "Time that records are kept before their segment is deleted; -1 means no limit.")
         {
             Synonyms = [
@@ -129,22 +67,15 @@ internal static class TopicConfigTable
                 new("log.retention.hours", 3600000),
             ],
         },
-        new("segment.bytes", ConfigType.Int, "1073741824", new ConfigValidator.Range(1048576, null),
-            ConfigImportance.Medium,
-            "Size at which a segment rolls.")
-        { Synonyms = [new("log.segment.bytes")] },
-        new("segment.index.bytes", ConfigType.Int, "10485760", new ConfigValidator.Range(4, null),
-            ConfigImportance.Medium,
-            "Maximum size of an index file. A full index rolls the segment.")
-        { Synonyms = [new("log.index.size.max.bytes")] },
-        new("segment.jitter.ms", ConfigType.Long, "0", new ConfigValidator.Range(0, null), ConfigImportance.Medium,
+        BrokerConfigs.Inherit("segment.bytes", "log.segment.bytes"),
+        BrokerConfigs.Inherit("segment.index.bytes", "log.index.size.max.bytes",
+            "Maximum size of an index file. A full index rolls the segment."),
+        new("segment.jitter.ms", ConfigType.Long, "0", new ConfigValidator.Range(0, null),
             "Maximum jitter subtracted from segment.ms, so that segments do not all roll together.")
         { Synonyms = [new("log.roll.jitter.ms"), new("log.roll.jitter.hours", 3600000)] },
-        new("segment.ms", ConfigType.Long, "604800000", new ConfigValidator.Range(1, null), ConfigImportance.Medium,
+        new("segment.ms", ConfigType.Long, "604800000", new ConfigValidator.Range(1, null),
             "Age at which a segment rolls even if it is not full.")
         { Synonyms = [new("log.roll.ms"), new("log.roll.hours", 3600000)] },
-        new("unclean.leader.election.enable", ConfigType.Boolean, "false", null, ConfigImportance.Medium,
-            "Allows an out-of-sync replica to lead if no other can. Acknowledged records may be lost.")
-        { Synonyms = [new("unclean.leader.election.enable")] },
+        BrokerConfigs.Inherit("unclean.leader.election.enable", "unclean.leader.election.enable"),
     ];
 }

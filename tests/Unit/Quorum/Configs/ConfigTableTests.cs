@@ -16,10 +16,7 @@ public sealed class ConfigTableTests
         foreach (ConfigKey key in Table(table).All)
         {
             Assert.NotEmpty(key.Doc);
-            if (!key.IsRequired)
-            {
-                Assert.True(key.Default is null || key.Check(key.Default) is null, key.Name);
-            }
+            Assert.True(key.Default is null || key.Check(key.Default) is null, key.Name);
         }
     }
 

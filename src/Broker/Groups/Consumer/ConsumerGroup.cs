@@ -4,19 +4,15 @@ using KRaftSharp.Broker.Groups.Classic;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
-using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Groups.Consumer;
 
 /// <summary>A consumer group (KIP-848). Only replay changes it, except for the Checked properties.</summary>
-internal sealed class ConsumerGroup(string id) : Group(id)
+internal sealed class ConsumerGroup(string id) : AssignedGroup(id)
 {
     private const short FirstCommitVersion = 9;
     private ImmutableSortedDictionary<string, ConsumerMember> _members = Empty<ConsumerMember>();
     private ImmutableSortedDictionary<string, string> _static = Empty<string>();
-    private ImmutableSortedDictionary<string, ImmutableSortedSet<TopicIdPartition>> _targets =
-        Empty<ImmutableSortedSet<TopicIdPartition>>();
-
     private ImmutableSortedDictionary<string, ImmutableSortedSet<string>> _regexes =
         Empty<ImmutableSortedSet<string>>();
 
@@ -50,19 +46,6 @@ internal sealed class ConsumerGroup(string id) : Group(id)
 
     public override bool IsEmpty => _members.Count == 0;
 
-    /// <summary>The group epoch. Starts at 1 and grows with each change of members, subscriptions or topics.</summary>
-    public int Epoch { get; set; } = 1;
-
-    public long MetadataHash { get; set; }
-
-    /// <summary>The group epoch of the target assignment.</summary>
-    public int TargetEpoch { get; set; } = 1;
-
-    public long TargetTimestampMs { get; set; }
-
-    /// <summary>The topics that <see cref="MetadataHash"/> was last compared with; null after loading.</summary>
-    public TopicsImage? CheckedTopics { get; set; }
-
     /// <summary>The topic names and ACLs with which each regular expression was last resolved. Not persisted.</summary>
     public Dictionary<string, (object Names, object Acls)> CheckedRegexes => field ??= [];
 
@@ -78,11 +61,6 @@ internal sealed class ConsumerGroup(string id) : Group(id)
 
     /// <summary>The resolved topics of each regular expression.</summary>
     public IReadOnlyDictionary<string, ImmutableSortedSet<string>> Regexes => _regexes;
-
-    public ImmutableSortedSet<TopicIdPartition> TargetOf(string memberId) =>
-        _targets.GetValueOrDefault(memberId) ?? [];
-
-    public bool HasTarget(string memberId) => _targets.ContainsKey(memberId);
 
     public string? StaticMemberId(string? instanceId) =>
         instanceId is null ? null : _static.GetValueOrDefault(instanceId);
@@ -154,9 +132,6 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         }
     }
 
-    public void SetTarget(string memberId, ImmutableSortedSet<TopicIdPartition>? target) =>
-        _targets = target is null ? _targets.Remove(memberId) : _targets.SetItem(memberId, target);
-
     public void SetRegex(string regex, ImmutableSortedSet<string>? topics) =>
         _regexes = topics is null ? _regexes.Remove(regex) : _regexes.SetItem(regex, topics);
 
@@ -217,9 +192,6 @@ internal sealed class ConsumerGroup(string id) : Group(id)
 
     private static ErrorCode Stale(ConsumerMember member) =>
         member.IsClassic ? ErrorCode.IllegalGeneration : ErrorCode.StaleMemberEpoch;
-
-    private static ImmutableSortedDictionary<string, T> Empty<T>() =>
-        ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal);
 
     /// <summary>Removes a member's index entries, except those that another member has taken over.</summary>
     private void RemoveFromIndexes(ConsumerMember member)

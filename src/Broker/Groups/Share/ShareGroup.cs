@@ -3,18 +3,15 @@ using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
-using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Groups.Share;
 
-/// <summary>A share group (KIP-932). Only replay changes it, except for <see cref="CheckedTopics"/>.</summary>
-internal sealed class ShareGroup(string id) : Group(id)
+/// <summary>A share group (KIP-932). Only replay changes it, except for CheckedTopics.</summary>
+internal sealed class ShareGroup(string id) : AssignedGroup(id)
 {
     public const string Kind = "share";
 
-    private readonly SortedDictionary<string, ShareMember> _members = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, ImmutableSortedSet<TopicIdPartition>> _targets =
-        new(StringComparer.Ordinal);
+    private ImmutableSortedDictionary<string, ShareMember> _members = Empty<ShareMember>();
 
     public override string Type => Kind;
 
@@ -27,20 +24,6 @@ internal sealed class ShareGroup(string id) : Group(id)
     /// <summary>A share group exists until it is deleted, because offset expiry does not cover its state.</summary>
     public override bool MayExpire => false;
 
-    /// <summary>The group epoch. Starts at 1 and grows with each change of members, subscriptions, topics or
-    /// state.</summary>
-    public int Epoch { get; set; } = 1;
-
-    public long MetadataHash { get; set; }
-
-    /// <summary>The group epoch of the target assignment.</summary>
-    public int TargetEpoch { get; set; } = 1;
-
-    public long TargetTimestampMs { get; set; }
-
-    /// <summary>The topics that <see cref="MetadataHash"/> was last compared with; null after loading.</summary>
-    public TopicsImage? CheckedTopics { get; set; }
-
     public StateTopics States { get; set; } = StateTopics.None;
 
     /// <summary>The members, sorted by id.</summary>
@@ -49,60 +32,21 @@ internal sealed class ShareGroup(string id) : Group(id)
     public IEnumerable<string> SubscribedTopics =>
         _members.Values.SelectMany(member => member.Topics).Distinct(StringComparer.Ordinal);
 
-    public ImmutableSortedSet<TopicIdPartition> TargetOf(string memberId) =>
-        _targets.GetValueOrDefault(memberId) ?? [];
-
-    public bool HasTarget(string memberId) => _targets.ContainsKey(memberId);
-
     /// <summary>True if an initialized partition of a subscribed topic is in no target assignment.</summary>
     public bool HasUnassigned()
     {
         HashSet<string> subscribed = new(SubscribedTopics, StringComparer.Ordinal);
-        HashSet<TopicIdPartition> assigned = [.. _targets.Values.SelectMany(target => target)];
+        HashSet<TopicIdPartition> assigned = [.. TargetPartitions];
         return States.Initialized.Any(topic => subscribed.Contains(topic.Value.Name)
             && topic.Value.Partitions.Any(index => !assigned.Contains(new TopicIdPartition(topic.Key, index))));
     }
 
-    /// <summary>Members are immutable: only the maps are copied.</summary>
-    public ShareGroup Copy()
-    {
-        ShareGroup copy = new(Id)
-        {
-            Epoch = Epoch,
-            MetadataHash = MetadataHash,
-            TargetEpoch = TargetEpoch,
-            TargetTimestampMs = TargetTimestampMs,
-            CheckedTopics = CheckedTopics,
-            States = States,
-        };
-        foreach (ShareMember member in _members.Values)
-        {
-            copy.Put(member);
-        }
+    /// <summary>All collections are immutable, so the copy shares them.</summary>
+    public ShareGroup Copy() => (ShareGroup)MemberwiseClone();
 
-        foreach ((string memberId, ImmutableSortedSet<TopicIdPartition> target) in _targets)
-        {
-            copy._targets[memberId] = target;
-        }
+    public void Put(ShareMember member) => _members = _members.SetItem(member.Id, member);
 
-        return copy;
-    }
-
-    public void Put(ShareMember member) => _members[member.Id] = member;
-
-    public void Remove(string memberId) => _members.Remove(memberId);
-
-    public void SetTarget(string memberId, ImmutableSortedSet<TopicIdPartition>? target)
-    {
-        if (target is null)
-        {
-            _targets.Remove(memberId);
-        }
-        else
-        {
-            _targets[memberId] = target;
-        }
-    }
+    public void Remove(string memberId) => _members = _members.Remove(memberId);
 
     public override ErrorCode CheckCommit(in CommitOrigin origin) => ErrorCode.GroupIdNotFound;
 

@@ -5,11 +5,6 @@ namespace KRaftSharp.Client.Admin.Calls;
 /// <summary>Conversions shared by the admin calls.</summary>
 internal static class Items
 {
-    /// <summary>Groups partitions by topic.</summary>
-    public static IEnumerable<(string Topic, IEnumerable<int> Partitions)> ByTopic(
-        this IEnumerable<TopicPartition> partitions) => partitions.GroupBy(partition => partition.Topic).Select(
-            topic => (topic.Key, topic.Select(partition => partition.Partition)));
-
     /// <summary>Drops the values from the results.</summary>
     public static async Task<IReadOnlyDictionary<TKey, Outcome>> WithoutValuesAsync<TKey>(
         this Task<IReadOnlyDictionary<TKey, Outcome<bool>>> results)
@@ -22,5 +17,4 @@ internal static class Items
 
     /// <summary>Creates a result that carries only success or an error.</summary>
     public static Outcome<bool> Done(ErrorCode error, string? message = null) => Outcome.Of(error, message, true);
-
 }

@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Admin.Calls;
+using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -90,7 +91,7 @@ public sealed class GroupAdmin
         ItemCall<string, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, OffsetFetchResponse> call = new(
             new CoordinatorRoute(_calls.Cluster, CoordinatorKind.Group),
             _ => OffsetRequests.Fetch(group, partitions, requireStable),
-            (response, _) => [(group, OffsetRequests.ReadFetch(response, group))])
+            (response, _) => [(group, Committed(FetchedOffsets.Of(response, group), group))])
         {
             Versions = OffsetRequests.ManyGroups,
         };
@@ -106,7 +107,7 @@ public sealed class GroupAdmin
                 {
                     BuildRequest = _ => OffsetRequests.FetchOne(group, partitions, requireStable),
                     Versions = OffsetRequests.OneGroup,
-                    Read = (response, _) => [(group, OffsetRequests.ReadFetchOne(response))],
+                    Read = (response, _) => [(group, Committed(FetchedOffsets.Of(response), group))],
                 },
                 cancellation).SingleValueAsync();
         }
@@ -120,7 +121,7 @@ public sealed class GroupAdmin
             offsets.Keys,
             new ItemCall<TopicPartition, bool, OffsetCommitResponse>(
                 new GroupRoute<TopicPartition>(_calls.Cluster, group),
-                requested => OffsetRequests.Commit(group, requested, offsets),
+                requested => OffsetRequests.Commit(group, requested.ToDictionary(key => key, key => offsets[key])),
                 (response, _) =>
                     from topic in response.Topics
                     from partition in topic.Partitions
@@ -173,6 +174,21 @@ public sealed class GroupAdmin
                 Versions = GroupRequests.BatchLeaveVersions,
             },
             cancellation).WithoutValuesAsync();
+
+    // The first error fails the whole call, because a partial result would look complete.
+    private static Outcome<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> Committed(
+        FetchedOffsets? found, string group)
+    {
+        if (found is null)
+        {
+            return Outcome.Failed<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>>(
+                ErrorCode.UnknownServerError, $"the response omits group '{group}'");
+        }
+
+        ErrorCode error = found.GroupError;
+        return Outcome.Of(
+            error == ErrorCode.None ? found.PartitionErrors.FirstOrDefault() : error, null, found.Committed());
+    }
 
     private Task<IReadOnlyDictionary<string, Outcome<TValue>>> EachGroupAsync<TValue, TResponse>(
         IEnumerable<string> ids,

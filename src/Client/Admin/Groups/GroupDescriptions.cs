@@ -99,11 +99,24 @@ internal static class GroupDescriptions
         return isConsumer
             ? plain with
             {
-                Assignment = ClassicMemberDecoder.Assignment(member.MemberAssignment),
-                Subscription = ClassicMemberDecoder.Subscription(member.MemberMetadata),
+                Assignment = Partitions(Decode<ConsumerProtocolAssignment>(member.MemberAssignment)),
+                Subscription = Decode<ConsumerProtocolSubscription>(member.MemberMetadata).Topics,
             }
             : plain;
     }
+
+    // Members can write any bytes, so malformed data is treated as empty.
+    private static T Decode<T>(ReadOnlyMemory<byte> bytes)
+        where T : class, IMessage, new()
+    {
+        T message = new();
+        return VersionPrefixCodec.TryDecodeLenient(bytes, message, out _, out _) ? message : new T();
+    }
+
+    private static List<TopicPartition> Partitions(ConsumerProtocolAssignment assignment) =>
+        [.. from topic in assignment.AssignedPartitions
+            from partition in topic.Partitions
+            select new TopicPartition(topic.Topic, partition)];
 
     private static List<TopicPartition> Partitions(ConsumerGroupDescribeResponse.Assignment assignment) =>
         [.. from topic in assignment.TopicPartitions

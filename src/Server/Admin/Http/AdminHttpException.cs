@@ -1,3 +1,4 @@
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Server.Admin.Http;
@@ -35,6 +36,10 @@ internal sealed class AdminHttpException(int status, int code, string message) :
         string text = string.IsNullOrEmpty(message) ? ErrorCodes.Message(error) : message;
         return new AdminHttpException(status, code, text) { Error = error };
     }
+
+    /// <exception cref="AdminHttpException">The outcome is an error.</exception>
+    public static T ValueOf<T>(Outcome<T> outcome) =>
+        outcome.IsOk ? outcome.Value : throw Of(outcome.Error, outcome.Message);
 
     /// <exception cref="AdminHttpException"><paramref name="error"/> is not <c>None</c>.</exception>
     public static void ThrowIf(ErrorCode error, string? message = null)

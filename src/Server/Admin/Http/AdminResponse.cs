@@ -13,8 +13,6 @@ internal readonly record struct AdminResponse(int Status, object? Body, JsonType
 
     public static AdminResponse NoContent { get; } = new(204, null, null);
 
-    public static AdminResponse Accepted { get; } = new(202, null, null);
-
     public static AdminResponse Ok<T>(T body, JsonTypeInfo<T> type) => new(200, body, type);
 
     public static AdminResponse Created<T>(T body, JsonTypeInfo<T> type, string location) =>

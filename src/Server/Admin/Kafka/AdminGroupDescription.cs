@@ -22,5 +22,3 @@ internal sealed record AdminGroupDescription(
 internal sealed record AdminGroupMember(
     string Id, string? InstanceId, string ClientId, string Host, int? Epoch,
     IReadOnlyList<(string Topic, int Partition)> Assignment);
-
-internal readonly record struct CommittedPosition(long Offset, int LeaderEpoch, string? Metadata);

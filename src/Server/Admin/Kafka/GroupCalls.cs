@@ -1,3 +1,6 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Admin.Http;
@@ -33,33 +36,27 @@ internal sealed class GroupCalls(KafkaGateway kafka)
 
     public Task<AdminGroupDescription> DescribeAsync(ListedGroup group) => group.Type.ToUpperInvariant() switch
     {
-        "CONSUMER" => ConsumerAsync(group.Coordinator, group),
-        "SHARE" => ShareAsync(group.Coordinator, group),
+        "CONSUMER" => DescribeAsync<ConsumerGroupDescribeResponse>(
+            group, new ConsumerGroupDescribeRequest { GroupIds = [group.Id] }, GroupDescriptions.Read),
+        "SHARE" => DescribeAsync<ShareGroupDescribeResponse>(
+            group, new ShareGroupDescribeRequest { GroupIds = [group.Id] }, GroupDescriptions.Read),
         "STREAMS" => StreamsAsync(group.Coordinator, group),
-        _ => ClassicAsync(group.Coordinator, group),
+        _ => DescribeAsync<DescribeGroupsResponse>(
+            group, new DescribeGroupsRequest { Groups = [group.Id] }, GroupDescriptions.Read),
     };
 
     /// <summary>The committed offsets of a group; empty for a group that never committed.</summary>
-    public Task<IReadOnlyDictionary<(string Topic, int Partition), CommittedPosition>> CommittedAsync(string group) =>
+    public Task<Dictionary<(string Topic, int Partition), long>> CommittedAsync(string group) =>
         kafka.AtCoordinatorAsync(group, coordinator => CommittedAsync(group, coordinator));
 
-    private async Task<IReadOnlyDictionary<(string Topic, int Partition), CommittedPosition>> CommittedAsync(
-        string group, int coordinator)
+    private Task<Dictionary<(string Topic, int Partition), long>> CommittedAsync(string group, int coordinator)
     {
-        OffsetFetchRequest request = new()
+        OffsetFetchRequest request = OffsetRequests.Fetch(group, partitions: null, requireStable: false);
+        return kafka.CallAsync(coordinator, request, (OffsetFetchResponse response) =>
         {
-            Groups = [new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = group, Topics = null }],
-        };
-        return await kafka.CallAsync(coordinator, request, (OffsetFetchResponse response) =>
-        {
-            OffsetFetchResponse.OffsetFetchResponseGroup result = response.Groups[0];
-            AdminHttpException.ThrowIf(result.ErrorCode);
-            return (from topic in result.Topics
-                    from partition in topic.Partitions
-                    where partition.ErrorCode == ErrorCode.None && partition.CommittedOffset >= 0
-                    select ((topic.Name, partition.PartitionIndex), new CommittedPosition(
-                        partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.Metadata)))
-                .ToDictionary(pair => pair.Item1, pair => pair.Item2);
+            FetchedOffsets found = FetchedOffsets.Of(response, group)!;
+            AdminHttpException.ThrowIf(found.GroupError);
+            return found.Committed().ToDictionary(one => (one.Key.Topic, one.Key.Partition), one => one.Value.Offset);
         }, OffsetsByName);
     }
 
@@ -67,21 +64,8 @@ internal sealed class GroupCalls(KafkaGateway kafka)
     /// <exception cref="AdminHttpException">The group has members, or a partition is rejected.</exception>
     public async Task CommitAsync(string group, IEnumerable<((string Topic, int Partition) Key, long Offset)> offsets)
     {
-        OffsetCommitRequest request = new() { GroupId = group };
-        foreach (var topic in offsets.GroupBy(entry => entry.Key.Topic))
-        {
-            request.Topics.Add(new OffsetCommitRequest.OffsetCommitRequestTopic
-            {
-                Name = topic.Key,
-                Partitions = [.. topic.Select(entry => new OffsetCommitRequest.OffsetCommitRequestPartition
-                {
-                    PartitionIndex = entry.Key.Partition,
-                    CommittedOffset = entry.Offset,
-                    CommittedMetadata = "",
-                })],
-            });
-        }
-
+        OffsetCommitRequest request = OffsetRequests.Commit(group, offsets.Select(one => KeyValuePair.Create(
+            new TopicPartition(one.Key.Topic, one.Key.Partition), new OffsetAndMetadata(one.Offset))));
         await kafka.AtCoordinatorAsync(group, coordinator => kafka.CallAsync(coordinator, request, (
             OffsetCommitResponse response) =>
         {
@@ -131,55 +115,21 @@ internal sealed class GroupCalls(KafkaGateway kafka)
         return Array.Find(await ListAsync(coordinator), other => other.Id == group);
     }
 
-    private async Task<AdminGroupDescription> ClassicAsync(int coordinator, ListedGroup listed)
-    {
-        DescribeGroupsRequest request = new() { Groups = [listed.Id] };
-        return await kafka.CallAsync(coordinator, request, (DescribeGroupsResponse response) =>
+    private Task<AdminGroupDescription> DescribeAsync<TResponse>(
+        ListedGroup listed, IApiMessage request,
+        Func<TResponse, IEnumerable<(string Group, Outcome<GroupDescription> Outcome)>> read)
+        where TResponse : class, IApiMessage => kafka.CallAsync(listed.Coordinator, request, (TResponse response) =>
         {
-            DescribeGroupsResponse.DescribedGroup group = response.Groups[0];
-            AdminHttpException.ThrowIf(group.ErrorCode, group.ErrorMessage);
+            GroupDescription group = AdminHttpException.ValueOf(read(response).First().Outcome);
+            bool hasEpochs = group.Type != GroupType.Classic;
             return new AdminGroupDescription(
-                listed with { State = group.GroupState }, group.ProtocolData, null,
+                listed with { State = group.State }, group.Assignor, hasEpochs ? group.Epoch : null,
                 [.. group.Members.Select(member => new AdminGroupMember(
-                    member.MemberId, member.GroupInstanceId, member.ClientId, member.ClientHost, null,
-                    ClassicAssignment(member.MemberAssignment)))]);
+                    member.Id, member.InstanceId, member.ClientId, member.Host, hasEpochs ? member.Epoch : null,
+                    [.. member.Assignment.Select(one => (one.Topic, one.Partition))]))]);
         });
-    }
 
-    private async Task<AdminGroupDescription> ConsumerAsync(int coordinator, ListedGroup listed)
-    {
-        ConsumerGroupDescribeRequest request = new() { GroupIds = [listed.Id] };
-        return await kafka.CallAsync(coordinator, request, (ConsumerGroupDescribeResponse response) =>
-        {
-            ConsumerGroupDescribeResponse.DescribedGroup group = response.Groups[0];
-            AdminHttpException.ThrowIf(group.ErrorCode, group.ErrorMessage);
-            return new AdminGroupDescription(
-                listed with { State = group.GroupState }, group.AssignorName, group.GroupEpoch,
-                [.. group.Members.Select(member => new AdminGroupMember(
-                    member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, member.MemberEpoch,
-                    [.. from topic in member.Assignment.TopicPartitions
-                        from partition in topic.Partitions
-                        select (topic.TopicName, partition)]))]);
-        });
-    }
-
-    private async Task<AdminGroupDescription> ShareAsync(int coordinator, ListedGroup listed)
-    {
-        ShareGroupDescribeRequest request = new() { GroupIds = [listed.Id] };
-        return await kafka.CallAsync(coordinator, request, (ShareGroupDescribeResponse response) =>
-        {
-            ShareGroupDescribeResponse.DescribedGroup group = response.Groups[0];
-            AdminHttpException.ThrowIf(group.ErrorCode, group.ErrorMessage);
-            return new AdminGroupDescription(
-                listed with { State = group.GroupState }, group.AssignorName, group.GroupEpoch,
-                [.. group.Members.Select(member => new AdminGroupMember(
-                    member.MemberId, null, member.ClientId, member.ClientHost, member.MemberEpoch,
-                    [.. from topic in member.Assignment.TopicPartitions
-                        from partition in topic.Partitions
-                        select (topic.TopicName, partition)]))]);
-        });
-    }
-
+    // The client reports the tasks of a streams group. A lag needs the partitions that those tasks read.
     private async Task<AdminGroupDescription> StreamsAsync(int coordinator, ListedGroup listed)
     {
         StreamsGroupDescribeRequest request = new() { GroupIds = [listed.Id] };
@@ -199,16 +149,5 @@ internal sealed class GroupCalls(KafkaGateway kafka)
                         from partition in tasks.Partitions
                         select (topic, partition)]))]);
         });
-    }
-
-    /// <summary>Decodes the assignment of a classic member. Empty if it does not use the consumer protocol.</summary>
-    private static List<(string, int)> ClassicAssignment(ReadOnlyMemory<byte> bytes)
-    {
-        ConsumerProtocolAssignment assignment = new();
-        return bytes.Length > 0 && VersionPrefixCodec.TryDecodeLenient(bytes, assignment, out _, out _)
-            ? [.. from topic in assignment.AssignedPartitions
-                  from partition in topic.Partitions
-                  select (topic.Topic, partition)]
-            : [];
     }
 }

@@ -28,8 +28,6 @@ internal sealed class KafkaGateway(
     /// <summary>This node's metadata image.</summary>
     public MetadataImage Image => peers.Image;
 
-    public int NodeId => nodeId;
-
     /// <summary>The ids of the unfenced brokers, in ascending order.</summary>
     public IReadOnlyList<int> AliveBrokers =>
         [.. Image.Cluster.Brokers.Values.Where(broker => !broker.IsFenced).Select(broker => broker.Id)];
@@ -106,6 +104,14 @@ internal sealed class KafkaGateway(
         }
 
         return await CallAsync(AnyBroker, request, read);
+    }
+
+    /// <summary>Sends a request whose response has only an error to any broker, and throws that error.</summary>
+    public async Task ChangeAsync<TResponse>(IApiMessage request, Func<TResponse, (ErrorCode, string?)> errorOf)
+        where TResponse : class, IApiMessage
+    {
+        (ErrorCode error, string? message) = await CallAnyAsync(request, errorOf);
+        AdminHttpException.ThrowIf(error, message);
     }
 
     /// <summary>Waits briefly for the end of an election.</summary>

@@ -26,7 +26,7 @@ internal sealed class LagCalls(GroupCalls groups, OffsetCalls offsets, ShareOffs
         var ends = await offsets.ListAsync(partitions, OffsetCalls.Latest);
         return partitions.ConvertAll(partition => new PartitionLag(
             partition.Topic, partition.Partition,
-            committed.TryGetValue(partition, out CommittedPosition current) ? current.Offset : null,
+            committed.TryGetValue(partition, out long current) ? current : null,
             ends.TryGetValue(partition, out long end) ? end : null,
             owners.GetValueOrDefault(partition)));
     }

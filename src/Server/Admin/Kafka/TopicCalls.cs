@@ -22,11 +22,8 @@ internal sealed class TopicCalls(KafkaGateway kafka)
     {
         CreateTopicsRequest request = PeerMessages.CreateTopics([topic], KafkaGateway.RequestTimeout);
         request.ValidateOnly = validateOnly;
-        await kafka.CallAnyAsync(request, (CreateTopicsResponse response) =>
-        {
-            AdminHttpException.ThrowIf(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage);
-            return true;
-        });
+        await kafka.ChangeAsync(request, (CreateTopicsResponse response) =>
+            (response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage));
     }
 
     public async Task DeleteAsync(string topic)
@@ -36,11 +33,8 @@ internal sealed class TopicCalls(KafkaGateway kafka)
             Topics = [new DeleteTopicsRequest.DeleteTopicState { Name = topic }],
             TimeoutMs = TimeoutMs,
         };
-        await kafka.CallAnyAsync(request, (DeleteTopicsResponse response) =>
-        {
-            AdminHttpException.ThrowIf(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
-            return true;
-        });
+        await kafka.ChangeAsync(request, (DeleteTopicsResponse response) =>
+            (response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage));
     }
 
     /// <param name="count">The new number of partitions.</param>
@@ -55,11 +49,8 @@ internal sealed class TopicCalls(KafkaGateway kafka)
             TimeoutMs = TimeoutMs,
             ValidateOnly = validateOnly,
         };
-        await kafka.CallAnyAsync(request, (CreatePartitionsResponse response) =>
-        {
-            AdminHttpException.ThrowIf(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
-            return true;
-        });
+        await kafka.ChangeAsync(request, (CreatePartitionsResponse response) =>
+            (response.Results[0].ErrorCode, response.Results[0].ErrorMessage));
     }
 
     /// <summary>Elects leaders and returns a result for each partition.</summary>

@@ -14,7 +14,6 @@ internal sealed class MetadataTail : IQuorumListener
 
     // NoOp records arrive twice a second. Their own ring keeps them from evicting real changes.
     private readonly MetadataRing _idle = new(1000);
-    private LeaderAndEpoch _leader;
 
     /// <summary>Called with committed entries once they are readable. Runs on the quorum's strand and must not
     /// block.</summary>
@@ -22,17 +21,6 @@ internal sealed class MetadataTail : IQuorumListener
 
     /// <summary>Called when the quorum's leader or epoch changes.</summary>
     public Action<LeaderAndEpoch>? LeaderChanged { get; set; }
-
-    public LeaderAndEpoch Leader
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _leader;
-            }
-        }
-    }
 
     public void HandleCommit(IReadOnlyList<CommittedBatch> batches)
     {
@@ -62,15 +50,7 @@ internal sealed class MetadataTail : IQuorumListener
 
     public void HandleLoadSnapshot(ISnapshotReader reader) => reader.Dispose();
 
-    public void HandleLeaderChange(LeaderAndEpoch leader)
-    {
-        lock (_lock)
-        {
-            _leader = leader;
-        }
-
-        LeaderChanged?.Invoke(leader);
-    }
+    public void HandleLeaderChange(LeaderAndEpoch leader) => LeaderChanged?.Invoke(leader);
 
     /// <summary>Returns the retained entries from an offset, oldest first.</summary>
     /// <param name="onlyDecisions">True to omit NoOp records.</param>

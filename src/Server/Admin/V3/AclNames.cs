@@ -1,51 +1,26 @@
+using System.Text.Json;
 using KRaftSharp.Server.Admin.Http;
 
 namespace KRaftSharp.Server.Admin.V3;
 
-/// <summary>Converts between ACL names and protocol codes. A name's index in its list is its code.</summary>
+/// <summary>Converts between the enums of ACLs and their names, such as DESCRIBE_CONFIGS.</summary>
 internal static class AclNames
 {
-    private const string Any = "ANY";
+    private const string Unknown = "UNKNOWN";
 
-    /// <summary>Resource type names. Index 0 stands for every unknown code.</summary>
-    private static readonly string[] ResourceTypes =
-        ["UNKNOWN", Any, "TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"];
+    public static string Of<T>(T value)
+        where T : struct, Enum => JsonNamingPolicy.SnakeCaseUpper.ConvertName(Enum.GetName(value) ?? Unknown);
 
-    private static readonly string[] PatternTypes = ["UNKNOWN", Any, "MATCH", "LITERAL", "PREFIXED"];
-
-    private static readonly string[] Operations =
-    [
-        "UNKNOWN", Any, "ALL", "READ", "WRITE", "CREATE", "DELETE", "ALTER", "DESCRIBE", "CLUSTER_ACTION",
-        "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "IDEMPOTENT_WRITE", "CREATE_TOKENS", "DESCRIBE_TOKENS", "TWO_PHASE_COMMIT",
-    ];
-
-    private static readonly string[] Permissions = ["UNKNOWN", Any, "DENY", "ALLOW"];
-
-    public static sbyte ResourceType(string? text) => Number(ResourceTypes, "resource_type", text);
-
-    public static sbyte PatternType(string? text) => Number(PatternTypes, "pattern_type", text);
-
-    public static sbyte Operation(string? text) => Number(Operations, "operation", text);
-
-    public static sbyte Permission(string? text) => Number(Permissions, "permission", text);
-
-    public static string ResourceTypeOf(sbyte number) => Name(ResourceTypes, number);
-
-    public static string PatternTypeOf(sbyte number) => Name(PatternTypes, number);
-
-    public static string OperationOf(sbyte number) => Name(Operations, number);
-
-    public static string PermissionOf(sbyte number) => Name(Permissions, number);
-
-    private static sbyte Number(string[] names, string what, string? text)
+    /// <param name="field">The name of the field in an error.</param>
+    /// <param name="text">The name in any case. Null means ANY.</param>
+    public static T Parse<T>(string field, string? text)
+        where T : struct, Enum
     {
-        int at = Array.IndexOf(names, (text ?? Any).ToUpperInvariant(), 1);
-        return at > 0
-            ? (sbyte)at
+        T[] values = [.. Enum.GetValues<T>().Where(value => Of(value) != Unknown)];
+        int at = Array.FindIndex(values, value => Of(value).Equals(text ?? "ANY", StringComparison.OrdinalIgnoreCase));
+        return at >= 0
+            ? values[at]
             : throw AdminHttpException.BadRequest(
-                $"{what} must be one of {string.Join(", ", names.Skip(1))}, not {text}");
+                $"{field} must be one of {string.Join(", ", values.Select(Of))}, not {text}");
     }
-
-    private static string Name(string[] names, sbyte number) =>
-        number > 0 && number < names.Length ? names[number] : names[0];
 }

@@ -1,7 +1,6 @@
-using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.V3;
@@ -58,7 +57,7 @@ internal sealed class AclRoutes(AdminServices services)
     private async ValueTask<AdminResponse> CreateAsync(AdminCall call, IReadOnlyList<AclBody> bodies)
     {
         V3Scope scope = services.Scope(call);
-        List<AclEntry> entries = [.. bodies.Select(Entry)];
+        List<AclBinding> entries = [.. bodies.Select(Entry)];
         if (call.IsDryRun)
         {
             // Fails if the brokers have no authorizer, as the real request would.
@@ -85,32 +84,43 @@ internal sealed class AclRoutes(AdminServices services)
         }
 
         AclFilter filter = FilterOf(call);
-        IReadOnlyList<AclEntry> entries = call.IsDryRun
+        IReadOnlyList<AclBinding> entries = call.IsDryRun
             ? await services.Acls.DescribeAsync(filter)
             : await services.Acls.DeleteAsync(filter);
         return AdminResponse.Ok(
             new AclDeletedData([.. entries.Select(entry => View(scope, entry))]), AdminJson.Default.AclDeletedData);
     }
 
-    private static AclFilter FilterOf(AdminCall call) => new(
-        AclNames.ResourceType(call.Query("resource_type")), call.Query("resource_name"),
-        AclNames.PatternType(call.Query("pattern_type")), call.Query("principal"), call.Query("host"),
-        AclNames.Operation(call.Query("operation")), AclNames.Permission(call.Query("permission")));
+    private static AclFilter FilterOf(AdminCall call) => new()
+    {
+        ResourceType = AclNames.Parse<AclResourceType>("resource_type", call.Query("resource_type")),
+        ResourceName = call.Query("resource_name"),
+        PatternType = AclNames.Parse<AclPatternType>("pattern_type", call.Query("pattern_type")),
+        Principal = call.Query("principal"),
+        Host = call.Query("host"),
+        Operation = AclNames.Parse<AclOperation>("operation", call.Query("operation")),
+        Permission = AclNames.Parse<AclPermission>("permission", call.Query("permission")),
+    };
 
-    private static AclEntry Entry(AclBody body) => new(
-        AclNames.ResourceType(body.ResourceType), body.ResourceName, AclNames.PatternType(body.PatternType),
-        body.Principal, body.Host, AclNames.Operation(body.Operation), AclNames.Permission(body.Permission));
+    private static AclBinding Entry(AclBody body) => new(
+        AclNames.Parse<AclResourceType>("resource_type", body.ResourceType), body.ResourceName, body.Principal,
+        AclNames.Parse<AclOperation>("operation", body.Operation))
+    {
+        PatternType = AclNames.Parse<AclPatternType>("pattern_type", body.PatternType),
+        Host = body.Host,
+        Permission = AclNames.Parse<AclPermission>("permission", body.Permission),
+    };
 
-    private static AclData View(V3Scope scope, AclEntry entry) => new(
-        scope.Metadata(PathOf(entry)), scope.ClusterId, AclNames.ResourceTypeOf(entry.ResourceType),
-        entry.ResourceName, AclNames.PatternTypeOf(entry.PatternType), entry.Principal, entry.Host,
-        AclNames.OperationOf(entry.Operation), AclNames.PermissionOf(entry.PermissionType));
+    private static AclData View(V3Scope scope, AclBinding entry) => new(
+        scope.Metadata(PathOf(entry)), scope.ClusterId, AclNames.Of(entry.ResourceType),
+        entry.ResourceName, AclNames.Of(entry.PatternType), entry.Principal, entry.Host,
+        AclNames.Of(entry.Operation), AclNames.Of(entry.Permission));
 
     /// <summary>Returns the query that matches only this entry.</summary>
-    private static string PathOf(AclEntry entry) =>
-        $"acls?resource_type={AclNames.ResourceTypeOf(entry.ResourceType)}"
+    private static string PathOf(AclBinding entry) =>
+        $"acls?resource_type={AclNames.Of(entry.ResourceType)}"
         + $"&resource_name={V3Scope.Escape(entry.ResourceName)}"
-        + $"&pattern_type={AclNames.PatternTypeOf(entry.PatternType)}&principal={V3Scope.Escape(entry.Principal)}"
-        + $"&host={V3Scope.Escape(entry.Host)}&operation={AclNames.OperationOf(entry.Operation)}"
-        + $"&permission={AclNames.PermissionOf(entry.PermissionType)}";
+        + $"&pattern_type={AclNames.Of(entry.PatternType)}&principal={V3Scope.Escape(entry.Principal)}"
+        + $"&host={V3Scope.Escape(entry.Host)}&operation={AclNames.Of(entry.Operation)}"
+        + $"&permission={AclNames.Of(entry.Permission)}";
 }

@@ -92,7 +92,7 @@ internal sealed class GroupAdminRoutes(AdminServices services)
         var committed = isShare
             ? (await services.Shares.DescribeAsync(group)).Where(one => one.Value.Start >= 0)
                 .ToDictionary(one => one.Key, one => one.Value.Start)
-            : (await services.Groups.CommittedAsync(group)).ToDictionary(one => one.Key, one => one.Value.Offset);
+            : await services.Groups.CommittedAsync(group);
         IReadOnlyList<OffsetChange> changes =
             await PlanAsync(SelectPartitions(call, body, committed.Keys), target, committed);
         if (!call.IsDryRun && changes.Count > 0)

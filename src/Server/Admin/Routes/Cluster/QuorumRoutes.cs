@@ -53,11 +53,8 @@ internal sealed class QuorumRoutes(AdminServices services)
         }
         else
         {
-            await services.Kafka.CallAnyAsync(request, (AddRaftVoterResponse response) =>
-            {
-                AdminHttpException.ThrowIf(response.ErrorCode, response.ErrorMessage);
-                return true;
-            });
+            await services.Kafka.ChangeAsync(request, (AddRaftVoterResponse response) =>
+                (response.ErrorCode, response.ErrorMessage));
         }
 
         return AdminResponse.NoContent;
@@ -94,11 +91,8 @@ internal sealed class QuorumRoutes(AdminServices services)
                 VoterId = voter,
                 VoterDirectoryId = directory == default ? ParseUuid(found.DirectoryId) : directory,
             };
-            await services.Kafka.CallAnyAsync(request, (RemoveRaftVoterResponse response) =>
-            {
-                AdminHttpException.ThrowIf(response.ErrorCode, response.ErrorMessage);
-                return true;
-            });
+            await services.Kafka.ChangeAsync(request, (RemoveRaftVoterResponse response) =>
+                (response.ErrorCode, response.ErrorMessage));
         }
 
         return AdminResponse.NoContent;

@@ -126,11 +126,8 @@ internal sealed class PlacementRoutes(AdminServices services)
         if (!call.IsDryRun)
         {
             UnregisterBrokerRequest request = new() { BrokerId = broker.Id };
-            await services.Kafka.CallAnyAsync(request, (UnregisterBrokerResponse response) =>
-            {
-                AdminHttpException.ThrowIf(response.ErrorCode, response.ErrorMessage);
-                return true;
-            });
+            await services.Kafka.ChangeAsync(request, (UnregisterBrokerResponse response) =>
+                (response.ErrorCode, response.ErrorMessage));
         }
 
         return AdminResponse.NoContent;

@@ -99,7 +99,7 @@ internal sealed class DeadLetterRoutes(AdminServices services)
         }
 
         var all = partitions.ToDictionary(
-            it => it, it => new ReplayProgress(starts[it], commits.GetValueOrDefault(it).Offset, ends[it]));
+            it => it, it => new ReplayProgress(starts[it], commits.GetValueOrDefault(it), ends[it]));
         await CommitAsync(); // fails before the first copy if the group cannot store the progress
         try
         {

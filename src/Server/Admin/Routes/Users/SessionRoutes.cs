@@ -63,8 +63,8 @@ internal sealed class SessionRoutes(AdminServices services)
 
     private ValueTask<AdminResponse> Check(AdminCall call)
     {
-        var operation = (AclOperation)AclNames.Operation(call.Query("operation") ?? "DESCRIBE");
-        var type = (AclResourceType)AclNames.ResourceType(call.Query("resource_type") ?? "CLUSTER");
+        var operation = AclNames.Parse<AclOperation>("operation", call.Query("operation") ?? "DESCRIBE");
+        var type = AclNames.Parse<AclResourceType>("resource_type", call.Query("resource_type") ?? "CLUSTER");
         string? name = type == AclResourceType.Cluster ? AdminCaller.ClusterName : call.Query("resource_name");
         string principal = call.Query("principal") ?? call.Caller.User?.Principal ?? AdminCaller.Anonymous;
         if (operation < AclOperation.Read || type < AclResourceType.Topic || name is null || !principal.Contains(':')

@@ -88,9 +88,8 @@ internal sealed class UserRoutes(AdminServices services)
         {
             string user = call.Route("name");
             ScramCredential? before = Find(services.Image, algorithm, user);
-            var (error, message) = await services.Kafka.CallAnyAsync(request, (AlterUserScramCredentialsResponse all) =>
+            await services.Kafka.ChangeAsync(request, (AlterUserScramCredentialsResponse all) =>
                 (all.Results[0].ErrorCode, all.Results[0].ErrorMessage));
-            AdminHttpException.ThrowIf(error, message);
             await services.WaitForAsync(image => Find(image, algorithm, user) == before ? null : image);
         }
     }

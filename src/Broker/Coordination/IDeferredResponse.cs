@@ -5,8 +5,6 @@ namespace KRaftSharp.Broker.Coordination;
 /// <summary>The non-generic interface of <see cref="DeferredResponse{T}"/>.</summary>
 internal interface IDeferredResponse
 {
-    bool IsSet { get; }
-
     void Fail(ErrorCode error);
 
     /// <summary>Registers the callback that runs on completion.</summary>

@@ -28,9 +28,6 @@ internal sealed class KeyOffsetMap(Uuid secret = default)
     /// <summary>No further key fits.</summary>
     public bool IsFull => Count >= _maxCount;
 
-    /// <summary>The used fraction of the key capacity, 0 to 1.</summary>
-    public double Utilization => _maxCount == 0 ? 0 : (double)Count / _maxCount;
-
     /// <summary>Empties the map and sets its limits.</summary>
     /// <param name="maxBytes">The memory limit of the table.</param>
     /// <param name="loadFactor">The share of the table that may be filled.</param>

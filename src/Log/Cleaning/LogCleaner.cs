@@ -15,15 +15,11 @@ public sealed class LogCleaner
     private readonly HashSet<PartitionLog> _uncleanable = [];
     private CleanerOptions _options;
     private bool _isStopped;
-    private long _lastRoundMs;
-    private double _maxDirtyRatio;
-    private CleaningStats? _last;
 
     public LogCleaner(LogCleanerServices services)
     {
         _services = services;
         _options = services.Options;
-        _lastRoundMs = services.Time.MonotonicMs();
     }
 
     public CleanerOptions Options => Volatile.Read(ref _options);
@@ -83,21 +79,6 @@ public sealed class LogCleaner
         workers.ForEach(static worker => worker.Pacer.Dispose());
     }
 
-    /// <summary>Returns a snapshot for metrics.</summary>
-    public CleanerView View()
-    {
-        lock (_lock)
-        {
-            _uncleanable.RemoveWhere(static log => log.IsClosed);
-            return new CleanerView(
-                [.. _uncleanable.Select(static log => (log.Directory, log.TopicPartition))],
-                _uncleanable.Sum(log => log.MeasureCleanable(_services.Time.WallClockMs()).CleanableBytes),
-                _maxDirtyRatio,
-                _services.Time.MonotonicMs() - _lastRoundMs,
-                _last);
-        }
-    }
-
     private static int WorkerCount(CleanerOptions options) => options.IsEnabled ? options.Threads : 0;
 
     private async Task RunAsync(Worker worker)
@@ -137,10 +118,8 @@ public sealed class LogCleaner
         long nowMs = _services.Time.WallClockMs();
         CleanerTarget? best = null;
         double bestRatio = -1;
-        double greatest = 0;
         lock (_lock)
         {
-            _lastRoundMs = _services.Time.MonotonicMs();
             foreach (CleanerTarget target in _services.Targets())
             {
                 PartitionLog log = target.Log;
@@ -151,7 +130,6 @@ public sealed class LogCleaner
                 }
 
                 CleanableRange range = log.MeasureCleanable(nowMs);
-                greatest = Math.Max(greatest, range.DirtyRatio);
                 if (range.DirtyRatio > bestRatio && range.IsDue(log.Options.MinCleanableDirtyRatio))
                 {
                     best = target;
@@ -159,7 +137,6 @@ public sealed class LogCleaner
                 }
             }
 
-            _maxDirtyRatio = greatest;
             if (best is not null)
             {
                 _inProgress.Add(best.Log);
@@ -213,7 +190,6 @@ public sealed class LogCleaner
         {
             lock (_lock)
             {
-                _last = stats;
                 _services.WriteCheckpoint(log);
             }
         }

@@ -14,9 +14,6 @@ internal sealed class LogCleaning(
     private CleaningPlan? _planOrNone;
     private IReadOnlyDictionary<long, LastRecord> _producers = new Dictionary<long, LastRecord>();
 
-    /// <summary>The upper bound of the cleaning, or 0 before it is planned.</summary>
-    public long FirstUncleanableOffset => _planOrNone?.Range.FirstUncleanableOffset ?? 0;
-
     private CleaningPlan Plan => _planOrNone ?? throw new InvalidOperationException("No cleaning plan yet");
 
     public CleaningStats Stats { get; } = new(target.Log.TopicPartition);
@@ -92,8 +89,6 @@ internal sealed class LogCleaning(
         }
 
         _producers = builder.LastRecords();
-        Stats.MapBytes = builder.BytesRead;
-        Stats.MapUtilization = map.Utilization;
         Stats.EndOffset = map.LatestOffset + 1;
         return map.LatestOffset >= 0;
     }

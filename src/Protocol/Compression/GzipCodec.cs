@@ -13,8 +13,6 @@ internal sealed class GzipCodec : IPayloadCodec
 
     public int DefaultLevel => -1;
 
-    public bool IsValidLevel(int level) => level is -1 or (>= 1 and <= 9);
-
     public void Compress(ReadOnlySpan<byte> source, PooledBytes destination, int level)
     {
         var options = new ZLibCompressionOptions { CompressionLevel = level < 0 ? ZlibDefaultLevel : level };

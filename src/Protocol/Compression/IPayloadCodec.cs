@@ -8,9 +8,6 @@ public interface IPayloadCodec
     /// <summary>The level used when none is configured (KIP-390).</summary>
     int DefaultLevel { get; }
 
-    /// <summary>True when Kafka accepts this level. Codecs without levels accept any.</summary>
-    bool IsValidLevel(int level);
-
     /// <summary>Appends the compressed form of <paramref name="source"/> to <paramref name="destination"/>.</summary>
     void Compress(ReadOnlySpan<byte> source, PooledBytes destination, int level);
 

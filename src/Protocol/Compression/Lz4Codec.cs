@@ -28,8 +28,6 @@ internal sealed class Lz4Codec(ILz4Blocks blocks) : IPayloadCodec
     /// <summary>Creates the codec with the system library, or with managed code if that is missing.</summary>
     public static Lz4Codec Create() => new((ILz4Blocks?)NativeLz4Blocks.TryLoad() ?? new ManagedLz4Blocks());
 
-    public bool IsValidLevel(int level) => level is >= 1 and <= 17;
-
     public void Compress(ReadOnlySpan<byte> source, PooledBytes destination, int level)
     {
         Span<byte> descriptor = destination.GetSpan(DescriptorBytes);

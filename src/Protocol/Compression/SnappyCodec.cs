@@ -26,8 +26,6 @@ internal sealed class SnappyCodec : IPayloadCodec
 
     public int DefaultLevel => 0;
 
-    public bool IsValidLevel(int level) => true;
-
     public void Compress(ReadOnlySpan<byte> source, PooledBytes destination, int level)
     {
         Span<byte> header = destination.GetSpan(HeaderSize);

@@ -22,8 +22,6 @@ internal sealed unsafe class ZstdCodec : IPayloadCodec
     /// <summary>Creates the codec with the system library, or with managed code if that is missing.</summary>
     public static ZstdCodec Create() => new((IZstdApi?)NativeZstdApi.TryLoad() ?? new ManagedZstdApi());
 
-    public bool IsValidLevel(int level) => level is >= -131072 and <= 22;
-
     public void Compress(ReadOnlySpan<byte> source, PooledBytes destination, int level)
     {
         Span<byte> room = destination.GetSpan(checked((int)_api.Bound((nuint)source.Length)));

@@ -110,7 +110,6 @@ public sealed class RecordBatchValidator : IDisposable
             LastOffset = lastOffset,
             MaxTimestampMs = maxTimestamp,
             LogAppendTimeMs = isAppendTime ? nowMs : NoTimestamp,
-            SourceCompression = source,
         };
     }
 

@@ -1,5 +1,3 @@
-using KRaftSharp.Protocol.Compression;
-
 namespace KRaftSharp.Protocol.Records;
 
 /// <summary>The result of validating a batch, with the bytes to append if it is valid.</summary>
@@ -31,8 +29,6 @@ public readonly record struct RecordValidationResult
 
     /// <summary>The append time if the topic uses LogAppendTime; otherwise -1.</summary>
     public long LogAppendTimeMs { get; init; }
-
-    public CompressionCodec SourceCompression { get; init; }
 
     public bool IsValid => Error == RecordErrorKind.None;
 

@@ -10,7 +10,6 @@ internal sealed class ClusterDelta
 {
     private readonly ClusterImage _before;
     private readonly SortedSet<int> _changedBrokers = [];
-    private readonly SortedSet<int> _changedControllers = [];
 
     public ClusterDelta(ClusterImage before) => _before = After = before;
 
@@ -18,12 +17,9 @@ internal sealed class ClusterDelta
 
     public IReadOnlySet<int> ChangedBrokers => _changedBrokers;
 
-    public IReadOnlySet<int> ChangedControllers => _changedControllers;
-
     public void SetToDifference(ClusterImage after)
     {
         ImageMaps.AddDifferentKeys(_changedBrokers, _before.Brokers, after.Brokers);
-        ImageMaps.AddDifferentKeys(_changedControllers, _before.Controllers, after.Controllers);
         After = after;
     }
 
@@ -53,11 +49,9 @@ internal sealed class ClusterDelta
                 {
                     Controllers = After.Controllers.SetItem(controller.ControllerId, From(controller)),
                 };
-                _changedControllers.Add(controller.ControllerId);
                 return true;
             case UnregisterControllerRecord controller:
                 After = After with { Controllers = After.Controllers.Remove(controller.ControllerId) };
-                _changedControllers.Add(controller.ControllerId);
                 return true;
             default:
                 return false;

@@ -24,9 +24,6 @@ public sealed class MetadataDelta(MetadataImage before)
     /// <summary>Brokers registered, changed or unregistered.</summary>
     public IReadOnlySet<int> ChangedBrokers => _cluster.ChangedBrokers;
 
-    /// <summary>Controllers registered or unregistered.</summary>
-    public IReadOnlySet<int> ChangedControllers => _cluster.ChangedControllers;
-
     /// <summary>The resources with changed configs, including deleted topics that had configs.</summary>
     public IReadOnlySet<ConfigResource> ChangedConfigs => _changedConfigs;
 

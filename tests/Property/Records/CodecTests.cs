@@ -34,20 +34,9 @@ public sealed class CodecTests
         IPayloadCodec found = PayloadCodecs.Find(codec)!;
         foreach (int level in levels)
         {
-            Assert.True(found.IsValidLevel(level));
             AssertComesBack(found, found, Text(100_000), level);
         }
     }
-
-    [Theory]
-    [InlineData(CompressionCodec.Gzip, 0)]
-    [InlineData(CompressionCodec.Gzip, 10)]
-    [InlineData(CompressionCodec.Lz4, 0)]
-    [InlineData(CompressionCodec.Lz4, 18)]
-    [InlineData(CompressionCodec.Zstd, 23)]
-    [InlineData(CompressionCodec.Zstd, -131073)]
-    public void Level_OutsideKafkasRange_IsInvalid(CompressionCodec codec, int level) =>
-        Assert.False(PayloadCodecs.Find(codec)!.IsValidLevel(level));
 
     [Property]
     public void Payload_CutShort_IsMalformed(byte[] tail, int cut)

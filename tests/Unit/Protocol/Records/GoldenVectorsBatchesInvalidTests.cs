@@ -46,9 +46,10 @@ public sealed class GoldenVectorsBatchesInvalidTests
             Assert.Equal(expected.GetProperty("ensureValid").GetString(), EnsureValid(frames));
             if (frames.Magic != RecordBatchLayout.CurrentMagic)
             {
-                AssertLegacy(expected, frames.Current);
+                continue; // the records of older formats are never read
             }
-            else if (!RecordBatchView.TryParse(frames.Current, out RecordBatchView batch))
+
+            if (!RecordBatchView.TryParse(frames.Current, out RecordBatchView batch))
             {
                 // The header is incomplete. Kafka overruns its buffer here; we read no records.
                 Assert.NotEqual(Ok, expected.GetProperty("iterate").GetString());
@@ -99,9 +100,6 @@ public sealed class GoldenVectorsBatchesInvalidTests
             }
         }
     }
-
-    private static void AssertLegacy(JsonElement expected, ReadOnlySpan<byte> frame) => Assert.Equal(
-        expected.GetProperty("iterate").GetString() == Ok, LegacyMessage.TryParse(frame, out _));
 
     private static string EnsureValid(RecordBatchSplitter frames)
     {

@@ -14,6 +14,9 @@ internal sealed class LogCleaning(
     private CleaningPlan? _planOrNone;
     private IReadOnlyDictionary<long, LastRecord> _producers = new Dictionary<long, LastRecord>();
 
+    /// <summary>The upper bound of the cleaning, or 0 before it is planned.</summary>
+    public long FirstUncleanableOffset => _planOrNone?.Range.FirstUncleanableOffset ?? 0;
+
     private CleaningPlan Plan => _planOrNone ?? throw new InvalidOperationException("No cleaning plan yet");
 
     public CleaningStats Stats { get; } = new(target.Log.TopicPartition);

@@ -1,6 +1,5 @@
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Tests.Property.Generation;
 using Assignment = System.Collections.Generic.Dictionary<int, System.Collections.Generic.IReadOnlyList<int>>;
 
 namespace KRaftSharp.Tests.Property.Placement;

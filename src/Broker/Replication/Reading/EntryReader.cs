@@ -1,4 +1,3 @@
-using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Log;

@@ -3,7 +3,6 @@ using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Tests.Unit.Broker;
 
 namespace KRaftSharp.Tests.Unit.Server.Admin;
 

@@ -7,7 +7,6 @@ using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Admin.Search;
 using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
-using KRaftSharp.Tests.Unit.Broker;
 using KRaftSharp.Tests.Unit.Log;
 
 namespace KRaftSharp.Tests.Unit.Server.Admin.Search;

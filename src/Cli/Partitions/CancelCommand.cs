@@ -13,9 +13,8 @@ internal static class CancelCommand
     {
         PartitionsArgument where = new(options, "all reassignments");
         Command command = new("cancel", "Cancel reassignments and restore the previous replicas") { where };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             IEnumerable<TopicPartition> partitions = context.Value(where) is { Length: > 0 }
                 ? await where.FindAsync(context, admin, cancellation)
                 : (await admin.Partitions.ListReassignmentsAsync(partitions: null, cancellation)).Keys;
@@ -26,8 +25,7 @@ internal static class CancelCommand
                 changes.Add(result, $"{partition}: reassignment cancelled", ("partition", partition.ToString()));
             }
 
-            return context.Finish(changes);
+            context.Finish(changes);
         });
-        return command;
     }
 }

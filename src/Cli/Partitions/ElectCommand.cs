@@ -18,9 +18,8 @@ internal static class ElectCommand
             Description = "Elect the best live replica if none is in sync; acknowledged records may be lost",
         };
         Command command = new("elect", "Elect in-sync preferred replicas as leaders") { where, unclean };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             List<TopicPartition> named = await where.FindAsync(context, admin, cancellation);
             IReadOnlyDictionary<TopicPartition, Outcome> results = await admin.Partitions.ElectLeadersAsync(
                 context.Value(unclean) ? ElectionType.Unclean : ElectionType.Preferred, named is [] ? null : named,
@@ -41,8 +40,7 @@ internal static class ElectCommand
                 context.Screen.PrintNote("no partition needs an election");
             }
 
-            return context.Finish(changes);
+            context.Finish(changes);
         });
-        return command;
     }
 }

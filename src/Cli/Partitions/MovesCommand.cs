@@ -11,9 +11,8 @@ internal static class MovesCommand
     public static Command Create(ClusterOptions options)
     {
         Command command = new("moves", "List the reassignments in progress");
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
             Report report = new("topic", "partition", "replicas", "adding", "removing")
             {
                 Empty = "no partition is being moved",
@@ -28,8 +27,6 @@ internal static class MovesCommand
             }
 
             context.Screen.Show(report);
-            return 0;
         });
-        return command;
     }
 }

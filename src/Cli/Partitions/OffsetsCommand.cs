@@ -18,7 +18,7 @@ internal static class OffsetsCommand
         };
         Option<bool> committed = new("--read-committed") { Description = "Show the last stable offset as the end" };
         Command command = new("offsets", "Show the start and end offsets of partitions") { where, time, committed };
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, cancellation) =>
         {
             DateTimeOffset? moment = context.Value(time) is { } text ? Quantities.ParseTime(text) : null;
             await using KafkaAdmin admin = context.Admin();
@@ -57,6 +57,5 @@ internal static class OffsetsCommand
                 return offsets;
             }
         });
-        return command;
     }
 }

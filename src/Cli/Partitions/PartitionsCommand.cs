@@ -5,9 +5,8 @@ namespace KRaftSharp.Cli.Partitions;
 /// <summary><c>partitions</c>: reassignments, leader elections and offset lookups.</summary>
 internal static class PartitionsCommand
 {
-    public static Command Create(ClusterOptions options)
-    {
-        Command partitions = new("partitions", "Reassign partitions, elect leaders and look up offsets")
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("partitions", "Reassign partitions, elect leaders and look up offsets")
         {
             ReassignCommand.Create(options),
             MovesCommand.Create(options),
@@ -15,8 +14,5 @@ internal static class PartitionsCommand
             ElectCommand.Create(options),
             RecoverCommand.Create(options),
             OffsetsCommand.Create(options),
-        };
-        options.AddTo(partitions);
-        return partitions;
-    }
+        });
 }

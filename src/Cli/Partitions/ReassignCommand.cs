@@ -14,7 +14,12 @@ internal sealed class ReassignCommand(ClusterOptions options)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
-    private readonly PartitionsArgument _partitions = new(options, "all topics");
+    private readonly PartitionsArgument _partitions = new(options, "all topics that are not internal");
+
+    private readonly Option<bool> _internal = new("--internal")
+    {
+        Description = "Without topics: also move the internal ones, such as the offsets of groups",
+    };
 
     private readonly Option<string?> _brokers = new("--brokers")
     {
@@ -40,11 +45,10 @@ internal sealed class ReassignCommand(ClusterOptions options)
         ReassignCommand reassign = new(options);
         Command command = new("reassign", "Spread replicas over brokers; a dry run by default")
         {
-            reassign._partitions, reassign._brokers, reassign._replication, reassign._plan, reassign._execute,
-            reassign._noWait,
+            reassign._partitions, reassign._internal, reassign._brokers, reassign._replication, reassign._plan,
+            reassign._execute, reassign._noWait,
         };
-        command.Run(options, reassign.RunAsync);
-        return command;
+        return command.Run(options, reassign.RunAsync);
     }
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
@@ -52,8 +56,9 @@ internal sealed class ReassignCommand(ClusterOptions options)
         await using KafkaAdmin admin = context.Admin();
         var plan = context.Value(_plan) is { } file ? ReassignmentPlan.Read(file, context.Warn) : null;
         string[]? named = context.Value(_partitions) is { Length: > 0 } given ? given : null;
-        var current = await ReplicasAsync(
-            admin, plan?.Keys.Select(one => $"{one.Topic}:{one.Partition}") ?? named, cancellation);
+        IEnumerable<string> where = plan?.Keys.Select(one => $"{one.Topic}:{one.Partition}") ?? named
+            ?? (await admin.Topics.ListAsync(context.Value(_internal), cancellation)).Select(topic => topic.Name);
+        var current = await ReplicasAsync(admin, where, cancellation);
         plan ??= await PlanAsync(context, admin, current, cancellation);
         Dictionary<TopicPartition, IReadOnlyList<int>?> changes = plan.Where(
             pair => !pair.Value.SequenceEqual(current[pair.Key])).ToDictionary(
@@ -124,11 +129,10 @@ internal sealed class ReassignCommand(ClusterOptions options)
             : plan;
     }
 
-    /// <param name="where">Topics or partitions; null for all topics that are not internal.</param>
+    /// <param name="where">Topics or partitions.</param>
     private static async Task<Dictionary<TopicPartition, IReadOnlyList<int>>> ReplicasAsync(
-        KafkaAdmin admin, IEnumerable<string>? where, CancellationToken cancellation)
+        KafkaAdmin admin, IEnumerable<string> where, CancellationToken cancellation)
     {
-        where ??= (await admin.Topics.ListAsync(includeInternal: false, cancellation)).Select(topic => topic.Name);
         List<TopicPartition> partitions = await TopicLookup.PartitionsAsync(admin, where, cancellation);
         Dictionary<string, TopicView> topics = (await TopicLookup.FindAsync(
             admin, [.. partitions.Select(partition => partition.Topic).Distinct()], cancellation)).ToDictionary(

@@ -26,8 +26,7 @@ internal sealed class RecoverCommand(ClusterOptions options)
         {
             recover._partitions, recover._execute,
         };
-        command.Run(options, recover.RunAsync);
-        return command;
+        return command.Run(options, recover.RunAsync);
     }
 
     private static TopicPartition NameOf(OfflinePartition partition) => new(partition.Topic, partition.PartitionIndex);

@@ -5,11 +5,18 @@ using KRaftSharp.Benchmarks.Greedy;
 using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Benchmarks.Partitions;
 using KRaftSharp.Benchmarks.Registry;
+using KRaftSharp.Benchmarks.Report;
 
 // "load LOAD ...": the load generator, for scripts/bench.sh.
 if (args is ["load", ..])
 {
     return await LoadCommand.RunAsync(args[1..]);
+}
+
+// "report OPTION VALUE...": the figures of docs/speed.md, for scripts/bench.sh report.
+if (args is ["report", ..])
+{
+    return await new SpeedReport(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
 }
 
 // "acls SERVER": stores 10,000 ACLs and times a decision, for scripts/bench.sh acls.

@@ -13,7 +13,19 @@ internal sealed class ClientComparison(ILookup<string, string> options)
 {
     private readonly HashSet<(Process, string, string, bool)> _warm = [];
 
-    public async Task RunAsync()
+    public Task RunAsync()
+    {
+        Console.WriteLine("| workload | client | records/s | CPU us/record | its range | p50 ms | p99 ms |");
+        Console.WriteLine("|---|---|---|---|---|---|---|");
+        return MeasureAsync((name, results) => Array.ForEach(results, own => Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"| {name} | {own.Client} | {own.RecordsPerSecond:F0} | {own.CpuMicroseconds:F3} "
+            + $"| {own.Runs.Min(run => run[1]):F3} to {own.Runs.Max(run => run[1]):F3} "
+            + $"| {own.P50Ms:0.00;;-} | {own.P99Ms:0.00;;-} |"))));
+    }
+
+    /// <param name="measured">Receives the name of each workload, and the results of all clients.</param>
+    public async Task MeasureAsync(Action<string, ClientResult[]> measured)
     {
         await using KafkaAdmin admin = KafkaAdmin.Create(new ProducerOptions { BootstrapServers = Text("--servers") });
         (string Name, Process Process)[] workers =
@@ -25,8 +37,6 @@ internal sealed class ClientComparison(ILookup<string, string> options)
                     RedirectStandardOutput = true,
                 })!)),
         ];
-        Console.WriteLine("| workload | client | records/s | CPU us/record | its range | p50 ms | p99 ms |");
-        Console.WriteLine("|---|---|---|---|---|---|---|");
         foreach ((string name, Workload load) in Workloads().Where(one => Regex.IsMatch(one.Name, Text("--only"))))
         {
             // In a round trip each client reads only its own records.
@@ -34,7 +44,7 @@ internal sealed class ClientComparison(ILookup<string, string> options)
             bool isRoundTrip = load is { Produce.Length: > 0, Consume.Length: > 0 };
             Workload[] loads = [.. workers.Select((_, i) => load with { Topic = isRoundTrip ? topic + i : topic })];
             await Task.WhenAll(loads.Distinct().Select(one => CreateTopicAsync(admin, one)));
-            Compare(name, workers, loads);
+            measured(name, Compare(workers, loads));
             await admin.Topics.DeleteAsync(loads.Select(one => one.Topic).Distinct());
         }
 
@@ -107,7 +117,7 @@ internal sealed class ClientComparison(ILookup<string, string> options)
         }
     }
 
-    private void Compare(string name, (string Name, Process Process)[] workers, Workload[] loads)
+    private ClientResult[] Compare((string Name, Process Process)[] workers, Workload[] loads)
     {
         foreach (((_, Process worker), Workload load) in workers.Zip(loads))
         {
@@ -122,16 +132,8 @@ internal sealed class ClientComparison(ILookup<string, string> options)
 
         ILookup<int, double[]> runs = Enumerable.Range(0, Numbers("--rounds")[0] * workers.Length)
             .Select(turn => turn % workers.Length).ToLookup(i => i, i => Run(workers[i].Process, loads[i]));
-        foreach (IGrouping<int, double[]> own in runs)
-        {
-            Run(workers[own.Key].Process, new Workload()); // closes its clients
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"| {name} | {workers[own.Key].Name} | {Median(0):F0} | {Median(1):F3} | {own.Min(run => run[1]):F3} "
-                + $"to {own.Max(run => run[1]):F3} | {Median(2) / 1000:0.00;;-} | {Median(3) / 1000:0.00;;-} |"));
-
-            double Median(int column) => own.Select(run => run[column]).Order().ElementAt(own.Count() / 2);
-        }
+        Array.ForEach(workers, worker => Run(worker.Process, new Workload())); // closes its clients
+        return [.. runs.Select(own => new ClientResult(workers[own.Key].Name, [.. own]))];
     }
 
     private static double[] Run(Process worker, Workload load)

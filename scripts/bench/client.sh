@@ -6,7 +6,7 @@
 # one process, and they take turns. Each cell is the median of its rounds.
 #   produce     "post" awaits only the flush; "await" awaits every send, with 10,000 pending
 #   consume     "read" takes one record at a time; "poll" reads in place if the client can
-#   scenarios   fixed workloads with string keys, transactions and latencies; see docs/speed.md
+#   scenarios   fixed workloads with string keys, transactions and latencies
 #   floor       only writes 1 KB records to a process that discards them: the minimum cost of any client
 #   --batch     batch.size for produce and floor, in KB (default: 64)
 #   --warmup    seconds for which a client runs each kind of workload before it is measured

@@ -1,0 +1,79 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using KRaftSharp.Benchmarks.Load;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Producer;
+
+namespace KRaftSharp.Benchmarks.Report;
+
+/// <summary>One cluster of the report, run by scripts/cluster.sh.</summary>
+/// <param name="flags">Further options of <c>cluster.sh up</c>.</param>
+internal sealed class Side(string name, string script, string data, int portBase, params string[] flags)
+{
+    private const int PortStep = 10;
+
+    public string Name => name;
+
+    public int Nodes { get; private set; }
+
+    public string Servers =>
+        string.Join(',', Enumerable.Range(1, Nodes).Select(id => $"127.0.0.1:{portBase + (id * PortStep)}"));
+
+    public int[] Pids =>
+    [
+        .. Directory.GetFiles(data, "*.pid")
+            .Select(file => int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture)),
+    ];
+
+    public async Task UpAsync(int nodes)
+    {
+        Nodes = nodes;
+
+        // Each run deletes its topic. With Kafka's delay of a minute, the files would fill the page cache.
+        string config = data + ".properties";
+        await File.WriteAllLinesAsync(config, ["log.segment.delete.delay.ms=100", "log.initial.task.delay.ms=1000"]);
+        await RunScriptAsync(
+        [
+            "up", "--fresh", "--nodes", $"{nodes}", "--config", config, "--port-step", $"{PortStep}",
+            "--port-base", $"{portBase}", "--controller-port-base", $"{portBase + 1}", .. flags,
+        ]);
+    }
+
+    public Task DownAsync() => RunScriptAsync(["down"]);
+
+    /// <summary>Runs a load of <see cref="LoadCommand"/> against this cluster.</summary>
+    public Task<JsonObject> LoadAsync(string load, params string[] options)
+    {
+        // The loads that kill nodes call cluster.sh without --data.
+        Environment.SetEnvironmentVariable("KRAFTSHARP_DATA", data);
+        return LoadCommand.MeasureAsync(
+        [
+            load, "--servers", Servers, "--replicas", $"{Nodes}", "--pids", string.Join(',', Pids),
+            "--control", script, "--pid-file", Path.Combine(data, "1.pid"), .. options,
+        ]);
+    }
+
+    /// <summary>Creates a topic whose followers fetch already: Kafka's can back off for a second at first.</summary>
+    public async Task<string> CreateTopicAsync() =>
+        (string)(await LoadAsync("produce", "--mb", "1", "--batch", "65536"))["topic"]!;
+
+    /// <summary>Deletes a topic, and waits so that the removal of its files is not part of the next run.</summary>
+    public async Task DeleteTopicAsync(string topic)
+    {
+        await using KafkaAdmin admin = KafkaAdmin.Create(new ProducerOptions { BootstrapServers = Servers });
+        await admin.Topics.DeleteAsync([topic]);
+        await Task.Delay(TimeSpan.FromSeconds(0.6));
+    }
+
+    private async Task RunScriptAsync(string[] arguments)
+    {
+        using Process command = Process.Start(
+            new ProcessStartInfo(script, [.. arguments, "--data", data]) { RedirectStandardOutput = true })!;
+        await command.WaitForExitAsync();
+        if (command.ExitCode != 0)
+        {
+            throw new IOException($"{name}: cluster.sh {arguments[0]} exited with {command.ExitCode}");
+        }
+    }
+}

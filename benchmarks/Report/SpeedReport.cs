@@ -1,0 +1,100 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using KRaftSharp.Client;
+
+namespace KRaftSharp.Benchmarks.Report;
+
+/// <summary>Measures the checkout beside Apache Kafka, and prints the tables of docs/speed.md.</summary>
+/// <param name="options">The options that scripts/bench/report.sh passes.</param>
+internal sealed class SpeedReport(ILookup<string, string> options)
+{
+    private readonly string _root = options["--root"].Single();
+
+    public async Task<int> RunAsync()
+    {
+        try
+        {
+            await ReportAsync();
+            return 0;
+        }
+        catch (Exception error) when (error is IOException or KafkaException or InvalidDataException or Win32Exception)
+        {
+            await Console.Error.WriteLineAsync($"report: {error.Message}");
+            return 1;
+        }
+    }
+
+    private static Headline[] Headlines(BrokerFigures brokers, Side[] sides)
+    {
+        double[] writes = brokers.Throughput[BrokerFigures.Row(3, BrokerFigures.Batches)];
+        return
+        [
+            new("Start until the first record", "ms", [.. sides.Select(side => brokers.Start[side.Name][0])]),
+            new("Memory of an idle node", "MB", [.. sides.Select(side => brokers.Start[side.Name][1])]),
+            new("Writes to three replicas, acks=all", "MB/s", writes[..2], IsMoreBetter: true),
+            new("CPU time for each GB of them", "s", writes[2..]),
+            new("A killed leader, until the next write", "ms", brokers.Failover[BrokerFigures.LeaderKilled]),
+        ];
+    }
+
+    private async Task ReportAsync()
+    {
+        bool isQuick = options.Contains("--quick");
+        Turns turns = new(isQuick ? 1 : 5, isQuick);
+        Side[] sides = [NewSide("KRaftSharp", "ours", 0), NewSide("Apache Kafka", "kafka", 400, "--kafka")];
+        BrokerFigures brokers = new(sides, turns);
+        await brokers.MeasureStartAsync(options.Contains("--native")
+            ? [sides[0], NewSide("KRaftSharp, native binary", "native", 200, "--native"), sides[1]]
+            : sides);
+        await brokers.MeasureClustersAsync(1);
+        await brokers.MeasureClustersAsync(3);
+        Figures[] clients = await ClientFigures.MeasureAsync(sides[0], options["--client"], turns);
+
+        Figures[] tables = [brokers.Throughput, brokers.Latency, brokers.Start, brokers.Failover, .. clients];
+        (string Name, string Text)[] parts =
+            [("machine", Machine(turns)), .. tables.Select(table => (table.Name, table.ToString()))];
+        Console.Write(string.Join('\n', parts.Select(part => part.Text)));
+        if (options.Contains("--write"))
+        {
+            Headline[] headlines = Headlines(brokers, sides);
+            await ReplaceAsync("docs/speed.md", parts);
+            await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
+            await File.WriteAllTextAsync(Path.Combine(_root, "docs/speed.svg"), Chart.Of(headlines));
+        }
+
+        turns.Say("done");
+    }
+
+    private static string Table(Headline[] headlines) =>
+        Figures.Line([$"on {Environment.ProcessorCount} cores", "KRaftSharp", "Apache Kafka"]) + "|---|--:|--:|\n"
+        + string.Concat(headlines.Select(line => Figures.Line([line.Name, line.Cell(0), line.Cell(1)])));
+
+    private string Machine(Turns turns)
+    {
+        string text = $"Machine: {options["--machine"].Single()}, .NET {Environment.Version}.\n";
+        return turns.NotWarm.Count == 0
+            ? text
+            : text + $"Not fully warm when the time for the warm-up had passed: {string.Join("; ", turns.NotWarm)}.\n";
+    }
+
+    private Side NewSide(string name, string folder, int portOffset, params string[] flags) => new(
+        name, Path.Combine(_root, "scripts/cluster.sh"), Path.Combine(options["--data"].Single(), folder),
+        int.Parse(options["--port"].Single(), CultureInfo.InvariantCulture) + portOffset, flags);
+
+    /// <summary>Replaces the text between each part's two marks in a page.</summary>
+    private async Task ReplaceAsync(string page, (string Name, string Text)[] parts)
+    {
+        string path = Path.Combine(_root, page);
+        string text = await File.ReadAllTextAsync(path);
+        foreach ((string name, string part) in parts)
+        {
+            Regex place = new($"(?<=<!-- report: {name} -->).*?(?=<!-- end -->)", RegexOptions.Singleline);
+            text = place.IsMatch(text)
+                ? place.Replace(text, _ => $"\n\n{part}\n")
+                : throw new InvalidDataException($"{page} has no marks for '{name}'");
+        }
+
+        await File.WriteAllTextAsync(path, text);
+    }
+}

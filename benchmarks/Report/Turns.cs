@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+
+namespace KRaftSharp.Benchmarks.Report;
+
+/// <summary>Runs one measurement on all sides by turns, so that a slow minute of the machine hits them alike.</summary>
+internal sealed class Turns(int rounds, bool isQuick)
+{
+    private const int WindowRuns = 4;
+    private const double StillFalling = 0.97;
+    private const double BusyCompiler = 0.03;
+
+    private readonly Stopwatch _time = Stopwatch.StartNew();
+
+    /// <summary>The loads whose cost was still falling when the time for their warm-up had passed.</summary>
+    public List<string> NotWarm { get; } = [];
+
+    public int Rounds => rounds;
+
+    /// <summary>The length of one run.</summary>
+    public int Seconds => isQuick ? 1 : 3;
+
+    public TimeSpan Elapsed => _time.Elapsed;
+
+    public static double Median(IEnumerable<JsonObject> runs, string figure)
+    {
+        double[] values = [.. runs.Select(run => Number(run, figure)).Order()];
+        return (values[(values.Length - 1) / 2] + values[values.Length / 2]) / 2;
+    }
+
+    public static double Number(JsonObject run, string figure) =>
+        JsonNode.Parse(run[figure]!.ToJsonString())!.GetValue<double>();
+
+    public void Say(string progress) => Console.Error.WriteLine($"{Elapsed:mm\\:ss}  {progress}");
+
+    /// <summary>Returns the runs of each side, in the order of the sides.</summary>
+    public async Task<List<JsonObject>[]> MeasureAsync(string load, Side[] sides, Func<Side, Task<JsonObject>> run)
+    {
+        List<JsonObject>[] runs = [.. sides.Select(_ => new List<JsonObject>())];
+        for (int round = 1; round <= rounds; round++)
+        {
+            Say($"{load}: round {round} of {rounds}");
+            foreach ((int index, Side side) in sides.Index())
+            {
+                runs[index].Add(await run(side));
+            }
+        }
+
+        return runs;
+    }
+
+    /// <summary>Repeats a run on each side until its CPU time for each GB has stopped falling.</summary>
+    /// <remarks>While a JIT compiler fills a core, the cost is high but level. So the compiler must rest too.</remarks>
+    public async Task WarmAsync(string load, Side[] sides, Func<Side, Task<JsonObject>> run, TimeSpan limit)
+    {
+        foreach (Side side in sides)
+        {
+            TimeSpan begun = Elapsed;
+            double before = double.MaxValue;
+            while (!isQuick)
+            {
+                CompilerTime compiler = new(side.Pids);
+                List<JsonObject> window = [];
+                while (window.Count < WindowRuns)
+                {
+                    window.Add(await run(side));
+                }
+
+                (double cost, double share) = (Median(window, "cpu_s_per_gb"), compiler.Share());
+                Say($"{load}: {side.Name} warms up, {cost:F2} CPU-seconds for each GB, {share:P0} in its compiler");
+                if (cost >= before * StillFalling && share < BusyCompiler)
+                {
+                    break;
+                }
+
+                if (Elapsed - begun >= limit)
+                {
+                    NotWarm.Add($"{side.Name} ({load})");
+                    break;
+                }
+
+                before = cost;
+            }
+        }
+    }
+}

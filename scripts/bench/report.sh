@@ -1,0 +1,52 @@
+#!/usr/bin/env bash
+# Measures this checkout beside Apache Kafka, by turns, and prints the tables of docs/speed.md.
+#   bench.sh report [--native] [--write] [--quick]
+#   --native   also measures the start and the memory of the native binary, which is built first
+#   --write    puts the tables into docs/speed.md and README.md, and draws the chart
+#   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
+# It takes about half an hour, and needs Linux, Java and an otherwise idle machine.
+# Environment: KRAFTSHARP_KAFKA_HOME (a folder of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
+# KRAFTSHARP_BENCH_DATA (the folder for the nodes' data).
+set -euo pipefail
+# shellcheck source=scripts/lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+# shellcheck source=scripts/lib/sides.sh
+source "$root/scripts/lib/sides.sh"
+
+options=()
+for option in "$@"; do
+  case $option in
+    --native | --write | --quick) options+=("$option" yes) ;;
+    -h | --help) usage; exit 0 ;;
+    *) fail "unknown option $option (see --help)" ;;
+  esac
+done
+[[ $* != *--quick* || $* != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
+[ -r /proc/loadavg ] || fail "the benchmarks need Linux"
+require_kafka
+build_benchmarks
+[[ $* != *--native* ]] || build_native
+build_tool
+
+kafka_version=$(compgen -G "${kafka_jars%\*}kafka-raft-*.jar" | sed 's/.*kafka-raft-//; s/\.jar$//')
+java_version=$(java -version 2>&1 | sed -n '1s/.*"\(.*\)".*/\1/p')
+bench=${benchmarks%.dll}
+report=''
+stop() {
+  trap '' INT TERM
+  if [ -n "$report" ] && kill -- "-$report" 2>/dev/null; then wait "$report" || true; fi
+  remove_sides
+}
+
+sides=(ours kafka native)
+make_sides report
+trap stop EXIT
+trap 'exit 130' INT TERM HUP
+set -m # a process group of its own, which ends with this script
+"$bench" report --root "$root" --data "$data" --port "$port" "${options[@]}" \
+  --machine "$(processor), Apache Kafka $kafka_version on Java $java_version" \
+  --client "ours='$bench' worker ours" --client "confluent='$bench' worker confluent" \
+  --client "java=java -Xmx1G -cp '$kafka_jars' '$root/benchmarks/Clients/JavaClient.java'" </dev/null &
+report=$!
+set +m
+wait "$report"

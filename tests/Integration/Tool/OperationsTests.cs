@@ -61,6 +61,16 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Reassign_WithoutTopics_PlansInternalOnesOnlyOnRequest()
+    {
+        await ToolAsync("topics create t -p 1 -r 1");
+        await ResetAsync("""{"to":"earliest","topics":["t"]}""");
+
+        Assert.DoesNotContain("__consumer_offsets", (await ToolAsync("partitions reassign -o json")).Output);
+        Assert.Contains("__consumer_offsets", (await ToolAsync("partitions reassign --internal -o json")).Output);
+    }
+
+    [Fact]
     public async Task Plans_OneBrokerCordoned_AvoidItAndTheDrainCompletes()
     {
         await GrowAsync(4);

@@ -65,6 +65,22 @@ public sealed partial class DocsTests
             .Except(readme.Links));
     }
 
+    [Fact]
+    public void Speed_IsShort_AndHasEveryFigureOfTheReadme()
+    {
+        string speed = Pages.Single(page => page.Name == "docs/speed.md").Text;
+        string table = Pages.Single(page => page.Name == "README.md").Text.Split("<!--")[1];
+        string[] figures =
+        [
+            .. table.Split('|', StringSplitOptions.TrimEntries).Where(cell => cell is [>= '0' and <= '9', ..])
+                .Select(cell => cell.Split(' ')[0]),
+        ];
+
+        Assert.InRange(speed.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length, 1, 1000);
+        Assert.NotEmpty(figures);
+        Assert.All(figures, figure => Assert.Contains($"| {figure} |", speed));
+    }
+
     private static IEnumerable<string> Missing(MarkdownPage page)
     {
         string[] code = [.. page.CodeSpans, .. page.Lines("sh", "console", "properties")];

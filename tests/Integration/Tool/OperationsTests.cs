@@ -63,11 +63,12 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Reassign_WithoutTopics_PlansInternalOnesOnlyOnRequest()
     {
+        const string Plan = "partitions reassign --output json";
         await ToolAsync("topics create t -p 1 -r 1");
         await ResetAsync("""{"to":"earliest","topics":["t"]}""");
 
-        Assert.DoesNotContain("__consumer_offsets", (await ToolAsync("partitions reassign -o json")).Output);
-        Assert.Contains("__consumer_offsets", (await ToolAsync("partitions reassign --internal -o json")).Output);
+        Assert.DoesNotContain("__consumer_offsets", (await ToolAsync(Plan)).Output);
+        Assert.Contains("__consumer_offsets", (await ToolAsync($"{Plan} --internal")).Output);
     }
 
     [Fact]

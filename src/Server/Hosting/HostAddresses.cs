@@ -34,11 +34,10 @@ public static class HostAddresses
 
     /// <summary>Returns the address on which a listener with this host listens.</summary>
     /// <exception cref="SocketException">The name does not resolve.</exception>
-    internal static IPAddress ToBind(string host) => host switch
-    {
-        "" => Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any,
-        _ => IPAddress.TryParse(host, out IPAddress? address) ? address : Preferred(Dns.GetHostAddresses(host)),
-    };
+    internal static IPAddress ToBind(string host) =>
+        IPAddress.TryParse(host.Length == 0 ? "0.0.0.0" : host, out IPAddress? address)
+            ? address
+            : Preferred(Dns.GetHostAddresses(host));
 
     /// <summary>Picks the first IPv4 address if there is one, because Java clients then try no IPv6 address.</summary>
     internal static IPAddress Preferred(IPAddress[] addresses) =>

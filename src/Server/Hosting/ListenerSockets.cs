@@ -20,14 +20,9 @@ internal sealed class ListenerSockets : IDisposable
     {
         foreach (string key in new[] { OwnConfigs.AdminListeners, OwnConfigs.RegistryListeners })
         {
-            foreach (string url in config.GetList(key))
+            foreach (AdminEndpoint endpoint in AdminEndpoint.AllOf(config, key))
             {
-                AdminEndpoint endpoint = AdminEndpoint.Parse(url, key);
-                Explain(key, url, () =>
-                {
-                    using Socket socket = new(endpoint.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-                    socket.Bind(new IPEndPoint(endpoint.Address, endpoint.Port));
-                });
+                Explain(key, $"{endpoint}", () => endpoint.Bind().Dispose());
             }
         }
     }
@@ -40,16 +35,9 @@ internal sealed class ListenerSockets : IDisposable
         {
             Explain(listener, () =>
             {
-                IPAddress address = HostAddresses.ToBind(listener.Host);
-                Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-                _sockets[listener.Name] = (listener, socket);
-                if (address.Equals(IPAddress.IPv6Any))
-                {
-                    // An IPv4 listener may have the same port (KIP-797).
-                    socket.DualMode = listener.Port == 0 || listeners.Count(other => other.Port == listener.Port) == 1;
-                }
-
-                socket.Bind(new IPEndPoint(address, listener.Port));
+                IPEndPoint endpoint = new(HostAddresses.ToBind(listener.Host), listener.Port);
+                bool sharesPort = listeners.Count(other => other.Port == listener.Port) > 1;
+                _sockets[listener.Name] = (listener, ListeningSockets.Bind(endpoint, sharesPort));
             });
         }
 

@@ -96,6 +96,10 @@ internal sealed class SocketListener : IAsyncDisposable
                 BrokerLogMessages.AcceptFailed(_services.Logger, _listener.Name, error.SocketErrorCode);
                 await Task.Delay(AcceptPause, _services.Time);
             }
+            catch (ArgumentException) when (OperatingSystem.IsMacOS())
+            {
+                // There, a socket for both families reports in this way that the peer went away.
+            }
             catch (Exception error) when (_isStopped && error is SocketException or ObjectDisposedException)
             {
                 return;

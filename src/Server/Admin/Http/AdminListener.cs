@@ -19,11 +19,11 @@ internal sealed class AdminListener : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private Task _loop = Task.CompletedTask;
 
-    private AdminListener(Socket socket, bool isHttps)
+    private AdminListener(Socket socket, AdminEndpoint endpoint)
     {
         _socket = socket;
-        IsHttps = isHttps;
-        LocalEndPoint = (IPEndPoint)socket.LocalEndPoint!;
+        IsHttps = endpoint.IsHttps;
+        LocalEndPoint = new IPEndPoint(endpoint.Address, ((IPEndPoint)socket.LocalEndPoint!).Port);
     }
 
     public bool IsHttps { get; }
@@ -38,21 +38,16 @@ internal sealed class AdminListener : IAsyncDisposable
     /// <exception cref="NodeConfigException">The address cannot be bound.</exception>
     public static AdminListener Bind(AdminEndpoint endpoint)
     {
-        Socket socket = new(endpoint.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        Socket? socket = null;
         try
         {
-            if (endpoint.Address.Equals(IPAddress.IPv6Any))
-            {
-                socket.DualMode = true;
-            }
-
-            socket.Bind(new IPEndPoint(endpoint.Address, endpoint.Port));
+            socket = endpoint.Bind();
             socket.Listen(Backlog);
-            return new AdminListener(socket, endpoint.IsHttps);
+            return new AdminListener(socket, endpoint);
         }
         catch (SocketException error)
         {
-            socket.Dispose();
+            socket?.Dispose();
             throw new NodeConfigException(
                 $"Invalid value for configuration {endpoint.Key}: Failed to bind to address {endpoint}: "
                 + error.Message,
@@ -91,9 +86,10 @@ internal sealed class AdminListener : IAsyncDisposable
             catch (ObjectDisposedException)
             {
             }
-            catch (SocketException)
+            catch (Exception error) when (error is SocketException or ArgumentException)
             {
-                // The peer disconnected, or no file descriptor is free. Retry after a backoff.
+                // The peer disconnected, or no file descriptor is free. On macOS, a socket for both families reports
+                // the first with an ArgumentException.
                 await Task.Delay(AcceptBackoff);
             }
         }

@@ -1,6 +1,8 @@
 using System.Net;
+using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Security;
+using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Server.Admin.Http;
@@ -28,7 +30,7 @@ internal sealed record AdminOptions(
     public static AdminOptions From(NodeConfig config)
     {
         AdminOptions options = new(
-            [.. config.GetList(OwnConfigs.AdminListeners).Select(AdminEndpoint.Parse)],
+            AdminEndpoint.AllOf(config, OwnConfigs.AdminListeners),
             TokensOf(config.GetString(OwnConfigs.AdminTokens)), config.GetString(OwnConfigs.AdminCertificateFile),
             config.GetString(OwnConfigs.AdminKeyFile), config.GetString(OwnConfigs.AdminClientCaFile),
             config.GetInt(OwnConfigs.AdminMaxBodyBytes), OtlpOf(config))
@@ -118,6 +120,16 @@ internal sealed record AdminEndpoint(bool IsHttps, string Host, int Port)
     /// <summary>The config key that names this address.</summary>
     public string Key { get; init; } = OwnConfigs.AdminListeners;
 
+    /// <summary>True if another address of the same key has this port.</summary>
+    public bool SharesPort { get; init; }
+
+    /// <summary>Parses the addresses of a key.</summary>
+    public static IReadOnlyList<AdminEndpoint> AllOf(NodeConfig config, string key)
+    {
+        AdminEndpoint[] all = [.. config.GetList(key).Select(text => Parse(text, key))];
+        return [.. all.Select(one => one with { SharesPort = all.Count(other => other.Port == one.Port) > 1 })];
+    }
+
     public static AdminEndpoint Parse(string text) => Parse(text, OwnConfigs.AdminListeners);
 
     public static AdminEndpoint Parse(string text, string key)
@@ -133,5 +145,8 @@ internal sealed record AdminEndpoint(bool IsHttps, string Host, int Port)
         return new AdminEndpoint(uri.Scheme == "https", uri.Host.Trim('[', ']'), uri.Port) { Key = key };
     }
 
-    public override string ToString() => $"{(IsHttps ? "https" : "http")}://{Host}:{Port}";
+    /// <exception cref="SocketException">The address cannot be bound.</exception>
+    public Socket Bind() => ListeningSockets.Bind(new IPEndPoint(Address, Port), SharesPort);
+
+    public override string ToString() => $"{(IsHttps ? "https" : "http")}://{HostText.Bracket(Host)}:{Port}";
 }

@@ -12,6 +12,12 @@ internal sealed class AdminTransport(IReadOnlyList<AdminListener> listeners) : I
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         new(new BoundListener(listeners.First(listener => listener.LocalEndPoint.Equals(endpoint))));
 
+    // A socket for both families reports an IPv4 address as ::ffff:a.b.c.d, which checks and logs must not see.
+    private static EndPoint? Unmapped(EndPoint? endpoint) =>
+        endpoint is IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped
+            ? new IPEndPoint(mapped.Address.MapToIPv4(), mapped.Port)
+            : endpoint;
+
     private sealed class BoundListener(AdminListener listener) : IConnectionListener
     {
         private readonly SocketConnectionContextFactory _contexts =
@@ -31,7 +37,10 @@ internal sealed class AdminTransport(IReadOnlyList<AdminListener> listeners) : I
                 {
                     if (listener.Accepted.TryRead(out Socket? socket))
                     {
-                        return _contexts.Create(socket);
+                        ConnectionContext connection = _contexts.Create(socket);
+                        connection.LocalEndPoint = Unmapped(connection.LocalEndPoint);
+                        connection.RemoteEndPoint = Unmapped(connection.RemoteEndPoint);
+                        return connection;
                     }
                 }
             }

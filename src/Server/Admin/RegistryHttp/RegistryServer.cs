@@ -41,9 +41,9 @@ internal sealed class RegistryServer(NodeConfig config, RegistryEndpoint endpoin
 
     private void Bind(string key)
     {
-        foreach (string url in config.GetList(key))
+        foreach (AdminEndpoint address in AdminEndpoint.AllOf(config, key))
         {
-            AdminEndpoint address = AdminEndpoint.Parse(url, key);
+            string url = address.ToString();
             if (address.IsHttps)
             {
                 endpoint.LoadCertificate(key);

@@ -66,7 +66,8 @@ internal sealed class AdminServer : IAsyncDisposable
 
         if (_options.OtlpEndpoint is { } collector)
         {
-            _otlp = new OtlpExport(_metrics, collector, _services.Node.Config.NodeId, _services.Time, _logger);
+            (string, int) node = (_services.Node.ClusterId, _services.Node.Config.NodeId);
+            _otlp = new OtlpExport(_metrics, collector, node, _services.Time, _logger);
         }
     }
 

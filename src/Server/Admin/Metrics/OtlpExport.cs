@@ -15,13 +15,16 @@ namespace KRaftSharp.Server.Admin.Metrics;
 /// itself, so that it can refresh the sources and grow those limits before each export.</remarks>
 internal sealed class OtlpExport : IAsyncDisposable
 {
+    // A collector takes 4 MiB over gRPC, and many HTTP proxies take 1 MiB. They drop a larger request.
+    private const int MaxRequestBytes = 1_000_000;
+
     private const string Name = "KRaftSharp";
     private const int MinSeriesLimit = 2000;
     private static readonly TimeSpan MaxSnapshotAge = TimeSpan.FromMilliseconds(500);
 
     private readonly IReadOnlyList<IMetricsSource> _sources;
     private readonly Uri _endpoint;
-    private readonly int _nodeId;
+    private readonly (string ClusterId, int Id) _node;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Meter _meter = new(Name);
@@ -32,26 +35,31 @@ internal sealed class OtlpExport : IAsyncDisposable
     private MeterProvider _provider;
     private MetricsSnapshot _snapshot = new();
     private long _takenAt;
+    private bool _sendsDeltas;
     private volatile bool _isExporting;
+    private volatile bool _isStopping;
 
     /// <param name="endpoint">The collector: gRPC without a path, HTTP with one.</param>
     public OtlpExport(
-        IReadOnlyList<IMetricsSource> sources, Uri endpoint, int nodeId, TimeProvider time, ILogger logger)
+        IReadOnlyList<IMetricsSource> sources, Uri endpoint, (string ClusterId, int Id) node, TimeProvider time,
+        ILogger logger)
     {
-        (_sources, _endpoint, _nodeId, _time, _logger) = (sources, endpoint, nodeId, time, logger);
+        (_sources, _endpoint, _node, _time, _logger) = (sources, endpoint, node, time, logger);
         _timer = new PeriodicTimer(TimeSpan.FromMinutes(1), time);
         _provider = CreateProvider();
-        Prepare();
+        Publish(Prepare());
         _loop = RunAsync();
     }
 
     /// <summary>Exports a last time and stops.</summary>
     public async ValueTask DisposeAsync()
     {
+        _isStopping = true;
         _timer.Dispose();
         await _loop;
-        Prepare();
-        _provider.Dispose();
+        Export();
+        _isExporting = true;
+        DisposeProvider();
         _meter.Dispose();
     }
 
@@ -73,8 +81,20 @@ internal sealed class OtlpExport : IAsyncDisposable
         _isExporting = true;
         try
         {
-            Prepare();
-            return _provider.ForceFlush();
+            // The SDK makes one request of all that it observes, so it observes one part at a time. It forgets the
+            // last value of a counter that is absent, which it needs for a delta.
+            bool isAccepted = true;
+            foreach (MetricsSnapshot part in Prepare().Split(MaxRequestBytes, repeatsCounters: _sendsDeltas))
+            {
+                Publish(part);
+                isAccepted &= _provider.ForceFlush();
+                if (!isAccepted && _isStopping)
+                {
+                    break;
+                }
+            }
+
+            return isAccepted;
         }
         finally
         {
@@ -101,7 +121,7 @@ internal sealed class OtlpExport : IAsyncDisposable
 
     /// <summary>Takes a snapshot and makes sure that the SDK has an instrument and room for each of its series.
     /// </summary>
-    private void Prepare()
+    private MetricsSnapshot Prepare()
     {
         MetricsSnapshot snapshot = Collect();
         bool isOutgrown = false;
@@ -123,8 +143,7 @@ internal sealed class OtlpExport : IAsyncDisposable
 
         if (isOutgrown)
         {
-            Publish(new MetricsSnapshot()); // Disposing exports, and the old limits must not see the new series.
-            _provider.Dispose();
+            DisposeProvider();
             foreach ((string name, MetricsSnapshot.Family family) in snapshot.Families)
             {
                 ResetLimit(name, family);
@@ -133,20 +152,34 @@ internal sealed class OtlpExport : IAsyncDisposable
             _provider = CreateProvider();
         }
 
-        Publish(snapshot);
+        return snapshot;
+    }
+
+    // Disposing exports, which must neither repeat the last part nor show new series to the old limits.
+    private void DisposeProvider()
+    {
+        Publish(new MetricsSnapshot());
+        _provider.Dispose();
     }
 
     private void ResetLimit(string name, MetricsSnapshot.Family family) =>
         _series[name] = (Math.Max(MinSeriesLimit, 2 * family.Samples.Count), [.. family.SeriesHashes]);
 
     private MeterProvider CreateProvider() => Sdk.CreateMeterProviderBuilder()
-        .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddService("kraftsharp", serviceInstanceId: $"{_nodeId}"))
+        .SetResourceBuilder(NewResource())
         .AddMeter(Name)
         .AddView(instrument => instrument.Meter == _meter
             ? new MetricStreamConfiguration { CardinalityLimit = _series[instrument.Name].Limit }
             : MetricStreamConfiguration.Drop) // Another node in this process.
         .AddOtlpExporter(Configure)
         .Build();
+
+    // Prometheus tells senders apart only by service and instance, so the instance includes the cluster.
+    private ResourceBuilder NewResource() => ResourceBuilder.CreateEmpty()
+        .AddService("kraftsharp", serviceInstanceId: $"{_node.ClusterId}-{_node.Id}")
+        .AddAttributes([new("kafka.cluster.id", _node.ClusterId), new("kafka.node.id", (long)_node.Id)])
+        .AddTelemetrySdk()
+        .AddEnvironmentVariableDetector(); // OTEL_RESOURCE_ATTRIBUTES and OTEL_SERVICE_NAME override the others.
 
     private void Configure(OtlpExporterOptions exporter, MetricReaderOptions reader)
     {
@@ -163,6 +196,7 @@ internal sealed class OtlpExport : IAsyncDisposable
             };
         }
 
+        _sendsDeltas = reader.TemporalityPreference != MetricReaderTemporalityPreference.Cumulative;
         PeriodicExportingMetricReaderOptions periodic = reader.PeriodicExportingMetricReaderOptions;
         if (periodic.ExportIntervalMilliseconds is > 0 and int intervalMs && _loop is null)
         {

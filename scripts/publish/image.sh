@@ -13,7 +13,7 @@ tree=$work/image/rootfs layout=$work/layout
 # The old tree is deleted, which would also empty a /dev or a volume that is mounted for a chroot.
 ! grep -qF " $(realpath "$artifacts")/image/" /proc/self/mounts || fail "unmount everything below $artifacts/image first"
 packages=(bash mawk busybox netcat-openbsd libssl3 libstdc++6 libzstd1 liblz4-1 libgssapi-krb5-2)
-writable=(etc/confluent etc/kafka home/appuser mnt/shared opt/kafka var/lib/kafka)
+writable=(bitnami etc/confluent etc/kafka home/appuser mnt/shared opt/bitnami opt/kafka var/lib/kafka)
 apt=(apt-get -qq -y -o "Dir::State::status=$work/status" -o "Dir::Cache=$work/apt" -o Debug::NoLocking=true
   -o Dir::Cache::pkgcache=pkgcache.bin -o Acquire::Retries=3)
 
@@ -61,10 +61,15 @@ install_kafka() {
   install_kafka_commands "$tree/usr/bin" ''
   mkdir -p "$tree"/{etc/kafka/secrets,home/appuser,mnt/shared/config,opt/kafka/config,var/lib/kafka/data}
   install -D -t "$tree/etc/kafka/docker" "$files/run"
-  install -D -m 644 -t "$tree/etc/kafka/docker" "$files"/{configure,server.properties}
+  install -D -m 644 -t "$tree/etc/kafka/docker" "$files"/{bitnami,configure,server.properties}
   # As in Kafka's distribution, this copy is for 'kafka-storage.sh format --standalone'.
   sed 's/voters=1@/bootstrap.servers=/' "$files/server.properties" >"$tree/opt/kafka/config/server.properties"
   install -D "$files/confluent-run" "$tree/etc/confluent/docker/run"
+  # Files for bitnami/kafka name these paths in their volumes, commands and health checks.
+  mkdir -p "$tree"/{bitnami/kafka,opt/bitnami/kafka/config/certs,opt/bitnami/scripts/kafka}
+  ln -s ../../kafka/bin "$tree/opt/bitnami/kafka/bin"
+  ln -s ../../../../etc/kafka/docker/run "$tree/opt/bitnami/scripts/kafka/run.sh"
+  printf '#!/bin/sh\nexec "$@"\n' | install /dev/stdin "$tree/opt/bitnami/scripts/kafka/entrypoint.sh"
   install "$files/cub" "$tree/usr/bin"
   ln -s cub "$tree/usr/bin/ub"
   # Group 0 may write too, because OpenShift runs a container with a random user in that group.

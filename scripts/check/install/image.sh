@@ -91,6 +91,25 @@ KCAT_CONFIG=kcat.conf round_trip localhost:9093
 stop tls
 passed "TLS from /etc/kafka/secrets"
 
+container bitnami
+bitnami=(KAFKA_CFG_{NODE_ID=0,PROCESS_ROLES=controller\,broker,CONTROLLER_QUORUM_VOTERS=0@localhost:9093}
+  KAFKA_CFG_{LISTENERS=SASL_PLAINTEXT://localhost:9092\,CONTROLLER://:9093,CONTROLLER_LISTENER_NAMES=CONTROLLER}
+  KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
+  KAFKA_CFG_{INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT,SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN}
+  KAFKA_CLIENT_{USERS=app,PASSWORDS=secret} /opt/bitnami/scripts/kafka/{entrypoint,run}.sh)
+printf '%s\n' security.protocol=sasl_plaintext sasl.{mechanisms=SCRAM-SHA-512,username=app,password=secret} >kcat.conf
+start bitnami "${inside[@]}" "${bitnami[@]}"
+wait_for bitnami "$running"
+KCAT_CONFIG=kcat.conf round_trip localhost:9092
+stop bitnami
+chown -R 1001:0 bitnami/bitnami/kafka/data
+[[ $("${inside[@]}" "${bitnami[@]}" 2>&1 || true) == *'user: "1001"'* ]]
+start bitnami "${inside[@]/1000:1000/1001:0}" "${bitnami[@]}"
+wait_for bitnami "$running"
+KCAT_CONFIG=kcat.conf expect_records localhost:9092 hello
+stop bitnami
+passed "Bitnami's variables, volume and user"
+
 overlay "$artifacts/image/rootfs" guide artifacts/image/rootfs
 start guide bash -c "exec $(doc_block docs/install.md sh 1)"
 wait_for guide "$running"

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Server.Configuration;
 
 namespace KRaftSharp.Cli.Server;
 
@@ -15,11 +16,12 @@ internal static class FirstStart
     public static bool IsSingleNode(NodeConfig config) =>
         config is { IsBroker: true, IsController: true, Voters.Count: 1 };
 
-    /// <summary>Formats the directories if none of them is formatted.</summary>
+    /// <summary>Formats the directories if none of them is formatted. Returns their cluster id.</summary>
     /// <param name="clusterId">The value of CLUSTER_ID, or null.</param>
     /// <exception cref="NodeConfigException">The directories belong to another cluster.</exception>
-    public static void FormatIfNew(IStorage storage, NodeConfig config, string? clusterId)
+    public static string FormatIfNew(IStorage storage, NodeSetup setup, string? clusterId)
     {
+        NodeConfig config = setup.Config;
         foreach (string directory in config.LogDirectories.Prepend(config.MetadataDirectory))
         {
             if (MetaProperties.Read(storage, directory) is not { } found)
@@ -33,11 +35,19 @@ internal static class FirstStart
                     + $"{found.ClusterId}. Set CLUSTER_ID to that id, or use empty directories for a new cluster.");
             }
 
-            return;
+            return found.ClusterId;
         }
 
-        clusterId ??= IsSingleNode(config) ? StorageRandomUuidCommand.Next().ToString() : SharedClusterId;
-        StorageFormatter.Format(
-            storage, config, new StorageFormat(clusterId, Bootstrap.LatestProduction) { IsAutomatic = true });
+        if (setup is { FormatsItself: true, InitialControllers: null, Config: { IsController: true, Voters.Count: 0 } })
+        {
+            throw new NodeConfigException("A new controller must know the first voters. Set KAFKA_INITIAL_CONTROLLERS "
+                + "to ID@HOST:PORT:DIRECTORY-ID,... or KAFKA_CFG_CONTROLLER_QUORUM_VOTERS to ID@HOST:PORT,...");
+        }
+
+        clusterId ??= setup.NewClusterId
+            ?? (IsSingleNode(config) ? StorageRandomUuidCommand.Next().ToString() : SharedClusterId);
+        StorageFormat format = new(clusterId, Bootstrap.LatestProduction) { IsAutomatic = true };
+        StorageFormatter.Format(storage, config, setup.Complete(format));
+        return clusterId;
     }
 }

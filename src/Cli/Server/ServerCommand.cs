@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Server.Configuration;
 using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -39,8 +40,13 @@ internal static class ServerCommand
     }
 
     /// <summary>Loads the configuration; without a file, that of a single node.</summary>
-    public static NodeConfig Load(ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data) =>
-        source.Load(arguments, source.HasFile(arguments) ? null : data?.FullName ?? Path.GetFullPath(DefaultData));
+    public static NodeSetup Load(ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data)
+    {
+        NodeInput input = source.Read(arguments);
+        return input.Complete(source.HasFile(arguments)
+            ? null
+            : data?.FullName ?? input.VolumeDirectory ?? Path.GetFullPath(DefaultData));
+    }
 
     private static async Task<int> RunAsync(
         ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data, LogLevel level, bool formatSingleNode)
@@ -49,18 +55,31 @@ internal static class ServerCommand
         try
         {
             bool hasFile = source.HasFile(arguments);
-            config = Load(arguments, source, data);
+            NodeSetup setup = Load(arguments, source, data);
+            config = setup.Config;
+            List<string> warnings = [.. setup.Warnings];
             if (data is not null && !config.LogDirectories.Contains(data.FullName))
             {
-                await Console.Error.WriteLineAsync("kraftsharp server: --data has no effect with --config, log.dirs "
-                    + $"or log.dir; the data is in {string.Join(',', config.LogDirectories)}");
+                warnings.Add("--data has no effect with --config, log.dirs or log.dir; the data is in "
+                    + string.Join(',', config.LogDirectories));
             }
 
             string? clusterId =
                 Environment.GetEnvironmentVariable("CLUSTER_ID")?.Trim() is { Length: > 0 } id ? id : null;
-            if (!hasFile || clusterId is not null || (formatSingleNode && FirstStart.IsSingleNode(config)))
+            if (setup.FormatsItself
+                ?? (!hasFile || clusterId is not null || (formatSingleNode && FirstStart.IsSingleNode(config))))
             {
-                FirstStart.FormatIfNew(new DiskStorage(), config, clusterId);
+                clusterId = FirstStart.FormatIfNew(new DiskStorage(), setup, clusterId);
+            }
+
+            if (setup.NewClusterId is { } unused && unused != clusterId)
+            {
+                warnings.Add($"The cluster id {unused} has no effect: CLUSTER_ID or the formatted directories decide.");
+            }
+
+            foreach (string warning in warnings)
+            {
+                await Console.Error.WriteLineAsync($"kraftsharp server: {warning}");
             }
         }
         catch (Exception error) when (error is NodeConfigException or StorageException or FormatException)

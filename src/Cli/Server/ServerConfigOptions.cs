@@ -3,8 +3,7 @@ using System.CommandLine;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Protocol.Properties;
-using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Server.Hosting;
+using KRaftSharp.Server.Configuration;
 
 namespace KRaftSharp.Cli.Server;
 
@@ -32,18 +31,19 @@ internal sealed class ServerConfigOptions
 
     public bool HasFile(ParseResult arguments) => arguments.GetValue(_config) is not null;
 
-    /// <param name="defaultData">The data directory for <see cref="ServerDefaults"/>; null for none of them.</param>
+    /// <summary>Loads the configuration without the single-node defaults.</summary>
     /// <exception cref="NodeConfigException">The configuration is invalid.</exception>
-    public NodeConfig Load(ParseResult arguments, string? defaultData = null)
-    {
-        Dictionary<string, string> properties = arguments.GetValue(_config) is { } file ? ReadFile(file) : [];
-        IDictionary variables = Environment.GetEnvironmentVariables();
-        foreach ((string key, string value) in EnvironmentProperties.Parse(
-            variables.Keys.Cast<string>().ToDictionary(name => name, name => (string?)variables[name] ?? "")))
-        {
-            properties[key] = value;
-        }
+    public NodeConfig Load(ParseResult arguments) => Read(arguments).Complete(defaultData: null).Config;
 
+    /// <exception cref="NodeConfigException">A source cannot be read.</exception>
+    public NodeInput Read(ParseResult arguments)
+    {
+        NodeInput input = new(ProcessSources.Instance) { ChooseAdminUrl = DefaultAdminPort.OrFree };
+        input.Add(arguments.GetValue(_config) is { } file ? ReadFile(file) : []);
+        IDictionary variables = Environment.GetEnvironmentVariables();
+        input.Add(EnvironmentProperties.Parse(
+            variables.Keys.Cast<string>().ToDictionary(name => name, name => (string?)variables[name] ?? "")));
+        Dictionary<string, string> overrides = new(StringComparer.Ordinal);
         foreach (string entry in arguments.GetValue(_overrides)!)
         {
             int equals = entry.IndexOf('=', StringComparison.Ordinal);
@@ -52,28 +52,11 @@ internal sealed class ServerConfigOptions
                 throw new NodeConfigException($"--override {entry}: expected KEY=VALUE");
             }
 
-            properties[entry[..equals].Trim()] = entry[(equals + 1)..];
+            overrides[entry[..equals].Trim()] = entry[(equals + 1)..];
         }
 
-        try
-        {
-            properties = ConfigVariables.Resolve(properties, ProcessSources.Instance, trusted: properties);
-            if (defaultData is not null)
-            {
-                bool hasAdmin = properties.ContainsKey(OwnConfigs.AdminListeners);
-                ServerDefaults.AddTo(properties, defaultData);
-                if (!hasAdmin && properties.GetValueOrDefault(OwnConfigs.AdminListeners) is { Length: > 0 } url)
-                {
-                    properties[OwnConfigs.AdminListeners] = DefaultAdminPort.OrFree(url);
-                }
-            }
-
-            return NodeConfig.Parse(properties, HostAddresses.CanonicalName);
-        }
-        catch (ConfigProviderException error)
-        {
-            throw new NodeConfigException($"{ConfigVariables.ProvidersKey}: {error.Message}", error);
-        }
+        input.Add(overrides);
+        return input;
     }
 
     private static Dictionary<string, string> ReadFile(FileInfo file)

@@ -19,7 +19,7 @@ internal static class StorageAction
         source.AddTo(command);
         command.Add(data);
         return command.WithAction(
-            arguments => action(arguments, ServerCommand.Load(arguments, source, arguments.GetValue(data))));
+            arguments => action(arguments, ServerCommand.Load(arguments, source, arguments.GetValue(data)).Config));
     }
 
     public static Command WithAction(this Command command, Func<ParseResult, Task<int>> action)

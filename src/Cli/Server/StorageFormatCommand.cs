@@ -7,6 +7,7 @@ using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Server.Configuration;
 using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.Server;
@@ -99,7 +100,8 @@ internal static class StorageFormatCommand
             throw new NodeConfigException("The cluster id is empty. 'kraftsharp storage random-uuid' prints one.");
         }
 
-        NodeConfig config = source.Load(arguments);
+        NodeSetup setup = source.Read(arguments).Complete(defaultData: null);
+        NodeConfig config = setup.Config;
         DiskStorage storage = new();
         if (!ignoreFormatted && config.LogDirectories.Append(config.MetadataDirectory)
             .FirstOrDefault(directory => MetaProperties.Read(storage, directory) is not null) is { } formatted)
@@ -107,7 +109,7 @@ internal static class StorageFormatCommand
             throw new NodeConfigException($"{formatted} is already formatted; --ignore-formatted skips it");
         }
 
-        foreach (string directory in StorageFormatter.Format(storage, config, format()))
+        foreach (string directory in StorageFormatter.Format(storage, config, setup.Complete(format())))
         {
             Console.WriteLine($"Formatted {directory} for node {config.NodeId} of cluster {clusterId}");
         }

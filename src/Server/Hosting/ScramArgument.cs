@@ -14,6 +14,8 @@ public static partial class ScramArgument
     /// <summary>The level of metadata.version 3.5-IV2, the first with SCRAM records.</summary>
     public const short MinMetadataLevel = 11;
 
+    private const int SaltBytes = 24;
+
     /// <summary>Returns the record for <c>SCRAM-SHA-256=[name=alice,password=secret]</c>.</summary>
     /// <exception cref="NodeConfigException">The text is invalid. The message does not repeat it.</exception>
     public static VersionedRecord Parse(string text)
@@ -38,16 +40,34 @@ public static partial class ScramArgument
             throw Invalid($"iterations must be {ScramAlgorithm.MinIterations} to {ScramAlgorithm.MaxIterations}");
         }
 
-        byte[] salt = Bytes("salt") ?? RandomNumberGenerator.GetBytes(24);
+        byte[] salt = Bytes("salt") ?? RandomNumberGenerator.GetBytes(SaltBytes);
         byte[] salted = (parts.GetValueOrDefault("password"), Bytes("saltedpassword")) switch
         {
             ({ } password, null) => algorithm.SaltPassword(password, salt, count),
             (null, { } given) when parts.ContainsKey("salt") => given,
             _ => throw Invalid("it needs either password, or saltedpassword and salt"),
         };
+        string name = parts.GetValueOrDefault("name") ?? throw Invalid("it needs a name");
+        return Record(algorithm, name, salt, salted, count);
+
+        byte[]? Bytes(string key) => parts.TryGetValue(key, out string? value)
+            ? ScramAlgorithm.Decode(value) ?? throw Invalid($"{key} must be Base64")
+            : null;
+    }
+
+    /// <summary>Returns the record of a user, with a new salt and the default number of iterations.</summary>
+    internal static VersionedRecord Of(ScramAlgorithm algorithm, string name, string password)
+    {
+        const int Count = ScramAlgorithm.MinIterations;
+        byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
+        return Record(algorithm, name, salt, algorithm.SaltPassword(password, salt, Count), Count);
+    }
+
+    private static VersionedRecord Record(ScramAlgorithm algorithm, string name, byte[] salt, byte[] salted, int count)
+    {
         UserScramCredentialRecord record = new()
         {
-            Name = parts.GetValueOrDefault("name") ?? throw Invalid("it needs a name"),
+            Name = name,
             Mechanism = algorithm.Number,
             Salt = salt,
             StoredKey = algorithm.StoredKey(salted),
@@ -55,10 +75,6 @@ public static partial class ScramArgument
             Iterations = count,
         };
         return new VersionedRecord(record, 0);
-
-        byte[]? Bytes(string key) => parts.TryGetValue(key, out string? value)
-            ? ScramAlgorithm.Decode(value) ?? throw Invalid($"{key} must be Base64")
-            : null;
     }
 
     private static NodeConfigException Invalid(string rule) => new($"--add-scram: {rule}");

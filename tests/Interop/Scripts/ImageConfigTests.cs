@@ -8,6 +8,8 @@ namespace KRaftSharp.Tests.Interop.Scripts;
 /// <summary>The script that turns the variables of the container image into server.properties.</summary>
 public sealed class ImageConfigTests : IDisposable
 {
+    private const string Bitnami = "KAFKA_CFG_PROCESS_ROLES=broker";
+
     private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-image-").FullName;
 
     /// <summary>Inputs and results of KafkaDockerWrapper.prepareServerConfigs in Apache Kafka 4.4.0.</summary>
@@ -63,9 +65,36 @@ public sealed class ImageConfigTests : IDisposable
     [Theory]
     [InlineData("KAFKA_SSL_TRUSTSTORE_FILENAME=missing")]
     [InlineData("KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181")]
+    [InlineData("KAFKA_CFG_ZOOKEEPER_CONNECT=zookeeper:2181")]
+    [InlineData("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:SASL_SSL KAFKA_LISTENERS=A://:1,CONTROLLER://:2")]
     [InlineData("KAFKA_ADVERTISED_LISTENERS=CONTROLLER://a:1 KAFKA_PROCESS_ROLES=controller")]
     public async Task Configure_UnusableVariable_NamesIt(string variables) =>
         Assert.StartsWith($"kraftsharp: {variables.Split('=')[0]}", await ConfigureAsync(variables.Split(' ')));
+
+    [Theory]
+    [InlineData(Bitnami, "", "process.roles=broker")]
+    [InlineData(Bitnami, "", "log.dirs=ROOT/bitnami/kafka/data")]
+    [InlineData(Bitnami, "", "kraftsharp.image.defaults=bitnami")]
+    [InlineData(Bitnami, "var/lib/kafka/data/meta.properties", "log.dirs=ROOT/var/lib/kafka/data")]
+    [InlineData(Bitnami, "bitnami/kafka/config/server.properties", "mounted=yes")]
+    [InlineData(Bitnami, "bitnami/kafka/config/server.properties", "cfg.process.roles=broker")]
+    [InlineData($"{Bitnami} KAFKA_PROCESS_ROLES=controller", "", "cfg.process.roles=broker")]
+    [InlineData($@"{Bitnami} KAFKA_CLIENT_PASSWORDS=a\b", "", @"client.passwords=a\b")]
+    [InlineData("KAFKA_PROCESS_ROLES=broker", "bitnami/kafka/data/meta.properties", "log.dirs=ROOT/bitnami/kafka/data")]
+    [InlineData("KAFKA_CFG_NUM_PARTITIONS=3", "", "log.dirs=/var/lib/kafka/data")]
+    [InlineData("KAFKA_CLIENT_USERS=app", "", "kraftsharp.image.defaults=voters,listeners")]
+    public async Task Configure_ContainerForBitnami_GivesTheKey(string variables, string file, string expected)
+    {
+        if (file.Length > 0)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName($"{_folder}/{file}")!);
+            File.WriteAllText($"{_folder}/{file}", "mounted=yes");
+        }
+
+        Assert.Contains(
+            expected.Replace("ROOT", _folder),
+            PropertyText.Parse(await ConfigureAsync(variables.Split(' '))).Select(one => $"{one.Key}={one.Value}"));
+    }
 
     [Theory]
     [InlineData("image")]
@@ -77,7 +106,7 @@ public sealed class ImageConfigTests : IDisposable
     private Task<string> ConfigureAsync(params string[] variables) => Shell.RunAsync("env",
     [
         "-i", .. variables, "/bin/bash", "-c",
-        """(set -euo pipefail; . packaging/image/configure; configure "$0"{,/mounted,,/out}; cat "$0/out") 2>&1; :""",
+        """(set -euo pipefail; . packaging/image/configure; configure "$0"{,/mounted,,/out,}; cat "$0/out") 2>&1; :""",
         _folder,
     ]);
 }

@@ -105,7 +105,7 @@ public sealed class NodeStorageTests : IDisposable
         Directory.CreateDirectory($"{Root}/a/t-0");
         NodeConfig config = NodeConfig.Parse(Keys("a", null));
 
-        AssertRefused("holds partitions", () => FirstStart.FormatIfNew(_fixture.Storage, config, null));
+        AssertRefused("holds partitions", () => FirstStart.FormatIfNew(_fixture.Storage, new(config), null));
     }
 
     [Fact]

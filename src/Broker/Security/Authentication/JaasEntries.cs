@@ -22,6 +22,12 @@ internal sealed partial class JaasEntries(string? javaOptions)
         [MechanismNames.Gssapi] = "com.sun.security.auth.module.Krb5LoginModule",
     };
 
+    /// <summary>The path of the JAAS file, or null.</summary>
+    public string? File => JavaProperty(FileProperty);
+
+    /// <summary>Returns the class name of a mechanism's login module.</summary>
+    public static string ModuleOf(string mechanism) => Modules[mechanism.Split('-')[0]];
+
     /// <summary>Returns the options that a mechanism does not know or does not follow.</summary>
     public static IEnumerable<string> UnusedOptions(JaasEntry entry, string mechanism) =>
         entry.Options.Keys.Where(name => !(mechanism switch
@@ -56,7 +62,7 @@ internal sealed partial class JaasEntries(string? javaOptions)
                     ? throw new SecurityConfigException(NodeConfigRules.UnresolvedVariable)
                     : [JaasConfig.Parse(text)];
             }
-            else if (JavaProperty(FileProperty) is { } path)
+            else if (File is { } path)
             {
                 source = path;
                 Dictionary<string, List<JaasEntry>> all = JaasConfig.ParseFile(KeyStores.ReadText(path));
@@ -90,7 +96,7 @@ internal sealed partial class JaasEntries(string? javaOptions)
 
     private static JaasEntry Choose(List<JaasEntry> entries, string mechanism)
     {
-        string module = Modules[mechanism.Split('-')[0]];
+        string module = ModuleOf(mechanism);
         if (!entries.TrueForAll(entry => Modules.ContainsValue(entry.Module)))
         {
             throw new SecurityConfigException($"Java login modules cannot be loaded; {mechanism} uses {module}");

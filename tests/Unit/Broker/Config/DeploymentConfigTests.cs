@@ -96,10 +96,10 @@ public sealed class DeploymentConfigTests
     {
         MemoryStorage storage = new();
         NodeConfig config = WithDefaults(given);
-        FirstStart.FormatIfNew(storage, config, variable);
-        FirstStart.FormatIfNew(storage, config, variable);
+        FirstStart.FormatIfNew(storage, new(config), variable);
+        FirstStart.FormatIfNew(storage, new(config), variable);
         Assert.Equal(expected, MetaProperties.Read(storage, "/data")!.ClusterId);
-        Assert.Throws<NodeConfigException>(() => FirstStart.FormatIfNew(storage, config, "another"));
+        Assert.Throws<NodeConfigException>(() => FirstStart.FormatIfNew(storage, new(config), "another"));
     }
 
     private static NodeConfig WithDefaults(string given)

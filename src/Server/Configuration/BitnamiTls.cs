@@ -1,0 +1,102 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Protocol.Properties;
+
+namespace KRaftSharp.Server.Configuration;
+
+/// <summary>Makes the TLS keys from the variables and the certificate folders of the bitnami/kafka image.</summary>
+internal sealed class BitnamiTls(GivenKeys given, BitnamiVariables variables, IConfigSources sources)
+{
+    private const string ClientAuth = "ssl.client.auth";
+
+    private string? Password => variables["certificate.password"];
+
+    /// <summary>Adds the keys that are missing.</summary>
+    /// <exception cref="NodeConfigException">A store is missing.</exception>
+    public void AddKeys()
+    {
+        string[] listeners = [.. given.Used.Where(given.UsesTls)];
+        if (listeners.Length == 0)
+        {
+            return;
+        }
+
+        bool isPem = (variables["tls.type"] ?? "JKS").ToUpperInvariant() switch
+        {
+            "PEM" => true,
+            "JKS" => false,
+            var other => throw new NodeConfigException($"KAFKA_TLS_TYPE is {other}. Write JKS or PEM."),
+        };
+        AddKeyStore(isPem);
+        AddTrustStore(isPem);
+        foreach (string listener in listeners)
+        {
+            if (variables[$"tls.{BitnamiVariables.Dotted(listener)}.client.auth"] is { } own)
+            {
+                given.Properties.TryAdd(GivenKeys.PrefixOf(listener) + ClientAuth, own);
+            }
+        }
+
+        // Unlike Kafka, that image requires client certificates by default. SASL_SSL does not read this key.
+        bool isRead = listeners.Any(listener => !given.UsesSasl(listener));
+        Add(ClientAuth, variables["tls.client.auth"] ?? (isRead ? "required" : null));
+    }
+
+    private void AddKeyStore(bool isPem)
+    {
+        if (!given.HasAnywhere("ssl.keystore.location", "ssl.keystore.key"))
+        {
+            if (isPem)
+            {
+                Add("ssl.keystore.type", "PEM");
+                Add("ssl.keystore.certificate.chain", Read("kafka.keystore.pem"));
+                Add("ssl.keystore.key", Read("kafka.keystore.key"));
+            }
+            else
+            {
+                Add("ssl.keystore.location", Find("kafka.keystore.jks"));
+            }
+        }
+
+        AddPassword("ssl.keystore.");
+        if (given["ssl.keystore.key"]?.Contains("ENCRYPTED", StringComparison.Ordinal) != false)
+        {
+            Add("ssl.key.password", Password);
+        }
+    }
+
+    // Without a trust store, a listener would accept the clients of every public authority.
+    private void AddTrustStore(bool isPem)
+    {
+        if (!given.HasAnywhere("ssl.truststore.location", "ssl.truststore.certificates"))
+        {
+            Add("ssl.truststore.type", isPem ? "PEM" : null);
+            Add("ssl.truststore.location",
+                variables["tls.truststore.file"] ?? Find(isPem ? "kafka.truststore.pem" : "kafka.truststore.jks"));
+        }
+
+        AddPassword("ssl.truststore.");
+    }
+
+    private void AddPassword(string store)
+    {
+        if (given[store + "location"] is not null && given[store + "type"]?.ToUpperInvariant() != "PEM")
+        {
+            Add(store + "password", Password);
+        }
+    }
+
+    private void Add(string key, string? value)
+    {
+        if (value is not null)
+        {
+            given.Properties.TryAdd(key, value);
+        }
+    }
+
+    private string Read(string name) => BitnamiVariables.ReadFile(sources, Find(name), "KAFKA_TLS_TYPE");
+
+    private string Find(string name) =>
+        variables.CertificateFolders.Select(folder => $"{folder}/{name}").FirstOrDefault(sources.IsFile)
+        ?? throw new NodeConfigException($"A listener uses TLS, but {name} is missing. Mount it in "
+            + $"{string.Join(" or ", variables.CertificateFolders)}, or name the store with KAFKA_CFG_SSL_ variables.");
+}

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Server.Admin.Http;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Integration.Admin;
 
@@ -55,7 +56,7 @@ public sealed class GuardTests
         {
             DefaultHttpContext http = new() { Connection = { RemoteIpAddress = from } };
             http.Request.Body = new MemoryStream(new byte[bytes]);
-            return new AdminCall(http, AdminCaller.Unknown, 500, bodies).ReadBytesAsync().AsTask();
+            return new AdminCall(http, AdminCaller.Unknown, 500, bodies, NullLogger.Instance).ReadBytesAsync().AsTask();
         }
     }
 

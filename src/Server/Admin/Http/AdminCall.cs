@@ -3,11 +3,13 @@ using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>One HTTP request, with validated access to its parameters.</summary>
-internal sealed class AdminCall(HttpContext http, AdminCaller caller, int maxBodyBytes, FairLimit bodies)
+internal sealed class AdminCall(
+    HttpContext http, AdminCaller caller, int maxBodyBytes, FairLimit bodies, ILogger logger)
 {
     private const int ChunkBytes = 16 * 1024;
     private const int DefaultPageSize = 1000;
@@ -27,6 +29,9 @@ internal sealed class AdminCall(HttpContext http, AdminCaller caller, int maxBod
     /// <summary>Creates the limit for all request bodies of an endpoint.</summary>
     public static FairLimit NewBodyLimit(int maxBodyBytes) =>
         new(Math.Max(128L << 20, 4L * maxBodyBytes), "bytes of request bodies");
+
+    /// <summary>Gives the request a line in the log output. Call it once, before the change starts.</summary>
+    public void LogAsChange() => new ChangeLine(http, caller, logger).WriteWithResponse();
 
     /// <summary>Holds a part of a limit until the request ends, for the user or else for the address.</summary>
     /// <exception cref="AdminHttpException">The caller's share is used up.</exception>

@@ -50,18 +50,17 @@ internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logg
             }
 
             CheckNode(http.Request);
-            AdminCall call = new(http, caller, guard.Options.MaxBodyBytes, _bodies);
+            AdminCall call = new(http, caller, guard.Options.MaxBodyBytes, _bodies, logger);
             route.Right.Check(call);
             using IDisposable scope = caller.Enter();
             http.Response.Headers.CacheControl = "no-store";
-            AdminResponse response = await route.Handle(call);
-            if (route.IsChange && route.Role != AdminRole.None && !call.IsDryRun)
+            // Only the registry knows which of its requests are changes.
+            if (route.IsChange && route.Role != AdminRole.None && route.Right != Right.OfRegistry && !call.IsDryRun)
             {
-                AdminLogMessages.Change(
-                    logger, route.Method, http.Request.Path, http.Connection.RemoteIpAddress, caller, response.Status);
+                call.LogAsChange();
             }
 
-            await WriteAsync(http, response);
+            await WriteAsync(http, await route.Handle(call));
         }
         catch (AdminHttpException problem)
         {
@@ -71,7 +70,10 @@ internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logg
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            // The client disconnected.
+            if (!http.Response.HasStarted)
+            {
+                http.Response.StatusCode = StatusCodes.Status499ClientClosedRequest; // for the line of a change
+            }
         }
         catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status408RequestTimeout)
         {

@@ -43,7 +43,8 @@ internal sealed class RegistryEndpoint(
                 ? await logins.AuthenticateAsync(http) ?? throw new AdminHttpException(401, 401, "Unauthorized")
                 : AdminCaller.Anonymous;
             caller = new AdminCaller(http, principal, "", node.Authorizer);
-            await RegistryExchange.RunAsync(new(http, caller, RegistryExchange.MaxBodyBytes, _bodies), registry, 0);
+            AdminCall call = new(http, caller, RegistryExchange.MaxBodyBytes, _bodies, logger);
+            await RegistryExchange.RunAsync(call, registry, 0);
         }
         catch (AdminHttpException error)
         {

@@ -38,7 +38,7 @@ internal static class RegistryExchange
         {
             ContentType = http.Request.ContentType,
             Accept = http.Request.Headers.Accept,
-            Allows = isWrite => Allows(call, isWrite),
+            Allows = isWrite => Admit(call, isWrite),
             ReadBody = http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
                 ? () => call.ReadBytesAsync(MaxBodyBytes)
                 : null,
@@ -49,7 +49,7 @@ internal static class RegistryExchange
     public static Task RejectAsync(HttpContext http, int status, string message) =>
         WriteAsync(http, RegistryResponse.Of(new RegistryException(status, message), http.Request.Headers.Accept));
 
-    private static bool Allows(AdminCall call, bool isWrite)
+    private static bool Admit(AdminCall call, bool isWrite)
     {
         if (isWrite && call.IsDryRun)
         {
@@ -58,7 +58,13 @@ internal static class RegistryExchange
 
         AclOperation operation = isWrite ? AclOperation.Write : AclOperation.Read;
         call.Caller.Require(operation, AclResourceType.Topic, SchemasTopic.Name); // users, with the audit log
-        return call.Caller.User is not null || call.Caller.Allows(operation);
+        bool isAllowed = call.Caller.User is not null || call.Caller.Allows(operation);
+        if (isAllowed && isWrite)
+        {
+            call.LogAsChange();
+        }
+
+        return isAllowed;
     }
 
     private static async Task WriteAsync(HttpContext http, RegistryResponse response)

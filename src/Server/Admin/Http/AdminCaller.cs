@@ -35,6 +35,9 @@ internal sealed class AdminCaller(AdminRole role, string method)
 
     public Caller? User { get; }
 
+    /// <summary>True if the role comes from a session, which can end during a request.</summary>
+    public bool HasTokenSession { get; init; }
+
     /// <summary>Sends Kafka requests as the node until disposed. For work that several callers share.</summary>
     public static IDisposable AsNode() => new UserScope(null);
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using KRaftSharp.Broker.Security.Authorization;
+using KRaftSharp.Quorum.Configs;
 using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Server.Admin.Http;
@@ -10,10 +11,11 @@ namespace KRaftSharp.Server.Admin.Http;
 internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Authorizer authorizer, TimeProvider time)
 {
     private const string Bearer = "Bearer ";
-    public const string TokenCookie = "kraftsharp-token";
 
     private readonly KnownToken[] _tokens =
         [.. options.Tokens.Select(token => new KnownToken(Hash(token.Key), token.Value))];
+
+    private readonly TokenSessions _sessions = new(logins.Cookie, time);
 
     public AdminOptions Options => options;
 
@@ -45,23 +47,42 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
             return new AdminCaller(AdminRole.Admin, "certificate");
         }
 
-        string? header = http.Request.Headers.Authorization;
-        string? token = header?.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) == true
-            ? header[Bearer.Length..].Trim()
-            // A browser cannot set headers on the console's event stream.
-            : http.Request.Cookies[TokenCookie];
-        AdminRole role = token is null ? Signatures.RoleOf(http) : RoleOfToken(token);
-        if (role != AdminRole.Admin && UserLogins.CertificateOf(http)?.Principal is { } owner)
+        AdminCaller holder = ByToken(http);
+        return holder.Role != AdminRole.Admin && UserLogins.CertificateOf(http)?.Principal is { } owner
+            ? UserOf(http, owner, "certificate")
+            : holder;
+    }
+
+    /// <summary>Exchanges an admin token for a session, so that a browser need not keep the token.</summary>
+    /// <exception cref="AdminHttpException">The token is wrong.</exception>
+    public AdminCaller LogIn(HttpContext http, string token)
+    {
+        AdminRole role = RoleOfToken(token.Trim());
+        if (role == AdminRole.None)
         {
-            return UserOf(http, owner, "certificate");
+            throw new AdminHttpException(401, 40101,
+                $"The token is wrong. Enter a secret from {OwnConfigs.AdminTokens}, without the role before it.");
         }
 
-        return role == AdminRole.None ? AdminCaller.Unknown : new AdminCaller(role, "token");
+        _sessions.Start(http, role);
+        return new AdminCaller(role, "token");
+    }
+
+    /// <summary>Ends the session of a user or of a token.</summary>
+    public void LogOut(HttpContext http)
+    {
+        _sessions.End(http);
+        logins.LogOut(http);
     }
 
     /// <summary>True if the credentials of a running stream still belong to its caller.</summary>
     public async ValueTask<bool> IsLoggedInAsync(AdminCall call)
     {
+        if (call.Caller.HasTokenSession)
+        {
+            return _sessions.RoleOf(call.Http) != AdminRole.None;
+        }
+
         try
         {
             return call.Caller.User is not { } user || (await AuthenticateAsync(call.Http)).User == user;
@@ -92,6 +113,16 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
         {
             throw new AdminHttpException(403, 40301, "Cross-origin requests must not change state");
         }
+    }
+
+    private AdminCaller ByToken(HttpContext http)
+    {
+        string header = http.Request.Headers.Authorization.ToString();
+        bool isBearer = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase);
+        AdminRole role = isBearer ? RoleOfToken(header[Bearer.Length..].Trim()) : Signatures.RoleOf(http);
+        bool usesSession = !isBearer && role == AdminRole.None;
+        role = usesSession ? _sessions.RoleOf(http) : role;
+        return role == AdminRole.None ? AdminCaller.Unknown : new(role, "token") { HasTokenSession = usesSession };
     }
 
     /// <summary>Compares with every token in constant time, to prevent timing attacks.</summary>

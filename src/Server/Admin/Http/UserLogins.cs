@@ -21,7 +21,6 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
     private const string CertificateItem = "kraftsharp.certificate";
     private const int MaxLoginsPerUser = 64;
     private const int MaxPendingPerAddress = 64;
-    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(8);
     private static readonly TimeSpan FailureDelay = TimeSpan.FromMilliseconds(250);
     // Lazy, because loading OpenSSL costs a node without logins about 4 MB.
     private readonly Lazy<byte[]> _key = new(static () => RandomNumberGenerator.GetBytes(32));
@@ -35,8 +34,7 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
 
     public NodeSecurity Security => security;
 
-    // Browsers share cookies between the ports of a host.
-    private string Cookie => $"kraftsharp-session-{node.Config.NodeId}";
+    public SessionCookie Cookie { get; } = new(node.ClusterId, node.Config.NodeId);
 
     public static IPAddress AddressOf(HttpContext http) => http.Connection.RemoteIpAddress switch
     {
@@ -58,7 +56,7 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
         string header = http.Request.Headers.Authorization.ToString();
         if (!IsRequired || !header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase))
         {
-            return IsPrivate(http) && http.Request.Cookies[Cookie] is { } session
+            return IsPrivate(http) && Cookie.Read(http) is { } session
                 ? Find(KeyOf(http, $"session {session}"))
                 : null;
         }
@@ -86,22 +84,16 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
     public async Task<string> LogInAsync(HttpContext http, string user, string password)
     {
         RequirePrivate(http);
-        string session = RandomNumberGenerator.GetHexString(64);
+        string session = SessionCookie.NewId();
         string principal = await VerifyAsync(http, user, password, KeyOf(http, $"session {session}"));
-        http.Response.Cookies.Append(Cookie, session, new CookieOptions
-        {
-            HttpOnly = true,
-            SameSite = SameSiteMode.Strict,
-            Secure = http.Request.IsHttps
-                || http.Request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal),
-        });
+        Cookie.Write(http, session);
         return principal;
     }
 
     public void LogOut(HttpContext http)
     {
-        _logins.TryRemove(KeyOf(http, $"session {http.Request.Cookies[Cookie]}"), out _);
-        http.Response.Cookies.Delete(Cookie);
+        _logins.TryRemove(KeyOf(http, $"session {Cookie.Read(http)}"), out _);
+        Cookie.Delete(http);
     }
 
     private static void RequirePrivate(HttpContext http)
@@ -166,7 +158,7 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
         _logins.TryGetValue(key, out Login? login) && IsValid(login) ? login.Principal : null;
 
     private bool IsValid(Login login) =>
-        time.GetElapsedTime(login.Start) < Lifetime && login.Credentials == CredentialsOf(login.User);
+        time.GetElapsedTime(login.Start) < SessionCookie.Lifetime && login.Credentials == CredentialsOf(login.User);
 
     private (ScramCredential?, ScramCredential?) CredentialsOf(string user)
     {

@@ -8,7 +8,8 @@ internal sealed record SessionData(
     string? Principal, string Role, string Method, bool LoginRequired, bool AcceptsPassword, bool AcceptsToken,
     bool Authorizer, IReadOnlyList<string> ClusterOperations, string? ClusterId, int Node);
 
-internal sealed record LoginBody(string Username, string Password);
+/// <param name="Token">An admin token, instead of the other two.</param>
+internal sealed record LoginBody(string? Username = null, string? Password = null, string? Token = null);
 
 internal sealed record AclCheckData(bool Allowed);
 

@@ -16,10 +16,9 @@ internal sealed class SessionRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", Path, Right.Open, "The caller, its rights on the cluster, and the ways to log in.",
-            async call => Describe(call, await services.Guard.AuthenticateAsync(call.Http)))
+        new("GET", Path, Right.Open, "The caller, its rights on the cluster, and the ways to log in.", ShowAsync)
         { Response = SecurityJson.Default.SessionData },
-        new("POST", Path, Right.Open, "Logs in as a SCRAM or PLAIN user and sets a session cookie.", LogInAsync)
+        new("POST", Path, Right.Open, "Exchanges a user's password or an admin token for a session cookie.", LogInAsync)
         { Body = SecurityJson.Default.LoginBody, Response = SecurityJson.Default.SessionData },
         new("DELETE", Path, Right.Open, "Logs out.", LogOut) { Success = 204 },
         new("GET", "/v1/acls/check", Right.DescribeCluster, "The authorizer's decision for one operation.", Check)
@@ -36,17 +35,27 @@ internal sealed class SessionRoutes(AdminServices services)
         },
     ];
 
+    private async ValueTask<AdminResponse> ShowAsync(AdminCall call)
+    {
+        SessionCookie.DeleteOutdated(call.Http);
+        return Describe(call, await services.Guard.AuthenticateAsync(call.Http));
+    }
+
     private async ValueTask<AdminResponse> LogInAsync(AdminCall call)
     {
         LoginBody body = JsonBody.Parse(await call.ReadBytesAsync(MaxLoginBytes), SecurityJson.Default.LoginBody);
-        string principal = await services.Logins.LogInAsync(call.Http, body.Username, body.Password);
-        return Describe(call, services.Guard.UserOf(call.Http, principal, "password"));
+        return Describe(call, body switch
+        {
+            { Username: { } user, Password: { } password, Token: null } => services.Guard.UserOf(
+                call.Http, await services.Logins.LogInAsync(call.Http, user, password), "password"),
+            { Username: null, Password: null, Token: { } token } => services.Guard.LogIn(call.Http, token),
+            _ => throw AdminHttpException.BadRequest("Send either username and password, or token"),
+        });
     }
 
     private ValueTask<AdminResponse> LogOut(AdminCall call)
     {
-        services.Logins.LogOut(call.Http);
-        call.Http.Response.Cookies.Delete(AdminGuard.TokenCookie);
+        services.Guard.LogOut(call.Http);
         return new(AdminResponse.NoContent);
     }
 

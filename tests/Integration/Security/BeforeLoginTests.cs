@@ -155,6 +155,30 @@ public sealed class BeforeLoginTests
         Assert.Equal([1, 2, 3], evicted);
     }
 
+    [Fact]
+    public async Task LargeMessages_WellBelowTheMaximum_FitInGreaterNumber()
+    {
+        await using SecureNode node = await StartAsync("SASL_PLAINTEXT");
+        RequestMemory memory = new(ListenerKind.Broker, TimeProvider.System);
+        await using SocketListener listener = Listen(node, memory, TimeProvider.System);
+        byte[] frame = RawConnection.Encode(new SaslAuthenticateRequest { AuthBytes = new byte[80_000] }, 1);
+        List<RawConnection> open = [];
+        while (open.Count < MaxPending)
+        {
+            open.Add(await ConnectAsync(listener, usesTls: false));
+            await open[^1].SendAsync(RawConnection.Encode(new SaslHandshakeRequest { Mechanism = "PLAIN" }, 1));
+            await open[^1].ReceiveAsync();
+            await open[^1].SendAsync(frame[..^1]);
+        }
+
+        foreach (RawConnection connection in open)
+        {
+            await connection.SendAsync(frame[^1..]);
+            Assert.NotNull(await connection.ReceiveAsync());
+            connection.Dispose();
+        }
+    }
+
     private static Task<SecureNode> StartAsync(string protocol) => SecureNode.StartAsync(
         $"listener.security.protocol.map=CONTROLLER:SASL_SSL,SASL_SSL:{protocol},SSL:SSL\n"
         + $"kraftsharp.authentication.max.pending={MaxPending}\nkraftsharp.authentication.timeout.ms=3600000");

@@ -103,9 +103,11 @@ internal sealed class ConnectionLogin : IDisposable
             throw new IOException("too many bytes before the login");
         }
 
-        if (receivedBytes >= ListenerLogins.OrdinaryBytes)
+        int weight = _logins.WeightOf(Math.Max(frameBytes, receivedBytes));
+        if (receivedBytes >= ListenerLogins.OrdinaryBytes
+            && (_largePlace is null || (weight > _largePlace.Value.Weight && _logins.Large.Remove(_largePlace))))
         {
-            _largePlace ??= _logins.Large.Add(_connection.ClientHost, Displace);
+            _largePlace = _logins.Large.Add(_connection.ClientHost, Displace, weight);
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed partial class ListenerLogins
         (Security, Services, Counts) = (security, services, counts);
         int limit = (int)Math.Clamp(services.Memory.HardLimitBytes / 4 / OrdinaryBytes, 1, security.Limits.MaxPending);
         Pending = new PendingLogins(limit);
-        Large = new PendingLogins(Math.Max(2, limit / PendingPerLarge));
+        Large = new PendingLogins(Math.Max(2, limit / PendingPerLarge) * WeightOf(security.Limits.MaxFrameBytes));
     }
 
     public IListenerSecurity Security { get; }
@@ -35,6 +35,10 @@ internal sealed partial class ListenerLogins
 
     /// <summary>The pending connections that have sent more than <see cref="OrdinaryBytes"/>.</summary>
     public PendingLogins Large { get; }
+
+    /// <summary>Returns the weight of an input in <see cref="Large"/>, so that many bearer tokens of 100 KB fit where
+    /// a few messages of the maximum size do.</summary>
+    public int WeightOf(long bytes) => (int)Math.Max(1, Math.Min(bytes, Security.Limits.MaxFrameBytes) / OrdinaryBytes);
 
     /// <param name="reason">Can hold text from the client.</param>
     public void LogFailure(ConnectionContext connection, string phase, string reason)

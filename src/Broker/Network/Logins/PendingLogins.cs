@@ -8,43 +8,52 @@ internal sealed class PendingLogins(int limit)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, LinkedList<Entry>> _byAddress = [];
     private long _sequence;
-    private int _count;
+    private long _weight;
 
     /// <param name="evict">Closes the connection when it loses its place.</param>
-    public LinkedListNode<Entry> Add(string address, Action evict)
+    /// <param name="weight">The part of the limit that the connection uses.</param>
+    public LinkedListNode<Entry> Add(string address, Action evict, int weight = 1)
     {
         LinkedListNode<Entry> place;
-        LinkedListNode<Entry>? displaced = null;
+        Action? evictions = null;
         lock (_lock)
         {
             _byAddress.TryAdd(address, []);
-            place = _byAddress[address].AddLast(new Entry(address, _sequence++, evict));
-            if (++_count > limit)
+            place = _byAddress[address].AddLast(new Entry(address, _sequence++, weight, evict));
+            _weight += weight;
+            while (_weight > limit)
             {
-                displaced = _byAddress.Values.MaxBy(static list => (list.Count, -list.First!.Value.Sequence))!.First;
+                LinkedListNode<Entry> displaced =
+                    _byAddress.Values.MaxBy(static list => (list.Count, -list.First!.Value.Sequence))!.First!;
                 Remove(displaced);
+                evictions += displaced.Value.Evict;
             }
         }
 
-        displaced?.Value.Evict();
+        evictions?.Invoke();
         return place;
     }
 
-    public void Remove(LinkedListNode<Entry>? place)
+    /// <summary>Returns false if the place was already lost.</summary>
+    public bool Remove(LinkedListNode<Entry>? place)
     {
         lock (_lock)
         {
-            if (place?.List is { } list)
+            if (place?.List is not { } list)
             {
-                _count--;
-                list.Remove(place);
-                if (list.Count == 0)
-                {
-                    _byAddress.Remove(place.Value.Address);
-                }
+                return false;
             }
+
+            _weight -= place.Value.Weight;
+            list.Remove(place);
+            if (list.Count == 0)
+            {
+                _byAddress.Remove(place.Value.Address);
+            }
+
+            return true;
         }
     }
 
-    internal readonly record struct Entry(string Address, long Sequence, Action Evict);
+    internal readonly record struct Entry(string Address, long Sequence, int Weight, Action Evict);
 }

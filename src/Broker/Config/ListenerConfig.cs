@@ -40,7 +40,7 @@ internal sealed record ListenerConfig(NodeConfig Node, string Name)
         OnRead?.Invoke(key);
         OnRead?.Invoke(Prefix + key);
         OnRead?.Invoke(MechanismPrefix + key);
-        ConfigKey declared = BrokerConfigs.All[key];
+        ConfigKey declared = BrokerConfigs.All.TryGet(key, out ConfigKey? kafkas) ? kafkas : OwnConfigs.All[key];
         string? text = Find(NameOf(key))?.Trim() ?? declared.Default;
         return declared.Check(text) is { } error ? throw Invalid(key, error) : text;
     }

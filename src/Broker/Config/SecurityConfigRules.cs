@@ -73,7 +73,8 @@ internal static class SecurityConfigRules
     }
 
     /// <summary>True for a key of TLS or SASL, without prefixes.</summary>
-    public static bool IsSecurityKey(string key) => BrokerConfigs.All.TryGet(key, out _)
+    public static bool IsSecurityKey(string key) =>
+        (BrokerConfigs.All.TryGet(key, out _) || key == OwnConfigs.EncodeClientSecret)
         && (key.Split('.')[0] is "ssl" or "sasl" || key == "connections.max.reauth.ms");
 
     /// <summary>True for a key of TLS or SASL, with any prefix, that does not describe a store.</summary>

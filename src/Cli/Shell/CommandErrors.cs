@@ -79,7 +79,7 @@ internal static class CommandErrors
         catch (KafkaException error)
         {
             await context.Outage.LookAsync(context, error.Code);
-            PrintError(context, error.Message, error.Code, Hints.For(error, context.Servers));
+            PrintError(context, error.Message, error.Code, Hints.For(error.Code, error.Message, context.Servers));
             return Failed;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)

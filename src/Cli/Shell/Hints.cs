@@ -1,19 +1,28 @@
-using KRaftSharp.Client;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Cli;
 
 /// <summary>Suggestions for fixing errors.</summary>
 internal static class Hints
 {
-    /// <summary>Like the hint for the error's code, but recognizes a broker that runs with other security.</summary>
-    public static string? For(KafkaException error, string servers) =>
-        error.Message.Contains("; set security.protocol", StringComparison.Ordinal)
+    /// <summary>Like the hint for the error's code, but recognizes a broker that runs with other security, and an
+    /// error of the identity provider.</summary>
+    public static string? For(ErrorCode error, string message, string servers)
+    {
+        if (message.Contains(OAuthTokenSource.UrlKey, StringComparison.Ordinal))
+        {
+            return "the broker was reached, but no token was available: check the identity provider, and the "
+                + "sasl.oauthbearer.* keys in --command-config";
+        }
+
+        return message.Contains("; set security.protocol", StringComparison.Ordinal)
             ? "put security.protocol and the login into the file of --command-config or KRAFTSHARP_COMMAND_CONFIG"
-            : For(error.Code, servers);
+            : For(error, servers);
+    }
 
     /// <returns>The hint, or null if there is none.</returns>
-    public static string? For(ErrorCode error, string servers) => error switch
+    private static string? For(ErrorCode error, string servers) => error switch
     {
         ErrorCode.NetworkException or ErrorCode.RequestTimedOut =>
             $"is a broker running at {servers}? start one with 'scripts/cluster.sh up' or 'kraftsharp server', or name "

@@ -78,7 +78,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>Reports an item that the command leaves out, and makes the command end with 1.</summary>
     public void Skip(string item, Outcome result)
     {
-        string? hint = ExitCode == 0 ? Hints.For(result.Error, Servers) : null;
+        string? hint = ExitCode == 0 ? Hints.For(result.Error, result.Text, Servers) : null;
         CommandErrors.PrintError(this, $"skipped {item}: {result.Text}", result.Error, hint);
         ExitCode = CommandErrors.Failed;
     }
@@ -90,7 +90,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
         Screen.Show(changes);
         foreach ((string message, ErrorCode error) in changes.Failures)
         {
-            CommandErrors.PrintError(this, message, error, Hints.For(error, Servers));
+            CommandErrors.PrintError(this, message, error, Hints.For(error, message, Servers));
             ExitCode = CommandErrors.Failed;
         }
 

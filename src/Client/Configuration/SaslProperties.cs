@@ -52,15 +52,15 @@ internal static partial class SaslProperties
             Kerberos.UseTicketCache(cache.Split(':', 2) is ["FILE", var path] ? path : cache);
         }
 
-        return new SaslOptions
+        SaslOptions options = new()
         {
             Mechanism = mechanism,
             UserName = jaas.GetValueOrDefault("username", user ?? ""),
             Password = jaas.GetValueOrDefault("password", password ?? ""),
             IsDelegationToken = "true".Equals(jaas.GetValueOrDefault("tokenauth"), StringComparison.OrdinalIgnoreCase),
             KerberosServiceName = jaas.GetValueOrDefault("serviceName", service ?? "kafka"),
-            TokenProvider = mechanism == SaslMechanism.OAuthBearer ? ReadProvider(reader, jaas) : null,
         };
+        return mechanism == SaslMechanism.OAuthBearer ? WithTokens(options, reader, jaas) : options;
     }
 
     // Users of Kafka's tools often name a JAAS file in KAFKA_OPTS instead of setting sasl.jaas.config.
@@ -79,8 +79,8 @@ internal static partial class SaslProperties
         }
     }
 
-    private static Func<CancellationToken, ValueTask<OAuthBearerToken>>? ReadProvider(
-        PropertyReader reader, IReadOnlyDictionary<string, string> jaas)
+    private static SaslOptions WithTokens(
+        SaslOptions sasl, PropertyReader reader, IReadOnlyDictionary<string, string> jaas)
     {
         Dictionary<string, string> options = new(jaas, StringComparer.Ordinal);
         foreach ((string key, string value) in Pairs(reader, "sasl.oauthbearer.extensions", ','))
@@ -106,14 +106,20 @@ internal static partial class SaslProperties
         if (isOidc || reader.Has(TokenUrl))
         {
             OAuthTokenSource source = new(reader.Text, jaas, TimeProvider.System);
-            return async cancellation => new OAuthBearerToken(await source.GetAsync(cancellation), extensions);
+            return sasl with
+            {
+                TokenProvider = async cancellation =>
+                    new OAuthBearerToken(await source.GetAsync(cancellation), extensions),
+                TokenError = () => source.LatestError,
+            };
         }
 
         OAuthTokenSource.Unsecured(options, default); // reports malformed numbers before the first connection
-        return options.Keys.Any(key => key.StartsWith(Claim, StringComparison.Ordinal))
-            ? _ => new(new OAuthBearerToken(
-                OAuthTokenSource.Unsecured(options, TimeProvider.System.GetUtcNow()), extensions))
-            : null;
+        bool hasClaims = options.Keys.Any(key => key.StartsWith(Claim, StringComparison.Ordinal));
+        return hasClaims ? sasl with { TokenProvider = Unsecured } : sasl;
+
+        ValueTask<OAuthBearerToken> Unsecured(CancellationToken cancellation) =>
+            new(new OAuthBearerToken(OAuthTokenSource.Unsecured(options, TimeProvider.System.GetUtcNow()), extensions));
     }
 
     /// <summary>Translates librdkafka's description of an unsigned token to Java's options.</summary>

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Client.Network;
 
@@ -43,7 +44,7 @@ internal sealed class ConnectBackoff(ClientOptions options)
 
         BrokerResponse Result(bool isFromBackoff) => new(status, null, -1, reason, null)
         {
-            IsConnectError = error is not OperationCanceledException,
+            IsConnectError = error is not (OperationCanceledException or TokenUnavailableException),
             IsPortClosed = error is SocketException { SocketErrorCode: SocketError.ConnectionRefused },
             IsFromBackoff = isFromBackoff,
         };

@@ -11,8 +11,10 @@ internal sealed partial class ConnectionTelemetry(BrokerAddress address, ClientO
     private readonly SetupReports _reports = new(TimeProvider.System);
     private volatile SetupProgress _setup = new(TimeProvider.System);
 
-    /// <summary>The name of the slowest step of the latest setup.</summary>
-    public string SlowestStep => SetupProgress.NameOf(_setup.Slowest);
+    /// <summary>The name of the slowest step of the latest setup, with the error of a token endpoint.</summary>
+    public string SlowestStep => _setup.Step == SetupStep.Login && options.Sasl?.TokenError?.Invoke() is { } error
+        ? $"{SetupProgress.NameOf(_setup.Slowest)}; {error}"
+        : SetupProgress.NameOf(_setup.Slowest);
 
     public SetupProgress BeginSetup() => _setup = new SetupProgress(TimeProvider.System);
 

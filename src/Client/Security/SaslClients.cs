@@ -24,17 +24,23 @@ internal static class SaslClients
             ScramAlgorithm.Find(NameOf(options.Mechanism))!, options.UserName, options.Password,
             options.IsDelegationToken),
         SaslMechanism.Gssapi => new GssapiClient(options.KerberosServiceName, host),
-        _ => new OAuthBearerClient(async cancellation =>
-        {
-            try
-            {
-                OAuthBearerToken token = await options.TokenProvider!(cancellation);
-                return (token.Value, token.Extensions);
-            }
-            catch (Exception error) when (error is not (SaslException or OperationCanceledException or IOException))
-            {
-                throw new SaslException($"SaslOptions.TokenProvider failed: {error.Message}");
-            }
-        }),
+        _ => new OAuthBearerClient(cancellation => TokenAsync(options, cancellation)),
     };
+
+    private static async ValueTask<(string, IReadOnlyDictionary<string, string>?)> TokenAsync(
+        SaslOptions options, CancellationToken cancellation)
+    {
+        try
+        {
+            // A provider that ignores the cancellation must not block the connection for good.
+            OAuthBearerToken token = await options.TokenProvider!(cancellation).AsTask().WaitAsync(cancellation);
+            return (token.Value, token.Extensions);
+        }
+        catch (Exception error) when (
+            error is not (SaslException or TokenUnavailableException) && !cancellation.IsCancellationRequested)
+        {
+            string message = $"SaslOptions.TokenProvider failed: {error.Message}";
+            throw ProviderError.Of(error).IsFinal ? new SaslException(message) : new TokenUnavailableException(message);
+        }
+    }
 }

@@ -20,8 +20,13 @@ public sealed record SaslOptions
     public string KerberosServiceName { get; init; } = "kafka";
 
     /// <summary>Returns a valid token. Required for OAUTHBEARER. It is called for every connection, so it should cache
-    /// the token until it expires. An exception fails the connection.</summary>
+    /// the token until it expires. The client retries after a timeout, a network error, an
+    /// <see cref="IOException"/> and an HTTP status such as 429 or 503, also as the cause of another exception. Any
+    /// other exception fails the login.</summary>
     public Func<CancellationToken, ValueTask<OAuthBearerToken>>? TokenProvider { get; init; }
+
+    /// <summary>Returns the error for which the built-in <see cref="TokenProvider"/> is retrying, or null.</summary>
+    internal Func<string?>? TokenError { get; init; }
 
     /// <summary>Returns a text without the password.</summary>
     public override string ToString() => $"{Mechanism} {UserName}";

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 
@@ -9,6 +10,7 @@ internal sealed class OAuthGrant
 {
     private const string IdKey = "sasl.oauthbearer.client.credentials.client.id";
     private const string SecretKey = "sasl.oauthbearer.client.credentials.client.secret";
+    private const string EncodeKey = "sasl.oauthbearer.header.urlencode";
 
     private readonly Dictionary<string, string?> _form = [];
     private readonly Func<DateTimeOffset, string>? _assertions;
@@ -35,12 +37,27 @@ internal sealed class OAuthGrant
             return;
         }
 
-        _authorization = id is not null && (config(SecretKey) ?? options.GetValueOrDefault("clientSecret")) is { } key
-            ? new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{key}")))
-            : throw new SecurityConfigException(
+        string? secret = config(SecretKey) ?? options.GetValueOrDefault("clientSecret");
+        if (id is null || secret is null)
+        {
+            throw new SecurityConfigException(
                 $"{OAuthTokenSource.UrlKey} needs {IdKey} and the matching client.secret, or an assertion");
+        }
+
+        // RFC 6749, 2.3.1 requires the encoding, but many providers do not decode.
+        bool encodes = bool.TryParse(config(EncodeKey) ?? "false", out bool isSet)
+            ? isSet
+            : throw new SecurityConfigException($"{EncodeKey} must be true or false");
+        string encoded = WebUtility.UrlEncode(secret);
+        string login = Convert.ToBase64String(
+            Encoding.UTF8.GetBytes(encodes ? $"{WebUtility.UrlEncode(id)}:{encoded}" : $"{id}:{secret}"));
+        (_authorization, Secrets) = (new AuthenticationHeaderValue("Basic", login), new[] { login, encoded, secret });
     }
 
+    /// <summary>The client secret, in each form in which a provider could repeat it.</summary>
+    public string[] Secrets { get; } = [];
+
+    /// <exception cref="SecurityConfigException">A file of the assertion cannot be read.</exception>
     public HttpRequestMessage NewRequest(Uri endpoint, DateTimeOffset now) => new(HttpMethod.Post, endpoint)
     {
         Headers = { Authorization = _authorization, Accept = { new("application/json") } },

@@ -1,14 +1,18 @@
 using System.Globalization;
 using System.Net.Security;
+using System.Security.Authentication;
+using System.Text;
 using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Protocol.Security;
 
-/// <summary>Creates HTTP clients for an identity provider, with limits for time and size. Thread-safe.</summary>
+/// <summary>Sends requests to an identity provider, with limits for time and size. Thread-safe.</summary>
 public sealed class OAuthHttp
 {
     private const int DefaultTimeoutMs = 10_000;
-    private const int MaxResponseBytes = 1024 * 1024;
+    private const int MaxResponseBytes = 16 * 1024 * 1024;
+
+    private static readonly string Version = typeof(OAuthHttp).Assembly.GetName().Version?.ToString(3) ?? "0";
 
     private readonly SslClientAuthenticationOptions _tls;
     private readonly TimeSpan _connectTimeout;
@@ -40,20 +44,51 @@ public sealed class OAuthHttp
     /// <exception cref="SecurityConfigException">It is missing or has another scheme.</exception>
     public static Uri UrlOf(Func<string, string?> config, string key)
     {
-        string text = config(key) ?? "";
+        string text = config(key) ?? throw new SecurityConfigException($"{key} is not set");
         text = text.Split(':', 2) is ["file", ['/', not '/', ..] path] ? $"file://{path}" : text;
         return Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "file" or "http" or "https"
             ? url
             : throw new SecurityConfigException($"{key} must be an https, http or file URL");
     }
 
-    /// <summary>Returns the cause of a failed request.</summary>
-    public static string Describe(Exception error) =>
-        error is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
-            ? "the TLS handshake failed; check the host name, and the JAAS option ssl.truststore.location"
-            : error.Message;
+    /// <summary>Makes one attempt. Returns the body of a successful response, or the error.</summary>
+    /// <param name="secrets">Texts of the request that no error may show.</param>
+    public async Task<(string Body, ProviderError? Error)> SendAsync(HttpRequestMessage request, string[] secrets)
+    {
+        // Web firewalls block requests without a User-Agent.
+        request.Headers.UserAgent.Add(new("KRaftSharp", Version));
+        try
+        {
+            using HttpClient http = NewClient();
+            using HttpResponseMessage response = await http.SendAsync(request);
 
-    public HttpClient NewClient() => new(
+            // JSON is always UTF-8, and some servers name a character set that .NET does not know.
+            string body = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync()).TrimStart('\uFEFF');
+            if (response.IsSuccessStatusCode)
+            {
+                return (body, null);
+            }
+
+            string text = body.Length > 0 ? body : response.Headers.WwwAuthenticate.ToString();
+            return ("", ProviderError.OfStatus((int)response.StatusCode, text, secrets));
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or IOException
+            or InvalidOperationException or NotSupportedException)
+        {
+            return ("", ProviderError.Of(error) with { Text = Describe(error) });
+        }
+    }
+
+    private static string Describe(Exception error) => error switch
+    {
+        OperationCanceledException => "no response within sasl.login.connect.timeout.ms and sasl.login.read.timeout.ms",
+        { InnerException: AuthenticationException } =>
+            "the TLS handshake failed; check the host name, and the JAAS option ssl.truststore.location",
+        { InnerException: IOException cause } => cause.Message,
+        _ => error.Message,
+    };
+
+    private HttpClient NewClient() => new(
         new SocketsHttpHandler { ConnectTimeout = _connectTimeout, SslOptions = _tls, Proxy = new TunnelProxy() })
     {
         Timeout = _connectTimeout + _readTimeout,

@@ -1,9 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
-using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace KRaftSharp.Protocol.Security;
@@ -13,15 +11,19 @@ public sealed class OAuthTokenSource
 {
     public const string UrlKey = "sasl.oauthbearer.token.endpoint.url";
 
+    private static readonly TimeSpan MaxRefreshWait = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
     private readonly TimeProvider _time;
     private readonly Uri _endpoint;
     private readonly OAuthHttp? _http;
     private readonly OAuthGrant? _grant;
-    private readonly (double FirstMs, double TotalMs) _backoff;
+    private readonly (long FirstMs, long TotalMs) _backoff;
     private readonly (double Factor, double Jitter, double MinSeconds, double BufferSeconds) _refresh;
     private volatile CachedToken? _cached;
-    private Task<string>? _request;
+    private volatile string? _latestError;
+    private volatile bool _wasFileRead;
+    private Task<ProviderError?>? _request;
 
     /// <param name="config">Returns the value of one of Kafka's keys, or null.</param>
     /// <param name="options">The options of the JAAS entry.</param>
@@ -33,13 +35,16 @@ public sealed class OAuthTokenSource
         if (!_endpoint.IsFile)
         {
             (_http, _grant) = (new OAuthHttp(config, options), new OAuthGrant(config, options));
-            _backoff = (Math.Max(1, Login("retry.backoff.ms", 100)), Login("retry.backoff.max.ms", 0));
+            _backoff = ((long)Login("retry.backoff.ms", 100), (long)Login("retry.backoff.max.ms", 10_000));
             _refresh = (Login("refresh.window.factor", 0.8), Login("refresh.window.jitter", 0.05),
                 Login("refresh.min.period.seconds", 60), Login("refresh.buffer.seconds", 300));
         }
 
         double Login(string key, double otherwise) => OAuthHttp.Number(config, "sasl.login." + key, otherwise);
     }
+
+    /// <summary>The latest error of the endpoint, until it returns a token. It explains a caller's timeout.</summary>
+    public string? LatestError => _latestError;
 
     /// <summary>Creates the unsigned token that Kafka's unsecuredLogin options describe. For tests only.</summary>
     /// <exception cref="SecurityConfigException">A number is malformed.</exception>
@@ -74,32 +79,61 @@ public sealed class OAuthTokenSource
                 : throw new SecurityConfigException($"the unsecuredLogin value {text} is not a number");
     }
 
-    /// <summary>Returns the cached token, or a new one if sasl.login.refresh.* says that it is due.</summary>
-    /// <exception cref="SaslException">No valid token is available.</exception>
+    /// <summary>Returns the cached token, or a new one if sasl.login.refresh.* says that it is due. While the cached
+    /// token is valid, it replaces a new one that is late or cannot be had.</summary>
+    /// <exception cref="SaslException">The provider rejects the request.</exception>
+    /// <exception cref="TokenUnavailableException">The provider has failed for sasl.login.retry.backoff.max.ms.
+    /// </exception>
     public async ValueTask<string> GetAsync(CancellationToken cancellation)
     {
-        CachedToken? cached = _cached;
+        if (_endpoint.IsFile)
+        {
+            return ReadFile();
+        }
+
+        if (_cached is { } fresh && _time.GetUtcNow() < fresh.RefreshAt)
+        {
+            return fresh.Value;
+        }
+
+        // The request outlives a caller with a short timeout, so that the next attempt finds the token.
+        Task<ProviderError?> request = SharedRequest();
+        if (ValidToken() is not null)
+        {
+            await ((Task)request).WaitAsync(MaxRefreshWait, _time, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (ValidToken() is { } valid)
+            {
+                return valid;
+            }
+        }
+
+        return await request.WaitAsync(cancellation) is { } error ? throw ExceptionOf(error) : _cached!.Value;
+    }
+
+    private static string MessageOf(ProviderError error) => $"{UrlKey} returned no token: {error.Text}";
+
+    private static Exception ExceptionOf(ProviderError error) =>
+        error.IsFinal ? new SaslException(MessageOf(error)) : new TokenUnavailableException(MessageOf(error));
+
+    private string? ValidToken() => _cached is { } token && _time.GetUtcNow() < token.ExpiresAt ? token.Value : null;
+
+    private string ReadFile()
+    {
         try
         {
-            if (_endpoint.IsFile)
-            {
-                return KeyStores.ReadText(_endpoint.LocalPath);
-            }
-
-            // The request outlives a caller with a short timeout, so that the next attempt finds the token.
-            return _time.GetUtcNow() < cached?.RefreshAt ? cached.Value : await SharedRequest().WaitAsync(cancellation);
+            string token = KeyStores.ReadText(_endpoint.LocalPath);
+            _wasFileRead = true;
+            return token;
         }
-        catch (Exception error) when (!cancellation.IsCancellationRequested
-            && error is HttpRequestException or JsonException or InvalidOperationException or NotSupportedException
-                or OperationCanceledException or SecurityConfigException or ArgumentException)
+        catch (SecurityConfigException error)
         {
-            return _time.GetUtcNow() < cached?.ExpiresAt
-                ? cached.Value
-                : throw new SaslException($"{UrlKey} returned no token: {OAuthHttp.Describe(error)}");
+            // The program that renews the file can leave it empty or missing for a moment.
+            throw ExceptionOf(new ProviderError(error.Message, IsFinal: !_wasFileRead));
         }
     }
 
-    private Task<string> SharedRequest()
+    private Task<ProviderError?> SharedRequest()
     {
         lock (_lock)
         {
@@ -108,26 +142,21 @@ public sealed class OAuthTokenSource
     }
 
     // While the cached token is valid, callers use it instead of waiting for retries.
-    private async Task<string> RequestWithRetriesAsync()
+    private async Task<ProviderError?> RequestWithRetriesAsync()
     {
-        long start = _time.GetTimestamp();
-        for (double backoffMs = _backoff.FirstMs; ; backoffMs *= 2)
+        ProviderBackoff backoff = new(_backoff.FirstMs, _backoff.TotalMs, _time);
+        ProviderError? error;
+        do
         {
-            try
-            {
-                return await RequestAsync();
-            }
-            catch (HttpRequestException error) when (
-                error.StatusCode is null or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError
-                && (_cached is null || _time.GetUtcNow() >= _cached.ExpiresAt)
-                && _time.GetElapsedTime(start).TotalMilliseconds + backoffMs <= _backoff.TotalMs)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), _time);
-            }
+            error = await RequestAsync();
+            _latestError = error is null ? null : MessageOf(error);
         }
+        while (error is { IsFinal: false } && ValidToken() is null && await backoff.WaitAsync());
+
+        return error;
     }
 
-    private double RefreshAfter(int lifetimeSeconds)
+    private double RefreshAfter(double lifetimeSeconds)
     {
         double jitter = _refresh.Jitter * RandomNumberGenerator.GetInt32(1000) / 1000;
         double seconds = lifetimeSeconds * Math.Min(1, _refresh.Factor + jitter);
@@ -135,17 +164,31 @@ public sealed class OAuthTokenSource
         return _refresh.MinSeconds <= latest ? Math.Clamp(seconds, _refresh.MinSeconds, latest) : seconds;
     }
 
-    private async Task<string> RequestAsync()
+    private async Task<ProviderError?> RequestAsync()
     {
         DateTimeOffset now = _time.GetUtcNow();
-        using HttpClient http = _http!.NewClient();
-        using HttpRequestMessage request = _grant!.NewRequest(_endpoint, now);
-        using HttpResponseMessage response = await http.SendAsync(request);
-        JsonNode? body = JsonNode.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync());
-        string token = (string?)body?["access_token"] ?? throw new JsonException("the response has no access_token");
-        int seconds = int.TryParse(body!["expires_in"]?.ToString(), CultureInfo.InvariantCulture, out int n) ? n : 0;
-        _cached = new CachedToken(token, now.AddSeconds(RefreshAfter(seconds)), now.AddSeconds(seconds));
-        return token;
+        try
+        {
+            using HttpRequestMessage request = _grant!.NewRequest(_endpoint, now);
+            (string body, ProviderError? error) = await _http!.SendAsync(request, _grant.Secrets);
+            return error ?? Store(ProviderJson.MembersOf(body), now);
+        }
+        catch (SecurityConfigException error)
+        {
+            return new ProviderError(error.Message); // the files of the assertion were valid at the start
+        }
+    }
+
+    private ProviderError? Store(Dictionary<string, string> response, DateTimeOffset now)
+    {
+        if (IssuedToken.Read(response, now) is not { } token)
+        {
+            return ProviderError.OfMissingToken(response, _grant!.Secrets);
+        }
+
+        double seconds = token.LifetimeSeconds ?? _refresh.MinSeconds;
+        _cached = new CachedToken(token.Value, now.AddSeconds(RefreshAfter(seconds)), now.AddSeconds(seconds));
+        return null;
     }
 
     private sealed record CachedToken(string Value, DateTimeOffset RefreshAt, DateTimeOffset ExpiresAt);

@@ -10,6 +10,8 @@ internal static class OwnConfigTable
             "The principals that need no ACL, separated by semicolons. Must include those of all nodes."),
         new(OwnConfigs.AllowWithoutAcl, ConfigType.Boolean, "false", null,
             "Allows every principal to use a resource to which no ACL applies."),
+        new(OwnConfigs.EncodeClientSecret, ConfigType.Boolean, "false", null,
+            "URL-encodes the client id and secret in this node's token requests (RFC 6749, 2.3.1)."),
         new(OwnConfigs.AdminListeners, ConfigType.List, "", null,
             "Addresses of the admin HTTP endpoint, as comma-separated http://host:port or "
             + "https://host:port. The endpoint is disabled by default."),

@@ -7,6 +7,9 @@ public static class OwnConfigs
     public const string SuperUsers = "super.users";
     public const string AllowWithoutAcl = "allow.everyone.if.no.acl.found";
 
+    // Kafka declares this one only for clients. A node's own login needs it too.
+    public const string EncodeClientSecret = "sasl.oauthbearer.header.urlencode";
+
     public const string AdminListeners = "kraftsharp.admin.listeners";
     public const string AdminAdvertised = "kraftsharp.admin.advertised.listener";
     public const string AdminTokens = "kraftsharp.admin.tokens";

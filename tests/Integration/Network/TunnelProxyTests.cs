@@ -24,10 +24,11 @@ public sealed class TunnelProxyTests
     public async Task OAuthRequest_ToLoopback_UsesNoProxy()
     {
         int port = ProxySpy.WatchFreePort();
-        using HttpClient http = new OAuthHttp(static _ => null, new Dictionary<string, string>()).NewClient();
+        using HttpRequestMessage request = new(HttpMethod.Get, $"http://127.0.0.1:{port}/keys");
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(new Uri($"http://127.0.0.1:{port}/keys")));
+        var (_, error) = await new OAuthHttp(static _ => null, new Dictionary<string, string>()).SendAsync(request, []);
 
+        Assert.False(error!.IsFinal);
         Assert.False(ProxySpy.WasQueriedFor(port));
     }
 

@@ -73,7 +73,7 @@ public sealed class OAuthTokenSourceTests : IDisposable
         clock.ShiftWallClock(TimeSpan.FromSeconds(201));
         _statuses.Enqueue(503);
         Assert.Equal("1", await source.GetAsync(default));
-        Assert.Equal("3", await source.GetAsync(default));
+        await Wait.UntilAsync(async () => await source.GetAsync(default) == "3");
     }
 
     [Fact]
@@ -83,6 +83,18 @@ public sealed class OAuthTokenSourceTests : IDisposable
         Array.ForEach([503, 401, 500], _statuses.Enqueue);
         await Assert.ThrowsAsync<SaslException>(() => Source().GetAsync(default).AsTask());
         Assert.Equal("4", await Source().GetAsync(default));
+    }
+
+    [Fact]
+    public async Task Get_TokenFileIsEmpty_IsFinalOnlyBeforeTheFirstToken()
+    {
+        _config[OAuthTokenSource.UrlKey] = $"file:{_file}";
+        OAuthTokenSource source = Source();
+        await Assert.ThrowsAsync<SaslException>(() => source.GetAsync(default).AsTask());
+        File.WriteAllText(_file, "a.b.c");
+        await source.GetAsync(default);
+        File.WriteAllText(_file, "");
+        await Assert.ThrowsAsync<TokenUnavailableException>(() => source.GetAsync(default).AsTask());
     }
 
     [Theory]

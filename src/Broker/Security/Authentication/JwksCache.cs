@@ -1,26 +1,26 @@
-using System.Text;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Security;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
-using Microsoft.IdentityModel.Tokens;
 
 namespace KRaftSharp.Broker.Security.Authentication;
 
-/// <summary>The signing keys of an identity provider. A failed refresh keeps the previous keys. Thread-safe.</summary>
+/// <summary>The signing keys of an identity provider. Logins start the refreshes, and a refresh that brings no usable
+/// key keeps the previous ones. Thread-safe.</summary>
 internal sealed partial class JwksCache
 {
     public const string UrlKey = "sasl.oauthbearer.jwks.endpoint.url";
 
-    // Limits the requests that tokens with unknown key ids can cause.
-    private const int EarlyRefreshIntervalMs = 60_000;
-    private const int FileRefreshMs = 1000;
+    // These three limit the requests that tokens can cause. As in Kafka, each key id has its own interval, so that an
+    // outdated token does not delay a new key.
+    private const int KeyIdIntervalMs = 60_000;
+    private const int MaxKeyIds = 16;
+    private const int MinIntervalMs = 1000;
 
-    private static readonly TimeSpan MaxRefreshWait = TimeSpan.FromSeconds(5);
-    private static readonly JsonWebTokenHandler Handler = new();
-    private static readonly string[] Algorithms =
-        ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"];
+    // A slow provider delays a token of a known key only briefly, and others for less than a client's connect timeout.
+    private const int KnownKeyWaitMs = 1000;
+    private const int UnknownKeyWaitMs = 5000;
 
     private readonly Lock _lock = new();
     private readonly ListenerConfig _config;
@@ -31,103 +31,171 @@ internal sealed partial class JwksCache
     private readonly long _backoffMs;
     private readonly long _maxBackoffMs;
     private readonly long _refreshMs;
-    private volatile JsonWebKey[] _keys = [];
+    private readonly List<(int Hash, long AtMs)> _triedKeyIds = [];
+    private volatile SigningKeys _keys = SigningKeys.None;
     private Task _refresh = Task.CompletedTask;
     private long _refreshAtMs;
+    private long _waitUntilMs;
     private long _earlyRefreshAtMs;
 
     public JwksCache(ListenerConfig config, JaasEntry entry, TimeProvider time, ILogger logger)
     {
         (_config, _time, _logger, _url) = (config, time, logger, OAuthHttp.UrlOf(config.GetString, UrlKey));
         _http = new OAuthHttp(config.GetString, entry.Options);
-        _backoffMs = Math.Max(1, config.GetLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms"));
+        _backoffMs = config.GetLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms");
         _maxBackoffMs = config.GetLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms");
         _refreshMs = _url.IsFile
-            ? FileRefreshMs
-            : Math.Clamp(config.GetLong("sasl.oauthbearer.jwks.endpoint.refresh.ms"), FileRefreshMs, uint.MaxValue);
+            ? MinIntervalMs
+            : Math.Clamp(config.GetLong("sasl.oauthbearer.jwks.endpoint.refresh.ms"), MinIntervalMs, uint.MaxValue);
     }
 
     /// <summary>Loads the first keys, with retries.</summary>
     /// <exception cref="NodeConfigException">They cannot be loaded.</exception>
     public async Task StartAsync()
     {
-        long startMs = _time.MonotonicMs();
-        for (long backoffMs = _backoffMs; await LoadAsync() is { } error; backoffMs *= 2)
+        if (await LoadWithRetriesAsync() is { } error)
         {
-            _config.Require(!_url.IsFile && _time.MonotonicMs() - startMs <= _maxBackoffMs - backoffMs, UrlKey, error);
-            await Task.Delay(TimeExtensions.TimerDelay(backoffMs), _time);
+            throw _config.Invalid(UrlKey, error);
         }
     }
 
     /// <summary>Checks the signature. Only the keys of the set and their asymmetric algorithms count.</summary>
     public async ValueTask<bool> VerifyAsync(JsonWebToken token)
     {
-        await RefreshIfDue(!_keys.Any(Fits)).WaitAsync(MaxRefreshWait, _time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        // JwtValidator checks the claims, with the node's clock and Kafka's rules.
-        TokenValidationParameters signatureOnly = new()
+        if (!SigningKeys.CanVerify(token))
         {
-            IssuerSigningKeys = Array.FindAll(_keys, Fits),
-            ValidAlgorithms = Algorithms,
-            ValidateAudience = false,
-            ValidateIssuer = false,
-            ValidateLifetime = false,
-        };
-        return Algorithms.Contains(token.Alg) && !token.TryGetHeaderValue("crit", out object _)
-            && (await Handler.ValidateTokenAsync(token, signatureOnly)).IsValid;
+            return false;
+        }
 
-        bool Fits(JsonWebKey key) => (string.IsNullOrEmpty(token.Kid) || key.Kid == token.Kid)
-            && (string.IsNullOrEmpty(key.Alg) || key.Alg == token.Alg);
+        long deadlineMs = _time.MonotonicMs() + UnknownKeyWaitMs;
+        (Task due, long dueDeadlineMs) = RefreshIfDue();
+        await WaitAsync(due, dueDeadlineMs);
+        SigningKeys known = _keys;
+        if (await known.VerifyAsync(token))
+        {
+            return true;
+        }
+
+        // A refresh in progress can be older than the token's key, so the token's own one follows it.
+        await WaitAsync(Volatile.Read(ref _refresh), deadlineMs);
+        if (_keys != known && await (known = _keys).VerifyAsync(token))
+        {
+            return true;
+        }
+
+        await WaitAsync(RefreshFor(token.Kid ?? ""), deadlineMs);
+        return _keys != known && await _keys.VerifyAsync(token);
     }
 
-    private Task RefreshIfDue(bool isKeyUnknown)
+    private async Task WaitAsync(Task refresh, long deadlineMs) =>
+        await refresh.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(0, deadlineMs - _time.MonotonicMs())), _time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Returns the regular refresh, and the time until which logins wait for it.</summary>
+    private (Task Refresh, long DeadlineMs) RefreshIfDue()
     {
         lock (_lock)
         {
             long now = _time.MonotonicMs();
-            bool isEarly = isKeyUnknown && now >= _earlyRefreshAtMs;
-            if (!_refresh.IsCompleted || (!isEarly && now < _refreshAtMs))
+            if (_refresh.IsCompleted && now >= _refreshAtMs)
             {
-                return isKeyUnknown ? _refresh : Task.CompletedTask;
+                _waitUntilMs = now + KnownKeyWaitMs;
+                _refresh = RefreshAsync(delayMs: 0);
             }
 
-            _earlyRefreshAtMs = isEarly ? now + EarlyRefreshIntervalMs : _earlyRefreshAtMs;
-            _refreshAtMs = now + Math.Min(_refreshMs, EarlyRefreshIntervalMs);
-            return _refresh = RefreshAsync();
+            return (_refresh, _waitUntilMs);
         }
     }
 
-    private async Task RefreshAsync()
+    /// <summary>Starts an early refresh for a token that no key verifies, unless its key id has just had one.</summary>
+    private Task RefreshFor(string keyId)
     {
-        if (await LoadAsync() is { } error)
+        lock (_lock)
+        {
+            // An id can be as long as a token.
+            (long now, int hash) = (_time.MonotonicMs(), StringComparer.Ordinal.GetHashCode(keyId));
+            _triedKeyIds.RemoveAll(one => now - one.AtMs >= KeyIdIntervalMs);
+            if (_refresh.IsCompleted && !_triedKeyIds.Exists(one => one.Hash == hash))
+            {
+                _triedKeyIds.Add((hash, now));
+                _triedKeyIds.RemoveRange(0, Math.Max(0, _triedKeyIds.Count - MaxKeyIds));
+                long delayMs = _url.IsFile ? 0 : Math.Max(0, _earlyRefreshAtMs - now);
+                _earlyRefreshAtMs = now + delayMs + MinIntervalMs;
+                _refresh = RefreshAsync(delayMs);
+            }
+
+            return _refresh;
+        }
+    }
+
+    private async Task RefreshAsync(long delayMs)
+    {
+        if (delayMs > 0)
+        {
+            await _time.DelayAsync(delayMs);
+        }
+
+        if (await LoadWithRetriesAsync() is { } error)
         {
             LogNotRefreshed(_logger, _config.Name, error);
         }
+    }
+
+    // Kafka retries after every error of a key set, whatever the status.
+    private async Task<string?> LoadWithRetriesAsync()
+    {
+        ProviderBackoff backoff = new(_backoffMs, _url.IsFile ? 0 : _maxBackoffMs, _time);
+        string? error;
+        do
+        {
+            error = await LoadAsync();
+        }
+        while (error is not null && await backoff.WaitAsync());
+
+        lock (_lock)
+        {
+            _refreshAtMs = _time.MonotonicMs() + (error is null ? _refreshMs : Math.Min(_refreshMs, KeyIdIntervalMs));
+            if (error is not null && !_url.IsFile)
+            {
+                _triedKeyIds.Clear(); // a new key must work as soon as the provider is back
+            }
+        }
+
+        return error;
     }
 
     private async Task<string?> LoadAsync()
     {
         try
         {
-            using HttpClient http = _http.NewClient();
-            byte[] json = _url.IsFile ? KeyStores.ReadFile(_url.LocalPath) : await http.GetByteArrayAsync(_url);
-            _keys =
-            [
-                .. new JsonWebKeySet(Encoding.UTF8.GetString(json).TrimStart('\uFEFF')).Keys
-                    .Where(key => key is { Kty: "RSA" or "EC", Use: null or "" or "sig" }),
-            ];
-            Volatile.Write(ref _refreshAtMs, _time.MonotonicMs() + _refreshMs);
-            return _keys.Length > 0 ? null : "the key set has no RSA or EC signing key";
+            return _url.IsFile ? Store(KeyStores.ReadText(_url.LocalPath)) : await DownloadAsync();
         }
-        catch (Exception error) when (
-            error is HttpRequestException or OperationCanceledException or SecurityConfigException or ArgumentException)
+        catch (SecurityConfigException error)
         {
-            return error is ArgumentException ? "the content is not a JSON Web Key Set" : OAuthHttp.Describe(error);
+            return error.Message;
         }
     }
 
+    private async Task<string?> DownloadAsync()
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, _url);
+        (string json, ProviderError? error) = await _http.SendAsync(request, []);
+        return error?.Text ?? Store(json);
+    }
+
+    private string? Store(string json)
+    {
+        if (SigningKeys.Parse(json) is not { } keys)
+        {
+            return "the content is not a JSON Web Key Set with an RSA, EC or EdDSA signing key";
+        }
+
+        _keys = keys;
+        return null;
+    }
+
     [LoggerMessage(4763, LogLevel.Warning,
-        "listener {Listener} could not refresh its keys from sasl.oauthbearer.jwks.endpoint.url: {Reason}")]
+        "listener {Listener} could not refresh its keys from sasl.oauthbearer.jwks.endpoint.url, and keeps the "
+        + "previous ones: {Reason}")]
     private static partial void LogNotRefreshed(ILogger logger, string listener, string reason);
 }

@@ -3,11 +3,9 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Broker.Security.Authentication;
 
-/// <summary>SASL/OAUTHBEARER (RFC 7628, KIP-255).</summary>
+/// <summary>SASL/OAUTHBEARER (RFC 7628, KIP-255). Only sasl.server.max.receive.size limits a token.</summary>
 internal sealed class OAuthBearerServer(JwtValidator validator) : ISaslServer
 {
-    private const int MaxMessageBytes = 64 * 1024;
-
     private SaslResult? _failure;
 
     public async ValueTask<SaslResult> EvaluateAsync(ReadOnlyMemory<byte> token)
@@ -17,15 +15,14 @@ internal sealed class OAuthBearerServer(JwtValidator validator) : ISaslServer
             return _failure;
         }
 
-        if (token.Length > MaxMessageBytes
-            || Encoding.UTF8.GetString(token.Span).Split('\u0001') is not [var header, .. var pairs, "", ""]
+        if (Encoding.UTF8.GetString(token.Span).Split('\u0001') is not [var header, .. var pairs, "", ""]
             || header.Split(',') is not ["n", ("" or ['a', '=', _, ..]) and var id, ""]
             || !pairs.All(pair => pair.Split('=', 2) is [[_, ..] key, _] && key.All(char.IsAsciiLetter))
             || Array.FindAll(pairs, pair => pair.StartsWith("auth=", StringComparison.Ordinal)) is not [var auth]
             || auth.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var scheme, var jwt]
             || !scheme.Equals("auth=Bearer", StringComparison.OrdinalIgnoreCase))
         {
-            throw new SaslException("the message is malformed or too long");
+            throw new SaslException("the message is malformed");
         }
 
         SaslResult result = await validator.ValidateAsync(jwt);

@@ -10,6 +10,9 @@ namespace KRaftSharp.Broker.Security.Authentication;
 internal sealed partial class SaslMechanisms(
     JaasEntries jaas, Func<MetadataImage> image, TimeProvider time, ILogger logger)
 {
+    private const string ValidatorClass = "sasl.server.callback.handler.class";
+    private const string LoginClass = "sasl.login.callback.handler.class";
+
     private readonly List<JwksCache> _keySets = [];
     private string? _keyTab;
     private string? _clientPrincipal;
@@ -79,21 +82,46 @@ internal sealed partial class SaslMechanisms(
         }
     }
 
-    // Any sign of a real identity provider rules out unsigned tokens, also under a misspelled prefix.
-    private static bool IsUnsigned(ListenerConfig config) =>
-        config.GetString("sasl.server.callback.handler.class")?.Contains("Unsecured", StringComparison.Ordinal)
-        ?? (config.GetString(JwksCache.UrlKey) is null && config.GetString(JwtValidator.Issuer) is null
-            && config.GetList(JwtValidator.Audience).Count == 0 && !config.Node.Properties.Keys.Any(key =>
-                key.EndsWith(JwksCache.UrlKey, StringComparison.Ordinal)
-                && (IgnoredKeys.ReasonFor(config.Node, key)
-                    ?? SecurityConfigRules.ReasonFor(config.Node, key)) != null));
+    private static bool IsUnsigned(ListenerConfig config) => KeyThatNeedsSignatures(config) is null;
+
+    /// <summary>Returns the full name of the key that rules out unsigned tokens, or null. Any sign of a real identity
+    /// provider does, also under a misspelled prefix.</summary>
+    private static string? KeyThatNeedsSignatures(ListenerConfig config)
+    {
+        if (config.GetString(ValidatorClass) is { } handler)
+        {
+            return handler.Contains("Unsecured", StringComparison.Ordinal) ? null : config.NameOf(ValidatorClass);
+        }
+
+        if (Array.Find([JwksCache.UrlKey, JwtValidator.Issuer], key => config.GetString(key) is not null) is { } set)
+        {
+            return config.NameOf(set);
+        }
+
+        return config.GetList(JwtValidator.Audience).Count > 0
+            ? config.NameOf(JwtValidator.Audience)
+            : config.Node.Properties.Keys.FirstOrDefault(key => ReasonIfMisplaced(config, key) is not null);
+    }
+
+    private static string? ReasonIfMisplaced(ListenerConfig config, string key) =>
+        key.EndsWith(JwksCache.UrlKey, StringComparison.Ordinal)
+            ? IgnoredKeys.ReasonFor(config.Node, key) ?? SecurityConfigRules.ReasonFor(config.Node, key)
+            : null;
 
     private JwksCache? KeySetOf(ListenerConfig config, JaasEntry entry)
     {
-        if (IsUnsigned(config))
+        if (KeyThatNeedsSignatures(config) is not { } cause)
         {
             LogUnsigned(logger, config.Name);
             return null;
+        }
+
+        if (config.GetString(JwksCache.UrlKey) is null)
+        {
+            string misplaced = ReasonIfMisplaced(config, cause) is { } reason ? $" and has no effect: {reason}" : "";
+            throw new SecurityConfigException(
+                $"the listener has no JWKS, but {cause} asks for signed tokens{misplaced}. Set {JwksCache.UrlKey}, or "
+                + $"remove {cause} to accept unsigned tokens in a test");
         }
 
         _keySets.Add(new JwksCache(config, ForProvider(config, entry, JwksCache.UrlKey), time, logger));
@@ -134,7 +162,7 @@ internal sealed partial class SaslMechanisms(
     private Func<CancellationToken, ValueTask<string>> TokensOf(ListenerConfig config, JaasEntry entry)
     {
         const string Url = OAuthTokenSource.UrlKey;
-        if (config.GetString("sasl.login.callback.handler.class")?.Contains("Unsecured", StringComparison.Ordinal)
+        if (config.GetString(LoginClass)?.Contains("Unsecured", StringComparison.Ordinal)
             ?? config.GetString(Url) is null)
         {
             string claim = entry.Options.GetValueOrDefault("unsecuredLoginPrincipalClaimName", "sub");
@@ -143,6 +171,8 @@ internal sealed partial class SaslMechanisms(
             return _ => new(OAuthTokenSource.Unsecured(entry.Options, time.GetUtcNow()));
         }
 
+        config.Require(config.GetString(Url) is not null, LoginClass,
+            $"this handler needs a token endpoint. Set {Url}, or remove the key to send unsigned tokens in a test");
         return new OAuthTokenSource(config.GetString, ForProvider(config, entry, Url).Options, time).GetAsync;
     }
 

@@ -10,6 +10,7 @@ namespace KRaftSharp.Tests.Unit.Broker.Security;
 public sealed class NodeSecurityTests
 {
     private const string Module = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+    private const string Handlers = "org.apache.kafka.common.security.oauthbearer.OAuthBearer";
     private const string Tls = "listeners=PLAINTEXT://h:1,CONTROLLER://h:29793,S://h:3"
         + "~listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,S:SSL~";
 
@@ -38,8 +39,8 @@ public sealed class NodeSecurityTests
     [InlineData(Jaas + Module + ";~inter.broker.listener.name=S~sasl.mechanism.inter.broker.protocol=PLAIN",
         "username")]
     [InlineData(OAuth + "sasl.oauthbearer.jwks.endpoint.url=file:/keys", "expected.audience")]
-    [InlineData(OAuth + "listener.name.S.sasl.oauthbearer.jwks.endpoint.url=file:/keys", "jwks.endpoint.url")]
-    [InlineData(OAuth + "sasl.oauthbearer.expected.issuer=idp", "jwks.endpoint.url")]
+    [InlineData(OAuth + "inter.broker.listener.name=S~sasl.mechanism.inter.broker.protocol=OAUTHBEARER"
+        + $"~sasl.login.callback.handler.class={Handlers}LoginCallbackHandler", "sasl.login.callback.handler.class")]
     [InlineData(Tls + "ssl.truststore.password=secret", "ssl.truststore.location is not set")]
     [InlineData(Tls + "ssl.keystore.key=secret~ssl.keystore.type=JKS", "needs PEM")]
     [InlineData(Tls + "ssl.keystore.key=secret~ssl.key.password=secret", "not encrypted")]
@@ -49,6 +50,15 @@ public sealed class NodeSecurityTests
         Assert.Contains(cause, message);
         Assert.DoesNotContain("secret", message);
     }
+
+    [Theory]
+    [InlineData("sasl.oauthbearer.expected.issuer", "idp")]
+    [InlineData("listener.name.s.oauthbearer.sasl.oauthbearer.expected.audience", "kafka")]
+    [InlineData("listener.name.S.sasl.oauthbearer.jwks.endpoint.url", "file:/keys")]
+    [InlineData("sasl.server.callback.handler.class", Handlers + "ValidatorCallbackHandler")]
+    public void Start_SignedTokensWithoutAJwks_NamesCauseAndRemedies(string key, string value) => Assert.Contains(
+        $"Set sasl.oauthbearer.jwks.endpoint.url, or remove {key} ",
+        Assert.Throws<NodeConfigException>(() => Create($"{OAuth}{key}={value}")).Message);
 
     [Theory]
     [InlineData("sasl.jaas.config=x", "write listener.name.<listener>.<mechanism>.sasl.jaas.config")]

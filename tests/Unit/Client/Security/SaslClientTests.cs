@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Text;
 using KRaftSharp.Client.Security;
 using KRaftSharp.Protocol.Security;
@@ -100,8 +103,37 @@ public sealed class SaslClientTests
     }
 
     [Fact]
-    public Task OAuthBearer_ProviderThrows_FailsTheLogin() => Assert.ThrowsAsync<SaslException>(
-        async () => await OAuth(_ => throw new InvalidOperationException()).BeginAsync(default));
+    public async Task OAuthBearer_ProviderThrows_IsFinalUnlessARetryCanHelp()
+    {
+        Exception[] passing =
+        [
+            Status(503), Status(429), Status(408), new HttpRequestException("refused", new SocketException()),
+            new TaskCanceledException(), new TimeoutException(), new IOException(),
+            new InvalidOperationException("a library's own", Status(502)),
+        ];
+        Exception[] final =
+        [
+            Status(400), Status(401), new InvalidOperationException(), new IOException("wrapped", Status(403)),
+            new HttpRequestException("untrusted", new AuthenticationException()),
+        ];
+        foreach (Exception cause in passing.Concat(final))
+        {
+            Exception? error = await Record.ExceptionAsync(() => OAuth(_ => throw cause).BeginAsync(default).AsTask());
+            Assert.IsType(final.Contains(cause) ? typeof(SaslException) : typeof(TokenUnavailableException), error);
+            Assert.Contains(cause.Message, error!.Message);
+        }
+
+        static HttpRequestException Status(int status) => new($"status {status}", null, (HttpStatusCode)status);
+    }
+
+    [Fact]
+    public async Task OAuthBearer_ProviderIgnoresTheCancellation_EndsAnyway()
+    {
+        ISaslClient client = OAuth(_ => new(new TaskCompletionSource<OAuthBearerToken>().Task));
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => client.BeginAsync(new CancellationToken(canceled: true)).AsTask());
+    }
 
     [Fact]
     public void Options_DoNotShowSecrets()

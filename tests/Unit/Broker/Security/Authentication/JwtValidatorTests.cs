@@ -66,6 +66,21 @@ public sealed class JwtValidatorTests : IDisposable
         Assert.NotNull(await PrincipalAsync(Sign(Valid)));
     }
 
+    [Theory]
+    [InlineData("{'status':'maintenance'}")]
+    [InlineData("{'keys':[]}")]
+    [InlineData("{'keys':null}")]
+    [InlineData("{'keys':[{'kty':'EC','kid':'k'}]}")]
+    [InlineData("[]")]
+    [InlineData("<html>")]
+    public async Task Validate_RefreshWithoutUsableKey_KeepsTheKeys(string content)
+    {
+        Assert.NotNull(await PrincipalAsync(Sign(Valid)));
+        File.WriteAllBytes(_file, Json(content));
+        _time.Advance(1000);
+        Assert.NotNull(await PrincipalAsync(Sign(Valid)));
+    }
+
     [Fact]
     public async Task Validate_Fuzzed_AcceptsOnlyTheSignedContent()
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Client;
+using KRaftSharp.Client.Security;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -14,6 +15,9 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
     public const string TimeoutKey = "default.api.timeout.ms";
     public const string RegistryLoginKey = "basic.auth.user.info";
     private const string RegistryPrefix = "schema.registry.";
+
+    /// <summary>Replaces the login with that of the command's first client, so that all use one bearer token.</summary>
+    public Func<SaslOptions?, SaslOptions?> ShareLogin { get; init; } = static login => login;
 
     /// <summary>The value of a key; null removes it.</summary>
     public string? this[string key]
@@ -67,7 +71,7 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
         string client = typeof(T).Name.Replace("Options", "", StringComparison.Ordinal).ToLowerInvariant();
         using Warnings warnings = new(message => warn($"--command-config, {client} client: {message}"));
         T options = read(properties.Where(one => !IsRegistryKey(one.Key)), warnings);
-        return options with { Loggers = NullLoggerFactory.Instance };
+        return options with { Loggers = NullLoggerFactory.Instance, Sasl = ShareLogin(options.Sasl) };
     }
 
     private static bool IsRegistryKey(string key) =>

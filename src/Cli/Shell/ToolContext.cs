@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Admin.Calls;
+using KRaftSharp.Client.Security;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli;
@@ -10,6 +11,7 @@ namespace KRaftSharp.Cli;
 internal sealed class ToolContext(ParseResult arguments, ClusterOptions options, string path)
 {
     private Dictionary<string, string>? _properties;
+    private SaslOptions? _login;
 
     public ParseResult Arguments => arguments;
 
@@ -40,7 +42,10 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>Returns the properties for a new client. The file is read once, because it can be a pipe.</summary>
     /// <param name="warns">False for a command's second client, to which the keys of the first are unknown.</param>
     public ClientConfig Config(bool warns = true) => new(
-        Arguments, new(_properties ??= options.ReadProperties(Arguments)), warns ? Warn : static _ => { });
+        Arguments, new(_properties ??= options.ReadProperties(Arguments)), warns ? Warn : static _ => { })
+    {
+        ShareLogin = login => _login ??= login,
+    };
 
     /// <param name="warns">False for a helper of a command that prints records and not the cluster's state.</param>
     public KafkaAdmin Admin(bool warns = true)

@@ -7,6 +7,7 @@ using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Testing;
+using KRaftSharp.Tests.Integration.Tool;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.IdentityModel.JsonWebTokens;
 
@@ -105,6 +106,25 @@ public sealed class ProviderFailureTests : IDisposable
             () => $"{error}");
 
         Assert.Equal((isFinal, !isFinal), (error!.Code == ErrorCode.SaslAuthenticationFailed, error.IsRetriable));
+    }
+
+    [Fact]
+    public async Task Tool_CommandWithTwoClients_RequestsOneToken()
+    {
+        await using TestServer server = await StartNodeAsync();
+        await using KafkaProducer producer = KafkaProducer.Create(ProducerOptions.FromProperties(_client));
+        await producer.SendAsync(new() { Topic = "orders", Value = "one"u8.ToArray() });
+        string file = Path.GetTempFileName();
+        await File.WriteAllLinesAsync(file, _client.Select(one => $"{one.Key}={one.Value}"));
+        _provider.Requests.Clear();
+
+        ToolRun run = await ToolCluster.RunAsync(
+            ["consume", "orders", "--from-beginning", "--until-end", "--command-config", file],
+            _client["bootstrap.servers"], "", null);
+
+        File.Delete(file);
+        Assert.Contains("one", run.Output);
+        Assert.Single(_provider.Requests);
     }
 
     [Fact]

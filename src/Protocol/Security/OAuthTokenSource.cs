@@ -43,8 +43,8 @@ public sealed class OAuthTokenSource
         double Login(string key, double otherwise) => OAuthHttp.Number(config, "sasl.login." + key, otherwise);
     }
 
-    /// <summary>The latest error of the endpoint, until it returns a token. It explains a caller's timeout.</summary>
-    public string? LatestError => _latestError;
+    /// <summary>The latest error of the endpoint, while no token is valid. It explains a timeout.</summary>
+    public string? LatestError => ValidToken() is null ? _latestError : null;
 
     /// <summary>Creates the unsigned token that Kafka's unsecuredLogin options describe. For tests only.</summary>
     /// <exception cref="SecurityConfigException">A number is malformed.</exception>

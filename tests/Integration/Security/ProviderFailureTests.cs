@@ -89,14 +89,18 @@ public sealed class ProviderFailureTests : IDisposable
     }
 
     [Theory]
-    [InlineData(401, true)]
-    [InlineData(503, false)]
-    public async Task Call_EndpointKeepsFailing_ReportsItsText(int status, bool isFinal)
+    [InlineData(401, true, "1000")]
+    [InlineData(503, false, "1000")]
+    [InlineData(503, false, "600000")]
+    public async Task Call_EndpointKeepsFailing_ReportsItsText(int status, bool isFinal, string requestTimeoutMs)
     {
         await using TestServer server = await StartNodeAsync();
-        (_client["default.api.timeout.ms"], _client["request.timeout.ms"]) = ("1000", "1000");
+        (_client["request.timeout.ms"], _client["sasl.login.retry.backoff.max.ms"]) = (requestTimeoutMs, "600000");
+        (_client["socket.connection.setup.timeout.ms"], _client["socket.connection.setup.timeout.max.ms"]) =
+            ("600000", "600000");
         Enumerable.Repeat((status, Busy), 1000).ToList().ForEach(_provider.TokenResponses.Enqueue);
-        await using KafkaAdmin admin = KafkaAdmin.Create(AdminOptions.FromProperties(_client));
+        await using KafkaAdmin admin =
+            KafkaAdmin.Create(AdminOptions.FromProperties(_client) with { ApiTimeout = TimeSpan.FromSeconds(1) });
         KafkaException? error = null;
 
         // On a busy machine, a call can time out before the login.

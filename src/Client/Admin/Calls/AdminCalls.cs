@@ -165,9 +165,10 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
             IEnumerable<string> silent = address is { } known
                 ? [$"{known}"]
                 : cluster.BusyChannels().Select(channel => $"{channel.Address}").Distinct();
+            string cause = cluster.Options.Sasl?.TokenError?.Invoke() is { } error ? $"; {error}" : "";
             throw new KafkaException(
                 ErrorCode.RequestTimedOut,
-                $"{string.Join(" and ", silent.DefaultIfEmpty("the cluster"))} did not respond in time");
+                $"{string.Join(" and ", silent.DefaultIfEmpty("the cluster"))} did not respond in time{cause}");
         }
     }
 

@@ -97,7 +97,7 @@ bitnami=(KAFKA_CFG_{NODE_ID=0,PROCESS_ROLES=controller\,broker,CONTROLLER_QUORUM
   KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
   KAFKA_CFG_{INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT,SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN}
   KAFKA_CLIENT_{USERS=app,PASSWORDS=secret} /opt/bitnami/scripts/kafka/{entrypoint,run}.sh)
-printf '%s\n' security.protocol=sasl_plaintext sasl.{mechanisms=SCRAM-SHA-512,username=app,password=secret} >kcat.conf
+printf '%s\n' security.protocol=sasl_plaintext sasl.{mechanisms=PLAIN,username=app,password=secret} >kcat.conf
 start bitnami "${inside[@]}" "${bitnami[@]}"
 wait_for bitnami "$running"
 KCAT_CONFIG=kcat.conf round_trip localhost:9092

@@ -157,9 +157,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         }
 
         string reason = DeadLetterHeaders.Read(letter, DeadLetterHeaders.Message) ?? "";
-        string printable = string.Concat(reason.Select(c => char.IsControl(c) ? ' ' : c));
         _changes.Done(
-            $"{letter.TopicPartition} offset {letter.Offset} -> {copy.Topic}: {printable}",
+            $"{letter.TopicPartition} offset {letter.Offset} -> {copy.Topic}: {reason}",
             ("partition", letter.TopicPartition.ToString()), ("offset", letter.Offset), ("to", copy.Topic),
             ("reason", reason));
     }

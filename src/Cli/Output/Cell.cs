@@ -23,8 +23,8 @@ internal readonly record struct Cell
 
     public bool IsNumber => _value is long or double;
 
-    /// <summary>The display text. An empty value is a dash.</summary>
-    public string Text => _text ?? _value switch
+    /// <summary>The display text, as one line. An empty value is a dash.</summary>
+    public string Text => VisibleText.Line(_text ?? _value switch
     {
         null or "" => "-",
         string text => text,
@@ -35,7 +35,7 @@ internal readonly record struct Cell
         string[] texts => string.Join(',', texts),
         int[] numbers => string.Join(',', numbers),
         _ => _value.ToString()!,
-    };
+    });
 
     public static implicit operator Cell(string? value) => new(value);
 

@@ -36,8 +36,7 @@ internal sealed class Report(params string[] columns)
         output.WriteLine(string.Join('\t', columns.Select(JsonName)));
         foreach (Cell[] row in _rows)
         {
-            output.WriteLine(string.Join('\t', row.Select(
-                cell => cell.Text.Replace("\t", "\\t", StringComparison.Ordinal).ReplaceLineEndings("\\n"))));
+            output.WriteLine(string.Join('\t', row.Select(cell => cell.Text)));
         }
     }
 

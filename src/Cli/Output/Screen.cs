@@ -93,7 +93,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
 
         foreach (string line in changes.Lines)
         {
-            configuration.Output.WriteLine(line);
+            configuration.Output.WriteLine(VisibleText.Line(line));
         }
     }
 
@@ -102,9 +102,13 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
     {
         if (format == OutputFormat.Text)
         {
-            configuration.Output.WriteLine(text);
+            configuration.Output.WriteLine(VisibleText.Line(text));
         }
     }
+
+    /// <summary>Prints a text of several lines. In a pipe it stays exact.</summary>
+    public void PrintDocument(string text) =>
+        configuration.Output.WriteLine(IsTerminal ? VisibleText.Block(text) : text);
 
     private void WriteJson(Action<Utf8JsonWriter> write) =>
         configuration.Output.WriteLine(JsonText.Of(write, isIndented: true));
@@ -114,7 +118,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         configuration.Output.WriteLine(IsTerminal ? WrapAtCommas(page.Line, configuration.Width) : page.Line);
         foreach ((string key, string? value) in page.Pairs)
         {
-            configuration.Output.WriteLine($"  {key}={value}");
+            configuration.Output.WriteLine(VisibleText.Line($"  {key}={value}"));
         }
 
         foreach ((string name, Report report) in page.Reports.Where(part => part.Report.Rows.Count > 0))
@@ -162,7 +166,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
 
         if (report.Rows.Count == 0)
         {
-            configuration.Output.WriteLine(report.Empty);
+            configuration.Output.WriteLine(VisibleText.Line(report.Empty));
             return;
         }
 

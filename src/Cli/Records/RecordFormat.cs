@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
 
@@ -18,10 +19,13 @@ internal sealed class RecordFormat
     private const string Letters = "sxktpoThSKd";
 
     private readonly List<(byte[]? Text, char Letter)> _parts = [];
+    private readonly bool _isForTerminal;
 
+    /// <param name="isForTerminal">True to print control characters of records as escapes.</param>
     /// <exception cref="ArgumentException">The format has an unknown specifier.</exception>
-    public RecordFormat(string format)
+    public RecordFormat(string format, bool isForTerminal = false)
     {
+        _isForTerminal = isForTerminal;
         format = format switch { Default => "%s\\n", "hex" => "%x\\n", _ => format };
         StringBuilder text = new();
         for (int i = 0; i < format.Length; i++)
@@ -65,14 +69,14 @@ internal sealed class RecordFormat
                     output.Write(text);
                     break;
                 case 's':
-                    output.Write(record.Value);
+                    WriteData(output, record.Value, keepsLayout: true);
                     break;
                 case 'x':
                     Convert.TryToHexStringLower(record.Value, output.GetSpan(2 * record.Value.Length), out int digits);
                     output.Advance(digits);
                     break;
                 case 'k':
-                    output.Write(record.Key);
+                    WriteData(output, record.Key);
                     break;
                 case 't':
                     output.Write(Encoding.UTF8.GetBytes(record.Partition.Topic));
@@ -111,15 +115,27 @@ internal sealed class RecordFormat
         output.Advance(written);
     }
 
-    private static void WriteHeaders(PooledBytes output, IReadOnlyList<RecordHeader> headers)
+    private void WriteData(PooledBytes output, ReadOnlySpan<byte> bytes, bool keepsLayout = false)
+    {
+        if (_isForTerminal)
+        {
+            VisibleText.Write(output, bytes, keepsLayout);
+        }
+        else
+        {
+            output.Write(bytes);
+        }
+    }
+
+    private void WriteHeaders(PooledBytes output, IReadOnlyList<RecordHeader> headers)
     {
         for (int i = 0; i < headers.Count; i++)
         {
             RecordHeader header = headers[i];
             output.Write(i == 0 ? [] : ","u8);
-            output.Write(header.Key.Span);
+            WriteData(output, header.Key.Span);
             output.WriteByte((byte)'=');
-            output.Write(header.Value is { } value ? value.Span : "NULL"u8);
+            WriteData(output, header.Value is { } value ? value.Span : "NULL"u8);
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class RecordPrinter : IAsyncDisposable
     {
         _output = output;
         _isMessagePack = format == MessagePack;
-        _text = format is Json or MessagePack ? null : new RecordFormat(format);
+        _text = format is Json or MessagePack ? null : new RecordFormat(format, output.IsOutputTerminal);
         _json = new Utf8JsonWriter(_line, JsonText.OneLine);
     }
 

@@ -47,12 +47,12 @@ internal static class CommandErrors
         context.Warn(error == ErrorCode.None ? message : $"{message} ({ErrorCodes.KafkaName(error)})");
         if (cause is not null)
         {
-            context.Configuration.Error.WriteLine($"  cause: {cause}");
+            context.Configuration.Error.WriteLine($"  cause: {VisibleText.Line(cause)}");
         }
 
         if (hint is not null)
         {
-            context.Configuration.Error.WriteLine($"  hint: {hint}");
+            context.Configuration.Error.WriteLine($"  hint: {VisibleText.Line(hint)}");
         }
     }
 

@@ -14,7 +14,7 @@ internal static class CompletionCommand
             local cut=$((${#COMP_LINE} - ${#line}))
             COMPREPLY=()
             while IFS= read -r item; do
-                [[ $item == "$word"* ]] && COMPREPLY+=("$item")
+                [[ $item == "$word"* ]] && printf -v item %q "$item" && COMPREPLY+=("$item")
             done < <("${COMP_WORDS[0]}" "[suggest:$((COMP_POINT - cut + 10))]" "kraftsharp$line" 2>/dev/null)
         }
         complete -o default -F _kraftsharp kraftsharp

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 
@@ -39,9 +40,9 @@ internal static class Completions
         {
             try
             {
-                return [.. FetchNamesAsync(options, context, list).GetAwaiter().GetResult().Where(
-                    name => name.StartsWith(context.WordToComplete, StringComparison.Ordinal)).Select(
-                    name => new CompletionItem(name))];
+                return [.. FetchNamesAsync(options, context, list).GetAwaiter().GetResult()
+                    .Where(name => name.StartsWith(context.WordToComplete, StringComparison.Ordinal))
+                    .Where(name => VisibleText.Line(name) == name).Select(name => new CompletionItem(name))];
             }
             catch (Exception error) when (error is KafkaException or ArgumentException or IOException
                 or UnauthorizedAccessException or InvalidDataException or InvalidOperationException)

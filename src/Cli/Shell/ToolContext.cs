@@ -112,5 +112,5 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
 
     /// <summary>Writes a line to standard error, prefixed with the command name.</summary>
     public void Warn(string message) =>
-        Configuration.Error.WriteLine($"kraftsharp {path}: {message.ReplaceLineEndings(" ")}");
+        Configuration.Error.WriteLine($"kraftsharp {path}: {VisibleText.Line(message.ReplaceLineEndings(" "))}");
 }

@@ -105,7 +105,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
                 : string.Join('\n', SchemaLines.Of(found.Schema));
             if (!context.Screen.IsJson && !context.Screen.IsTsv)
             {
-                await context.Configuration.Output.WriteLineAsync(text);
+                context.Screen.PrintDocument(text);
                 return;
             }
 

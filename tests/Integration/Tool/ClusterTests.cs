@@ -84,6 +84,21 @@ public sealed class ClusterTests(ToolCluster cluster)
     }
 
     [Fact]
+    public async Task GroupId_WithControlCharacters_StaysTextInListsErrorsAndCompletions()
+    {
+        const string Group = "mine\e[2J\npayments";
+        await cluster.CreateTopicAsync("chosen");
+        Assert.Equal(0, (await cluster.RunAsync(
+            "groups", "reset-offsets", Group, "chosen", "--to-earliest", "--execute")).Code);
+        string line = $"{RootCommand.ExecutableName} groups describe -b {cluster.Bootstrap} mine";
+
+        Assert.Contains((await cluster.RunAsync("groups", "list")).Rows, row => row[0] == @"mine\x1b[2J\npayments");
+        Assert.DoesNotContain('\e', (await cluster.RunAsync($"[suggest:{line.Length}]", line)).Output);
+        Assert.Contains(@"mine\x1b[2J", (await cluster.RunAsync("groups", "delete", Group)).Output);
+        Assert.Contains(@"mine\x1b[2J", (await cluster.RunAsync("groups", "delete", Group)).Error);
+    }
+
+    [Fact]
     public async Task Completion_KnowsCommandsAndTopics()
     {
         await cluster.CreateTopicAsync("completed");

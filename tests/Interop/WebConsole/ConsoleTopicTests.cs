@@ -137,6 +137,22 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
     }
 
     [ChromiumFact]
+    public async Task Export_CsvReadWithAnotherSeparator_HasNoFormula()
+    {
+        const string Value = "a;=1+1;\"+2*2\t@SUM(1)| -3+3\n=4\r-5*5 =6+6 x = -7";
+        await console.CreateAsync("console-csv", Record("k;=1+1", Value, "h=x;-1+1"));
+        await using ConsolePage page = await console.OpenAsync("topics/console-csv");
+        await page.BeginAsync("Export", "Format", "csv");
+
+        IDownload file = await page.Page.RunAndWaitForDownloadAsync(() => page.SubmitAsync("Exported"));
+
+        string text = await File.ReadAllTextAsync(await file.PathAsync());
+        Assert.DoesNotMatch("""[;|\t\r\n][\s"]*[=+@-]| =6""", text);
+        Assert.Contains(" x = -7", text);
+        Assert.Contains(Value.Replace("\"", "\"\""), text.Replace("'", ""));
+    }
+
+    [ChromiumFact]
     public async Task Schemas_TwoVersions_AreComparedAndEncodeRecords()
     {
         const string Start = """{"type":"record","name":"P","fields":[{"name":"id","type":"long"}""";

@@ -9,8 +9,14 @@ import { note } from '../ui/widgets.js';
 const MAX_LENGTH = 250e6;
 // A spreadsheet would read these as a formula, a number, a date or a boolean. An apostrophe keeps them text.
 const NOT_TEXT = /^([^\p{L}{["_]|(true|false)\s*$|(jan|feb|ma[ry]|apr|ju[nl]|aug|sep|oct|nov|dec)[a-z]*\W*\d)/iu;
+// With another separator than the comma, the quotes do not hold, and a cell can start inside a value.
+const FORMULA_AFTER_SEPARATOR = /[=+\-@＝＋－＠](?<=[;|\t\r\n][\s"]*.)/gu;
+// After a space, a lone sign or a plain number is harmless, and too common to be changed.
+const FORMULA_AFTER_SPACE = /[=+\-@＝＋－＠](?<= "*.)(?![\d.]*[,}\]]*(?: |$))/gu;
 
-const textCell = data => data ? `"${NOT_TEXT.test(data.text) ? "'" : ''}${data.text.replaceAll('"', '""')}"` : '';
+const asText = text => (NOT_TEXT.test(text) ? "'" : '')
+  + text.replace(FORMULA_AFTER_SEPARATOR, "'$&").replace(FORMULA_AFTER_SPACE, "'$&");
+const textCell = data => data ? `"${asText(data.text).replaceAll('"', '""')}"` : '';
 const numberCell = number => number < 1e15 ? number : `'${number}`;
 
 function member(name, data, embedsJson) {

@@ -25,7 +25,7 @@ internal static class CommonApis
                 table, node.Image, () => node.Quorum.KRaftVersion, node.ClusterId, nodeId))
             .Add(ApiKey.DescribeConfigs, new DescribeConfigsHandler(
                 new EffectiveConfigs(node.Config.Properties, nodeId), node.Image, node.Loggers, nodeId))
-            .Add(ApiKey.DescribeUserScramCredentials, new DescribeScramHandler(node.Image))
+            .Add(ApiKey.DescribeUserScramCredentials, node.Terminator.Before(new DescribeScramHandler(node.Image)))
             .Add(ApiKey.DescribeAcls, new AclsHandler(
                 node.Access.Authorizer.IsEnabled ? new DescribeAclsHandler(node.Image) : null))
             .Add([ApiKey.SaslHandshake, ApiKey.SaslAuthenticate], new SaslStateHandler())

@@ -35,6 +35,9 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
     /// <summary>True if the client logged in with a delegation token.</summary>
     public bool IsTokenAuthenticated { get; set; }
 
+    /// <summary>The principal that requested the delegation token of the login, or null.</summary>
+    internal string? TokenRequester { get; set; }
+
     public ListenerProtocol Protocol { get; init; }
 
     /// <summary>The name part of <see cref="Principal"/>, used for quotas.</summary>

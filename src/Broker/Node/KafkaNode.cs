@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Handlers.Maintenance;
+using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
@@ -102,6 +103,8 @@ public sealed class KafkaNode
 
     internal HealthSource Health => _core.Health;
 
+    internal LoginTerminator Terminator => _core.Terminator;
+
     public IQuorum Quorum => _core.Quorum;
 
     /// <summary>This node's Raft latencies and rates. Any thread.</summary>
@@ -118,6 +121,9 @@ public sealed class KafkaNode
 
     /// <inheritdoc cref="MetadataLoader.Applied"/>
     internal Task ImageApplied => _core.Loader.Applied;
+
+    /// <inheritdoc cref="MetadataLoader.WaitForOffsetAsync"/>
+    internal Task WaitForOffsetAsync(long end, TimeSpan limit) => _core.Loader.WaitForOffsetAsync(end, limit);
 
     /// <summary>Subscribes to each new <see cref="Image"/>. Any thread.</summary>
     public void Subscribe(IMetadataSubscriber subscriber) => _core.Loader.Subscribe(subscriber);

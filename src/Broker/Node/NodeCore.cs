@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Handlers.Configs;
 using KRaftSharp.Broker.Handlers.Maintenance;
+using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Quorum.Metadata;
@@ -38,13 +39,18 @@ internal sealed record NodeCore(
 
     public HealthSource Health { get; } = new();
 
+    public LoginTerminator Terminator { get; } = new();
+
     public NodeApiServices NewApiServices() => new(
         Config, ClusterId, () => Loader.Current, Quorum, new NodeLoggers(Environment.LogLevels, Config.NodeId, Logger),
         Environment.Time,
         new AccessServices(
             Authorizer, () => Loader.Current, Config.GetBool("auto.create.topics.enable"),
             Config.GetBool("delete.topic.enable")),
-        Health);
+        Health)
+    {
+        Terminator = Terminator,
+    };
 
     public ControllerChannel NewControllerChannel(string purpose) => new(
         () => ActiveController, Environment.ControllerTransport, Environment.Time, purpose, Environment.OnFatalError);

@@ -140,6 +140,8 @@ internal sealed class NodeSecurity : IDisposable
         return _sasl.StartAsync();
     }
 
+    public bool HasPlainUser(string user) => _sasl.PlainServers.Exists(plain => plain.Has(user));
+
     public bool AcceptsPasswords(TrustedCertificate? certificate) => PasswordChecks(certificate).Any();
 
     /// <summary>Returns the principal if PLAIN or SCRAM on a listener would accept the password from a client with

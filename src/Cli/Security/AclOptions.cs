@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.Json;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Security;
 
@@ -41,6 +42,16 @@ internal sealed class AclOptions
         CustomParser = ParseOperations,
     };
 
+    private readonly Option<bool> _producer = new("--producer")
+    {
+        Description = "Instead of --operation: write, describe, create on topics; write, describe on transactional ids",
+    };
+
+    private readonly Option<bool> _consumer = new("--consumer")
+    {
+        Description = "Instead of --operation: read, describe on topics; read on groups",
+    };
+
     private readonly Option<string[]> _hosts = new("--host") { Description = "A client's address; repeatable" };
 
     private readonly Option<bool> _deny = new("--deny") { Description = "Use the deny permission instead of allow" };
@@ -49,45 +60,30 @@ internal sealed class AclOptions
 
     private Option[] All =>
     [
-        _topics, _groups, _transactions, _tokens, _users, _cluster, _prefixed, _principals, _operations, _hosts, _deny,
+        _topics, _groups, _transactions, _tokens, _users, _cluster, _prefixed, _principals, _operations,
+        _producer, _consumer, _hosts, _deny,
     ];
 
     public void AddTo(Command command) => Array.ForEach(All, command.Add);
 
     /// <summary>Returns a binding for each combination of the given values.</summary>
-    public AclBinding[] Bindings(ToolContext context)
+    public AclBinding[] Bindings(ToolContext context) => new AclRequest(
+        context.Value(_principals) ?? [], Resources(context), context.Value(_operations) ?? [], Roles(context))
     {
-        (AclResourceType Type, string Name)[] resources = Resources(context);
-        string[] principals = context.Value(_principals) ?? [];
-        AclOperation[] operations = context.Value(_operations) ?? [];
-        if (resources.Length == 0 || principals.Length == 0 || operations.Length == 0)
-        {
-            throw new ArgumentException(
-                "an ACL needs a resource (--topic, --group, --transactional-id, --delegation-token "
-                + "or --cluster), --principal and --operation");
-        }
-
-        foreach (string principal in principals)
-        {
-            KafkaPrincipal.Parse(principal);
-        }
-
-        return [.. from resource in resources
-                   from principal in principals
-                   from operation in operations
-                   from host in context.Value(_hosts) is { Length: > 0 } hosts ? hosts : ["*"]
-                   select new AclBinding(resource.Type, resource.Name, principal, operation)
-                   {
-                       PatternType = context.Value(_prefixed) ? AclPatternType.Prefixed : AclPatternType.Literal,
-                       Host = host,
-                       Permission = context.Value(_deny) ? AclPermission.Deny : AclPermission.Allow,
-                   }];
-    }
+        Hosts = context.Value(_hosts) ?? [],
+        PatternType = context.Value(_prefixed) ? AclPatternType.Prefixed : AclPatternType.Literal,
+        Permission = context.Value(_deny) ? AclPermission.Deny : AclPermission.Allow,
+    }.ToBindings();
 
     /// <summary>Returns a filter for each combination of the given values. An omitted option matches
-    /// anything.</summary>
+    /// anything. A role selects exactly the ACLs that it would add.</summary>
     public AclFilter[] Filters(ToolContext context)
     {
+        if (!Roles(context).IsEmpty)
+        {
+            return [.. Bindings(context).Select(AclFilter.Of)];
+        }
+
         (AclResourceType Type, string? Name)[] resources =
             [.. Resources(context).Select(one => (one.Type, (string?)one.Name))];
         (AclResourceType Type, string? Name)[] any = [(AclResourceType.Any, null)];
@@ -126,6 +122,8 @@ internal sealed class AclOptions
     }
 
     private static IEnumerable<string?> OrAny(string?[]? given) => given is { Length: > 0 } ? given : [null];
+
+    private ClientRoles Roles(ToolContext context) => new(context.Value(_producer), context.Value(_consumer));
 
     private (AclResourceType Type, string Name)[] Resources(ToolContext context) =>
     [

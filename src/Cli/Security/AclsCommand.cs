@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Security;
 
@@ -20,7 +21,7 @@ internal static class AclsCommand
         aclOptions.AddTo(list);
         return list.Run(options, async (context, admin, cancellation) =>
         {
-            context.Screen.Show(await FindAsync(admin, aclOptions.Filters(context), cancellation));
+            Warn(context, await ShowAsync(context, admin, aclOptions.Filters(context), cancellation));
         });
     }
 
@@ -39,7 +40,9 @@ internal static class AclsCommand
                 changes.Add(result, $"added: {Describe(acl)}", Fields(acl));
             }
 
-            return context.Finish(changes);
+            context.Finish(changes);
+            Warn(context, acls);
+            return context.ExitCode;
         });
     }
 
@@ -54,7 +57,7 @@ internal static class AclsCommand
             AclFilter[] filters = aclOptions.Filters(context);
             if (!context.Value(execute))
             {
-                context.Screen.Show(await FindAsync(admin, filters, cancellation));
+                await ShowAsync(context, admin, filters, cancellation);
                 context.Warn("nothing was removed: add --execute to remove these ACLs");
                 return;
             }
@@ -73,7 +76,12 @@ internal static class AclsCommand
         });
     }
 
-    private static async Task<Report> FindAsync(KafkaAdmin admin, AclFilter[] filters, CancellationToken cancellation)
+    private static void Warn(ToolContext context, IEnumerable<AclBinding> acls) =>
+        Array.ForEach(AclWarnings.Of(acls), warning => context.Warn($"warning: {warning}"));
+
+    /// <summary>Prints and returns the ACLs that match.</summary>
+    private static async Task<HashSet<AclBinding>> ShowAsync(
+        ToolContext context, KafkaAdmin admin, AclFilter[] filters, CancellationToken cancellation)
     {
         HashSet<AclBinding> acls = [];
         foreach (AclFilter filter in filters)
@@ -92,7 +100,8 @@ internal static class AclsCommand
             report.Add([.. Fields(acl).Select(field => field.Value)]);
         }
 
-        return report;
+        context.Screen.Show(report);
+        return acls;
     }
 
     private static Tone ToneOf(AclPermission permission) => permission == AclPermission.Deny ? Tone.Bad : Tone.Good;

@@ -17,7 +17,10 @@ internal static class UsersCommand
 
     public static Command Create(ClusterOptions options)
     {
-        Command users = new("users", "Manage SCRAM credentials") { List(options), Set(options), Delete(options) };
+        Command users = new("users", "Manage SCRAM credentials, and remove users")
+        {
+            List(options), Set(options), Delete(options), RemoveUserCommand.Create(options),
+        };
         return options.AddTo(users);
     }
 
@@ -125,7 +128,10 @@ internal static class UsersCommand
     {
         Argument<string> name = new("user") { Description = "User name" };
         Option<string[]> mechanisms = MechanismOption();
-        Command delete = new("delete", "Delete a user's credentials") { name, mechanisms };
+        Command delete = new("delete", "Delete a user's credentials. Its connections and tokens stay valid")
+        {
+            name, mechanisms,
+        };
         return delete.Run(options, async (context, cancellation) =>
         {
             string user = context.Required(name);
@@ -134,9 +140,15 @@ internal static class UsersCommand
                 ? Mechanisms(given)
                 : [.. (await admin.Users.DescribeAsync([user], cancellation))[user].Value.Select(
                     credential => credential.Mechanism)];
-            return await AlterAsync(
+            int code = await AlterAsync(
                 context, admin, user, wanted.Select(one => ScramChange.Delete(user, one)),
                 $"user {user} has no password for {string.Join(", ", wanted.Select(ScramNames.Name))}", cancellation);
+            if (code == 0 && !context.IsGiven(mechanisms))
+            {
+                context.Warn("open connections and tokens stay valid: 'kraftsharp users remove' ends them too");
+            }
+
+            return code;
         });
     }
 

@@ -22,6 +22,9 @@ public sealed record AclRule(
 
     public bool IsAllow => Permission == AclPermission.Allow;
 
+    /// <summary>False for a host name or malformed text.</summary>
+    public static bool CanMatchHost(string host) => host == Wildcard || AddressRange.TryParse(host) is not null;
+
     internal bool Covers(AclOperation operation, IPAddress address) =>
         (Operation == operation || Operation == AclOperation.All || (IsAllow && Implies(operation)))
         && (Host == Wildcard || _addresses?.Contains(address) == true);

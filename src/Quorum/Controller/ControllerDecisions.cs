@@ -20,6 +20,7 @@ internal sealed class ControllerDecisions
     private readonly ReassignmentControl _reassignments;
     private readonly QuotaControl _quotas;
     private readonly ScramControl _scram;
+    private readonly UserRemovalControl _removals;
     private readonly AclControl _acls;
     private readonly DelegationTokenControl _tokens;
     private readonly FeatureControl _features;
@@ -44,7 +45,8 @@ internal sealed class ControllerDecisions
         _quotas = new QuotaControl(state);
         _scram = new ScramControl(state);
         _acls = new AclControl(state);
-        _tokens = new DelegationTokenControl(state);
+        _removals = new UserRemovalControl(state);
+        _tokens = new DelegationTokenControl(state, _removals);
         _features = new FeatureControl(state);
         _producerIds = new ProducerIdControl(state, _cluster);
         _directories = new DirectoryControl(state, _cluster, _partitions);
@@ -73,6 +75,8 @@ internal sealed class ControllerDecisions
                 _recovery.Describe(limit),
             ListPartitionReassignmentsRequest list => _reassignments.List(list),
             AlterClientQuotasRequest alter => _quotas.Alter(alter),
+            AlterUserScramCredentialsRequest when UserRemovalRequests.RemovalOf(request) is { } userRemoval =>
+                _removals.Remove(userRemoval, context.Principal, nextOffset),
             AlterUserScramCredentialsRequest alter => _scram.Alter(alter),
             CreateAclsRequest creation => _acls.Create(creation),
             DeleteAclsRequest deletion => _acls.Delete(deletion),

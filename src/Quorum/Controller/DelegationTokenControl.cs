@@ -9,7 +9,7 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>Creates, renews and expires delegation tokens (KIP-48, KIP-373). No record contains an HMAC.</summary>
-internal sealed class DelegationTokenControl(ControllerState state)
+internal sealed class DelegationTokenControl(ControllerState state, UserRemovalControl removals)
 {
     private readonly DelegationTokenOptions _options = state.Options.Tokens;
     private readonly ConditionalWeakTable<DelegationToken, byte[]> _hmacs = [];
@@ -27,6 +27,12 @@ internal sealed class DelegationTokenControl(ControllerState state)
         ErrorCode error = request.Renewers.Exists(static renewer => renewer.PrincipalType != "User")
             ? ErrorCode.InvalidPrincipalType
             : Availability;
+        if (error == ErrorCode.None
+            && (removals.IsBarred(requester) || removals.IsBarred(TokenResponses.OwnerOf(request, requester))))
+        {
+            error = ErrorCode.DelegationTokenAuthorizationFailed;
+        }
+
         CreateDelegationTokenResponse response = TokenResponses.Create(request, requester, error, version);
         if (error != ErrorCode.None)
         {
@@ -85,15 +91,17 @@ internal sealed class DelegationTokenControl(ControllerState state)
 
         long expiryMs = removes ? nowMs : After(nowMs, request.ExpiryTimePeriodMs, token!.MaxTimestampMs);
         return new ControllerDecision(
-            [removes ? Removal(token!) : Update(token!, expiryMs)],
+            [removes ? Removal(token!.TokenId) : Update(token!, expiryMs)],
             new ExpireDelegationTokenResponse { ExpiryTimestampMs = expiryMs });
     }
 
     public IReadOnlyList<VersionedRecord> RemoveExpired()
     {
         long nowMs = state.WallClockMs();
-        return [.. Tokens.Where(token => token.IsExpired(nowMs)).Select(Removal)];
+        return [.. Tokens.Where(token => token.IsExpired(nowMs)).Select(token => Removal(token.TokenId))];
     }
+
+    public static VersionedRecord Removal(string id) => new(new RemoveDelegationTokenRecord { TokenId = id }, 0);
 
     private static long Limited(long requestedMs, long maxMs) => requestedMs > 0 ? Math.Min(requestedMs, maxMs) : maxMs;
 
@@ -101,9 +109,6 @@ internal sealed class DelegationTokenControl(ControllerState state)
 
     private static VersionedRecord Update(DelegationToken token, long expiryMs) =>
         new((token with { ExpirationTimestampMs = expiryMs }).ToRecord(), 0);
-
-    private static VersionedRecord Removal(DelegationToken token) =>
-        new(new RemoveDelegationTokenRecord { TokenId = token.TokenId }, 0);
 
     private ErrorCode Check(DelegationToken? token, string principal) => token switch
     {

@@ -48,6 +48,7 @@ internal static class AdminRoutes
             .. new ThrottleRoutes(services).Routes,
             .. new ReplicaRoutes(services).Routes,
             .. new AclRoutes(services).Routes,
+            .. new GrantRoutes(services).Routes,
             .. new SessionRoutes(services).Routes,
             .. new UserRoutes(services).Routes,
             .. new TokenRoutes(services).Routes,

@@ -20,6 +20,10 @@ internal static partial class HostingLogMessages
     [LoggerMessage(4299, LogLevel.Warning, "cannot notify the service manager at NOTIFY_SOCKET={Address}: {Cause}")]
     public static partial void NotificationFailed(ILogger logger, string address, string cause);
 
+    [LoggerMessage(4288, LogLevel.Information,
+        "ended the logins of {Principal}, which {Caller} has removed; closed connections: {Connections}")]
+    public static partial void LoginsEnded(ILogger logger, string principal, string caller, int connections);
+
     [LoggerMessage(4280, LogLevel.Warning, "node {Node} has not joined the cluster yet: {Cause}")]
     public static partial void NotJoinedYet(ILogger logger, int node, string cause);
 

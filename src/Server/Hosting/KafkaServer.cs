@@ -135,6 +135,7 @@ public sealed class KafkaServer : IAsyncDisposable
         Node.Subscribe(dynamic);
         Node.Subscribe(Security.Renewal);
         Node.Subscribe(new DynamicConfigWarnings(Node.Config, _logger));
+        Node.Terminator.End = new NodeLogins(Node, _listeners, Logins, _logger).EndAsync;
         _admin.Start();
         await _monitor.WaitAsync(Node.StartAsync(), _services.Time);
         _admin.OnJoined();

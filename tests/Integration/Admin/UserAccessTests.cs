@@ -249,6 +249,23 @@ public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFi
         Assert.Equal("[]", await node.ExpectAsync(200, user, "GET /v1/tokens"));
     }
 
+    [Fact]
+    public async Task Acls_ForARoleAndAHostName_AreCreatedWithAWarning()
+    {
+        const string Body = "{'principal':'User:role','consumer':true,'host':'localhost',"
+            + "'resources':[{'type':'TOPIC','name':'t'},{'type':'GROUP','name':'g'}]}";
+        const string List = "GET ~/acls?principal=User:role";
+        using HttpClient admin = node.Connect(Security.Admin);
+        Assert.Contains("never matches", await node.ExpectAsync(201, admin, $"POST /v1/acls?dry_run=true {Body}"));
+        Assert.DoesNotContain("READ", await node.ExpectAsync(200, admin, List));
+        await node.ExpectAsync(400, admin, $"POST /v1/acls {Body.Replace("GROUP", "CLUSTER")}");
+
+        await node.ExpectAsync(201, admin, $"POST /v1/acls {Body}");
+
+        JsonArray acls = JsonNode.Parse(await node.ExpectAsync(200, admin, List))!["data"]!.AsArray();
+        Assert.Equal(3, acls.Count(acl => acl!["warnings"] is JsonArray { Count: 1 }));
+    }
+
     [Theory]
     [InlineData(204, "POST /v1/quotas:alter {'entity':{'user':'q'},'values':{'producer_byte_rate':4321}}",
         "GET /v1/quotas", "4321")]

@@ -109,6 +109,20 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
     }
 
     [Fact]
+    public async Task Acls_RoleWithAPattern_AreAddedWithAWarningAndRemoved()
+    {
+        const string Acl = "--principal User:billing --topic pay* --group billing --producer --consumer";
+        const string Warning = "warning: 'pay*' is a literal name";
+
+        ToolRun added = await SucceedAsync($"acls add {Acl}");
+
+        Assert.Equal(5, added.Rows.Length);
+        Assert.Contains(Warning, added.Error);
+        Assert.Contains(Warning, (await SucceedAsync("acls list")).Error);
+        Assert.Equal(5, (await SucceedAsync($"acls remove {Acl} --execute")).Rows.Length);
+    }
+
+    [Fact]
     public async Task ThreeNodes_OneKilled_KeepRecordsAndUsers()
     {
         await using KafkaTestCluster cluster =
@@ -148,7 +162,7 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         return run;
     }
 
-    private static async Task<ToolRun> RunAsync(
+    internal static async Task<ToolRun> RunAsync(
         KafkaTestCluster cluster, string line, SaslOptions? user = null, string config = "")
     {
         string file = Path.GetTempFileName();

@@ -87,7 +87,10 @@ public sealed class GoldenVectorsMessagesTests
 
     [Fact]
     public void Vectors_NameEveryMessageOfKafka() => Assert.Equal(
-        [nameof(HandoverData), nameof(LogReportsData), nameof(OfflinePartitionsData), nameof(WriteCheckData)],
+        [
+            nameof(HandoverData), nameof(LogReportsData), nameof(OfflinePartitionsData), nameof(UserLoginsData),
+            nameof(UserRemovalData), nameof(WriteCheckData),
+        ],
         MessageTypes.Names.Except(Vectors.Value.Keys).Order());
 
     private static void Each(string message, Action<JsonElement> check)

@@ -56,6 +56,12 @@ internal sealed class SocketListener : IAsyncDisposable
     /// <summary>A listening socket for the same port on another address. This object disposes it.</summary>
     public Socket? SecondSocket { get; init; }
 
+    /// <summary>Returns the connections that are logged in as a principal, or with a token that it has requested.
+    /// Thread-safe.</summary>
+    public IEnumerable<SocketConnection> ConnectionsOf(string principal) => _connections.Values
+        .Select(static entry => entry.Connection)
+        .Where(one => one.Context.Principal == principal || one.Context.TokenRequester == principal);
+
     public void Start() =>
         _accepting = Task.WhenAll(new[] { _socket, SecondSocket }.OfType<Socket>().Select(AcceptAsync));
 

@@ -7,6 +7,8 @@ namespace KRaftSharp.Broker.Security.Authentication;
 /// <summary>SASL/PLAIN (RFC 4616) for the user_NAME options of a JAAS entry. Thread-safe.</summary>
 internal sealed class PlainServer(JaasEntry entry) : ISaslServer
 {
+    public bool Has(string user) => entry.Options.ContainsKey($"user_{user}");
+
     // Comparing hashes takes the same time for every user and password length.
     public bool Accepts(string user, string password) =>
         entry.Options.TryGetValue($"user_{user}", out string? expected) & password.Length > 0

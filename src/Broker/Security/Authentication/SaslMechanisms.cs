@@ -24,6 +24,9 @@ internal sealed partial class SaslMechanisms(
     /// the same source have the same users.</summary>
     public List<(string Listener, string Source, Func<string, string, bool> Accepts)> PasswordChecks { get; } = [];
 
+    /// <summary>The users of PLAIN, for each listener that enables it.</summary>
+    public List<PlainServer> PlainServers { get; } = [];
+
     /// <summary>Loads the keys of identity providers.</summary>
     public Task StartAsync() => Task.WhenAll(_keySets.Select(keys => keys.StartAsync()));
 
@@ -64,6 +67,7 @@ internal sealed partial class SaslMechanisms(
         {
             case MechanismNames.Plain:
                 PlainServer plain = new(entry);
+                PlainServers.Add(plain);
                 PasswordChecks.Add((config.Name, config.MechanismPrefix, plain.Accepts));
                 return () => plain;
             case MechanismNames.OAuthBearer:

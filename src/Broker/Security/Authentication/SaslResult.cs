@@ -10,6 +10,12 @@ internal sealed record SaslResult(
     public static SaslResult OtherAuthorizationId { get; } =
         Failed("Authentication failed: Client requested an authorization id that is different from username");
 
+    /// <summary>The principal that requested the delegation token.</summary>
+    public string? TokenRequester { get; init; }
+
+    /// <summary>Returns true if the credential has left the metadata since it was checked.</summary>
+    public Func<bool>? IsRevoked { get; init; }
+
     /// <summary>The message for the client when the exchange has failed.</summary>
     public string? Error { get; private init; }
 

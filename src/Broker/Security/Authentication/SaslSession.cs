@@ -153,6 +153,13 @@ internal sealed class SaslSession(
             AuthBytes = result.Token,
             SessionLifetimeMs = result.Principal is null ? 0 : Open(result, request?.Version > 0),
         };
+
+        // A removal of the user that looked at the connections before the principal was set has missed this one.
+        if (result.IsRevoked?.Invoke() == true)
+        {
+            return new LoginStep(null, "the credential was removed during the login");
+        }
+
         return new LoginStep(
             request is { } wrapped ? Encode(wrapped, response) : EncodeRaw(result),
             result.Detail is null ? result.Error : $"{result.Error}: {result.Detail}");
@@ -169,6 +176,7 @@ internal sealed class SaslSession(
         _expiresAtMs = processor.Clock.MonotonicMs() + lifetimeMs;
         connection.Principal = login.Principal!;
         connection.IsTokenAuthenticated |= login.IsToken;
+        connection.TokenRequester = login.TokenRequester;
         Interlocked.Add(ref counts.SuccessfulWithoutReauthentication, canReauthenticate || _hasLoggedIn ? 0 : 1);
         Dispose();
         (_server, _hasLoggedIn, IsOpen) = (null, true, true);

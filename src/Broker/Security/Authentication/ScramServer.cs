@@ -75,7 +75,11 @@ internal sealed partial class ScramServer(ScramUsers users, string serverNonce) 
         }
 
         string signature = Convert.ToBase64String(users.Algorithm.Sign(credential.ServerKey, signed));
-        return login with { Token = Encoding.UTF8.GetBytes($"v={signature}") };
+        return login with
+        {
+            Token = Encoding.UTF8.GetBytes($"v={signature}"),
+            IsRevoked = () => users.Find(first.User, first.IsToken) is null,
+        };
     }
 
     [GeneratedRegex("""

@@ -28,7 +28,7 @@ internal sealed class ScramUsers(ScramAlgorithm algorithm, Func<MetadataImage> i
 
         // As in Kafka, an expired token gets a session that has already ended, and so no request is served.
         return !string.IsNullOrEmpty(tokenSecret) && image().DelegationTokens.Tokens.TryGetValue(name, out var token)
-            ? (_ofTokens.GetValue(token, Derive), new SaslResult([], token.Owner, token.ExpirationTimestampMs, true))
+            ? (_ofTokens.GetValue(token, Derive), LoginOf(token))
             : null;
     }
 
@@ -39,6 +39,9 @@ internal sealed class ScramUsers(ScramAlgorithm algorithm, Func<MetadataImage> i
         byte[] salted = algorithm.SaltPassword(password, credential.Salt, credential.Iterations);
         return CryptographicOperations.FixedTimeEquals(algorithm.StoredKey(salted), credential.StoredKey);
     }
+
+    private static SaslResult LoginOf(DelegationToken token) =>
+        new([], token.Owner, token.ExpirationTimestampMs, IsToken: true) { TokenRequester = token.Requester };
 
     private ScramCredential Derive(DelegationToken token)
     {

@@ -1,5 +1,5 @@
 using KRaftSharp.Client.Admin;
-using static KRaftSharp.Client.Admin.AclOperation;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
@@ -33,6 +33,10 @@ internal sealed class AclsTool : KafkaCommand
 
     protected override string ErrorPrefix => "Error while executing ACL command: ";
 
+    public static string Principal(string text) => text.Contains(':')
+        ? text.Trim()
+        : throw new CommandException($"expected a string in format principalType:principalName but got {text}");
+
     protected override async Task RunAsync()
     {
         string action = CheckOptions();
@@ -55,10 +59,6 @@ internal sealed class AclsTool : KafkaCommand
         }
     }
 
-    private static string Principal(string text) => text.Contains(':')
-        ? text.Trim()
-        : throw new CommandException($"expected a string in format principalType:principalName but got {text}");
-
     private static string Pattern(AclFilter one) =>
         $"ResourcePattern(resourceType={KafkaText.Constant(one.ResourceType)}, name={one.ResourceName}, "
         + $"patternType={KafkaText.Constant(one.PatternType)})";
@@ -67,18 +67,6 @@ internal sealed class AclsTool : KafkaCommand
         + $"operation={KafkaText.Constant(acl.Operation)}, permissionType={KafkaText.Constant(acl.Permission)})";
 
     private static string Entries(IEnumerable<AclBinding> acls) => acls.Select(acl => $"\t{Entry(acl)}").Joined("\n");
-
-    // In the order of Kafka's error message.
-    private static AclOperation[] SupportedOn(AclResourceType type) => type switch
-    {
-        AclResourceType.Topic => [All, Read, Write, Create, Describe, Delete, Alter, DescribeConfigs, AlterConfigs],
-        AclResourceType.Group => [All, Read, Describe, Delete, DescribeConfigs, AlterConfigs],
-        AclResourceType.Cluster =>
-            [All, Create, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite, Alter, Describe],
-        AclResourceType.TransactionalId => [All, Describe, Write, TwoPhaseCommit],
-        AclResourceType.DelegationToken => [All, Describe],
-        _ => [All, CreateTokens, DescribeTokens],
-    };
 
     private string CheckOptions()
     {
@@ -127,29 +115,18 @@ internal sealed class AclsTool : KafkaCommand
 
     private IEnumerable<AclOperation> OperationsOn(AclResourceType type)
     {
-        if (!Args.Has("producer", "consumer"))
+        ClientRoles roles = new(Args.Has("producer"), Args.Has("consumer"), Args.Has("idempotent"));
+        if (!roles.IsEmpty)
         {
-            return Args.All("operation").DefaultIfEmpty("All").Select(name =>
-                KafkaText.Member<AclOperation>(name) is { } one && SupportedOn(type).Contains(one)
-                    ? one
-                    : throw KafkaArguments.Error($"ResourceType {KafkaText.Constant(type)} only supports operations "
-                        + $"[{SupportedOn(type).Select(known => KafkaText.Constant(known)).Joined(", ")}]"));
+            return roles.OperationsOn(type);
         }
 
-        AclOperation[] producer = !Args.Has("producer") ? [] : type switch
-        {
-            AclResourceType.Topic => [Write, Describe, Create],
-            AclResourceType.TransactionalId => [Write, Describe],
-            AclResourceType.Cluster when Args.Has("idempotent") => [IdempotentWrite],
-            _ => [],
-        };
-        AclOperation[] consumer = !Args.Has("consumer") ? [] : type switch
-        {
-            AclResourceType.Topic => [Read, Describe],
-            AclResourceType.Group => [Read],
-            _ => [],
-        };
-        return producer.Concat(consumer);
+        AclOperation[] supported = AclWarnings.SupportedOn(type);
+        return Args.All("operation").DefaultIfEmpty("All").Select(name =>
+            KafkaText.Member<AclOperation>(name) is { } one && supported.Contains(one)
+                ? one
+                : throw KafkaArguments.Error($"ResourceType {KafkaText.Constant(type)} only supports operations "
+                    + $"[{supported.Select(known => KafkaText.Constant(known)).Joined(", ")}]"));
     }
 
     private AclBinding[] AclsOf(AclFilter resource) =>
@@ -176,6 +153,7 @@ internal sealed class AclsTool : KafkaCommand
         {
             Print($"Adding ACLs for resource `{Pattern(resource)}`: \n {Entries(added)}\n");
             (await Admin.Acls.CreateAsync(added)).ThrowFirst();
+            Array.ForEach(AclWarnings.Of(added), warning => Warn($"Warning: {warning}"));
         }
     }
 

@@ -11,6 +11,9 @@ public sealed class UserAdmin
 
     internal UserAdmin(AdminCalls calls) => _calls = calls;
 
+    /// <summary>For the requests with which the tool removes a user.</summary>
+    internal AdminCalls Calls => _calls;
+
     /// <summary>Returns the credentials of the given users; by default of all users.</summary>
     /// <remarks>The result of a user without credentials is <see cref="ErrorCode.ResourceNotFound"/>.</remarks>
     public Task<IReadOnlyDictionary<string, Outcome<IReadOnlyList<ScramCredential>>>> DescribeAsync(

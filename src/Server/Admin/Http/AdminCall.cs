@@ -23,6 +23,9 @@ internal sealed class AdminCall(
 
     public int MaxBodyBytes => maxBodyBytes;
 
+    /// <summary>Returns false if the caller's login has ended since the headers arrived.</summary>
+    public Func<AdminCall, ValueTask<bool>>? IsLoggedIn { get; init; }
+
     /// <summary>True when the request must be validated but not applied.</summary>
     public bool IsDryRun => Flag("dry_run") || Flag("validate_only");
 
@@ -90,7 +93,10 @@ internal sealed class AdminCall(
         {
             if (read < chunk.Length)
             {
-                return bytes.ToArray();
+                // A sender can delay the end of a body until after its user is removed.
+                return IsLoggedIn is null || await IsLoggedIn(this)
+                    ? bytes.ToArray()
+                    : throw new AdminHttpException(401, 40101, "The login has ended");
             }
 
             read = await http.Request.Body.ReadAtLeastAsync(chunk, chunk.Length, throwOnEndOfStream: false, Aborted);

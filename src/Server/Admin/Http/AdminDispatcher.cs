@@ -50,7 +50,10 @@ internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logg
             }
 
             CheckNode(http.Request);
-            AdminCall call = new(http, caller, guard.Options.MaxBodyBytes, _bodies, logger);
+            AdminCall call = new(http, caller, guard.Options.MaxBodyBytes, _bodies, logger)
+            {
+                IsLoggedIn = guard.IsLoggedInAsync,
+            };
             route.Right.Check(call);
             using IDisposable scope = caller.Enter();
             http.Response.Headers.CacheControl = "no-store";

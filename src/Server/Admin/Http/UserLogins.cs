@@ -96,6 +96,17 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
         Cookie.Delete(http);
     }
 
+    public int CountOf(string principal) => _logins.Values.Count(one => one.Principal == principal && IsValid(one));
+
+    /// <summary>Ends the sessions of a principal. Those of a PLAIN user would outlast its SCRAM credentials.</summary>
+    public void EndAllOf(string principal)
+    {
+        foreach (KeyValuePair<string, Login> login in _logins.Where(one => one.Value.Principal == principal))
+        {
+            _logins.TryRemove(login);
+        }
+    }
+
     private static void RequirePrivate(HttpContext http)
     {
         if (!IsPrivate(http))

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Json;
 
@@ -12,6 +13,16 @@ internal sealed record SessionData(
 internal sealed record LoginBody(string? Username = null, string? Password = null, string? Token = null);
 
 internal sealed record AclCheckData(bool Allowed);
+
+/// <param name="Operations">Null for the operations of a producer or consumer.</param>
+internal sealed record GrantBody(
+    string Principal, IReadOnlyList<GrantResource> Resources, IReadOnlyList<string>? Operations = null,
+    bool Producer = false, bool Consumer = false, string PatternType = "LITERAL", string Permission = "ALLOW",
+    string Host = "*");
+
+internal sealed record GrantResource(string Type, string Name);
+
+internal sealed record GrantData(IReadOnlyList<AclBody> Acls, IReadOnlyList<string> Warnings);
 
 internal sealed record ScramUserData(string Name, IReadOnlyList<CredentialData> Credentials);
 
@@ -38,8 +49,11 @@ internal sealed record QuotaData(Dictionary<string, string?> Entity, Dictionary<
 [JsonSerializable(typeof(SessionData))]
 [JsonSerializable(typeof(LoginBody))]
 [JsonSerializable(typeof(AclCheckData))]
+[JsonSerializable(typeof(GrantBody))]
+[JsonSerializable(typeof(GrantData))]
 [JsonSerializable(typeof(List<ScramUserData>))]
 [JsonSerializable(typeof(PasswordBody))]
+[JsonSerializable(typeof(RemovedUser))]
 [JsonSerializable(typeof(List<TokenData>))]
 [JsonSerializable(typeof(TokenBody))]
 [JsonSerializable(typeof(List<QuotaData>))]

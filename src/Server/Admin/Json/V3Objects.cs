@@ -67,7 +67,12 @@ internal sealed record ReassignmentData(
 internal sealed record AclData(
     V3Metadata Metadata, string ClusterId, string ResourceType, string ResourceName, string PatternType,
     string Principal, string Host, string Operation, string Permission)
-    : V3Object("KafkaAcl", Metadata, ClusterId);
+    : V3Object("KafkaAcl", Metadata, ClusterId)
+{
+    /// <summary>The reasons why the entry never matches. Not in Confluent's API.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+}
 
 /// <summary>The deleted ACLs.</summary>
 internal sealed record AclDeletedData(IReadOnlyList<AclData> Data);

@@ -14,12 +14,20 @@ internal sealed class AclCalls(KafkaGateway kafka)
         (DescribeAclsResponse response) => AdminHttpException.ValueOf(AclMessages.Read(response)));
 
     /// <exception cref="AdminHttpException">An entry was rejected. Others may have been created.</exception>
-    public Task CreateAsync(IEnumerable<AclBinding> entries) =>
-        kafka.CallAnyAsync(AclMessages.Create(entries), (CreateAclsResponse response) =>
+    public Task CreateAsync(IEnumerable<AclBinding> entries, bool isDryRun)
+    {
+        if (isDryRun)
+        {
+            // Fails if the brokers have no authorizer, as the real request would.
+            return DescribeAsync(new AclFilter { ResourceType = AclResourceType.Cluster });
+        }
+
+        return kafka.CallAnyAsync(AclMessages.Create(entries), (CreateAclsResponse response) =>
         {
             response.Results.ForEach(result => AdminHttpException.ThrowIf(result.ErrorCode, result.ErrorMessage));
             return true;
         });
+    }
 
     /// <summary>Deletes and returns the entries that match a filter.</summary>
     public Task<IReadOnlyList<AclBinding>> DeleteAsync(AclFilter filter) => kafka.CallAnyAsync(

@@ -2,6 +2,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.V3;
 
@@ -58,16 +59,7 @@ internal sealed class AclRoutes(AdminServices services)
     {
         V3Scope scope = services.Scope(call);
         List<AclBinding> entries = [.. bodies.Select(Entry)];
-        if (call.IsDryRun)
-        {
-            // Fails if the brokers have no authorizer, as the real request would.
-            await services.Acls.DescribeAsync(FilterOf(call));
-        }
-        else
-        {
-            await services.Acls.CreateAsync(entries);
-        }
-
+        await services.Acls.CreateAsync(entries, call.IsDryRun);
         return new AdminResponse(
             201, null, null, entries is [var only] ? scope.Related(PathOf(only)).Url : scope.Related("acls").Url);
     }
@@ -114,7 +106,10 @@ internal sealed class AclRoutes(AdminServices services)
     private static AclData View(V3Scope scope, AclBinding entry) => new(
         scope.Metadata(PathOf(entry)), scope.ClusterId, AclNames.Of(entry.ResourceType),
         entry.ResourceName, AclNames.Of(entry.PatternType), entry.Principal, entry.Host,
-        AclNames.Of(entry.Operation), AclNames.Of(entry.Permission));
+        AclNames.Of(entry.Operation), AclNames.Of(entry.Permission))
+    {
+        Warnings = AclWarnings.Of(entry) is [_, ..] warnings ? warnings : null,
+    };
 
     /// <summary>Returns the query that matches only this entry.</summary>
     private static string PathOf(AclBinding entry) =>

@@ -1,10 +1,13 @@
 using System.Security.Cryptography;
+using KRaftSharp.Client;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Users;
 
@@ -20,12 +23,16 @@ internal sealed class UserRoutes(AdminServices services)
         new("PUT", "/v1/users/{name}", Right.AlterCluster,
             "Creates a user or sets its password, by default for both SCRAM mechanisms.", SetAsync)
         { Body = SecurityJson.Default.PasswordBody, Success = 204, Query = [AdminQuery.DryRun] },
-        new("DELETE", "/v1/users/{name}", Right.AlterCluster, "Deletes the credentials of a user. Its ACLs remain.",
-            DeleteAsync)
+        new("DELETE", "/v1/users/{name}", Right.AlterCluster,
+            "Deletes the credentials of a user. Its connections, tokens and ACLs remain.", DeleteAsync)
         {
             Success = 204,
             Query = [AdminQuery.DryRun, new("mechanism", "string", "SCRAM-SHA-256 or SCRAM-SHA-512 (default: both).")],
         },
+        new("POST", "/v1/users/{name}:remove", Right.AlterCluster,
+            "Deletes the credentials and tokens of a user, and ends its connections and sessions on all brokers. "
+            + "The user is cut off only if failures is empty.", RemoveAsync)
+        { Response = SecurityJson.Default.RemovedUser, Query = [AdminQuery.DryRun] },
     ];
 
     private ValueTask<AdminResponse> List(AdminCall call)
@@ -80,6 +87,19 @@ internal sealed class UserRoutes(AdminServices services)
         return found.Length > 0
             ? AdminResponse.NoContent
             : throw AdminHttpException.NotFound($"User {user} has no such SCRAM credential");
+    }
+
+    private async ValueTask<AdminResponse> RemoveAsync(AdminCall call)
+    {
+        try
+        {
+            UserRemoval removal = new(new UserCalls(services.Kafka), call.Route("name"));
+            return AdminResponse.Ok(await removal.RunAsync(call.IsDryRun), SecurityJson.Default.RemovedUser);
+        }
+        catch (KafkaException error)
+        {
+            throw AdminHttpException.Of(error.Code, error.Message);
+        }
     }
 
     private async Task AlterAsync(AdminCall call, AlterUserScramCredentialsRequest request, ScramAlgorithm algorithm)

@@ -1,5 +1,6 @@
 // Actions on users, ACLs, delegation tokens and quotas.
 import { call, get, url, withQuery } from '../lib/api.js';
+import { h } from '../lib/dom.js';
 import { dateTime, plural } from '../lib/format.js';
 import { openDialog } from '../ui/dialogs.js';
 import { field, list } from '../ui/forms.js';
@@ -40,26 +41,58 @@ export const setPassword = user => ({
   done: (_, { name = user }) => `Saved user ${name}.`,
 });
 
-export const deleteUser = name => ({
-  title: `Delete user ${name}`,
-  about: 'The user can no longer log in with SCRAM. Its ACLs and quotas remain.',
+const removalNotes = ({ summary, failures, notes }) => [note(failures.length ? 'warn' : '', summary),
+  failures.map(text => note('bad', text)), notes.map(text => h('p.soft', text))];
+
+/** Without a `user`, the dialog asks for the name: a removal can be repeated, and not all users are in the list. */
+export const removeUser = user => ({
+  title: user ? `Remove user ${user}` : 'Remove a user',
+  submit: 'Remove',
+  about: 'Deletes the SCRAM credentials, expires the tokens, and ends the connections and console logins.',
   danger: true,
-  request: () => ['DELETE', url`/v1/users/${name}`],
-  done: () => `Deleted user ${name}.`,
+  fields: [!user && field('name', 'Name')],
+  request: ({ name = user }) => ['POST', url`/v1/users/${name}:remove`],
+  command: ({ name = user }) => ['users', 'remove', name],
+  preview: removalNotes,
+  done: result => {
+    if (!result.failures.length) return result.summary;
+    openDialog('The removal is incomplete', '', removalNotes(result));
+  },
 });
 
+const isSingle = ({ role }) => role === 'single';
+const isProducer = ({ role }) => role === 'producer' || role === 'both';
+const isConsumer = ({ role }) => role === 'consumer' || role === 'both';
+const onlyIfSingle = item => ({ ...item, when: values => isSingle(values) && (item.when?.(values) ?? true) });
+const resourcesOf = values => isSingle(values) ? [[values.resource_type, aclOf(values).resource_name]]
+  : [['TOPIC', values.topic], ['GROUP', values.group], ['TRANSACTIONAL_ID', values.transactional_id]];
+const [principalField, ...operationFields] = accessFields([...OPERATIONS, 'ALL']);
+
 export const createAcl = {
-  title: 'Create an ACL',
-  about: 'A producer needs WRITE on the topic. A consumer needs READ on the topic and on its group.',
+  title: 'Create ACLs',
+  about: 'Give a client all that a producer or consumer needs, or allow or deny one operation.',
   fields: [
-    ...accessFields([...OPERATIONS, 'ALL']),
+    principalField,
+    field('role', 'Rights', { half: true, choices: [['single', 'One operation'], ['producer', 'Producer'],
+      ['consumer', 'Consumer'], ['both', 'Producer and consumer']] }),
+    ...operationFields.map(onlyIfSingle),
+    onlyIfSingle(field('permission', 'Permission', { choices: ['ALLOW', 'DENY'], half: true })),
+    field('topic', 'Topic', { half: true, when: values => !isSingle(values) }),
+    field('group', 'Group', { half: true, when: isConsumer }),
+    field('transactional_id', 'Transactional id',
+      { half: true, optional: true, placeholder: 'None', when: isProducer }),
     field('pattern_type', 'Pattern', { choices: ['LITERAL', 'PREFIXED'], half: true }),
-    field('permission', 'Permission', { choices: ['ALLOW', 'DENY'], half: true }),
-    field('host', 'Host', { value: '*' }),
+    field('host', 'Host', { value: '*', half: true }),
   ],
-  request: values => ['POST', url`~/acls`, aclOf(values)],
-  preview: (_, values) => note('', aclText(aclOf(values))),
-  done: () => 'Created the ACL.',
+  request: values => ['POST', '/v1/acls', {
+    principal: principalOf(values.principal),
+    resources: resourcesOf(values).filter(([, name]) => name).map(([type, name]) => ({ type, name })),
+    operations: values.operation && [values.operation], producer: isProducer(values), consumer: isConsumer(values),
+    pattern_type: values.pattern_type, permission: values.permission, host: values.host,
+  }],
+  preview: ({ acls, warnings }) =>
+    [warnings.map(text => note('warn', text)), note('', acls.map(acl => h('div', aclText(acl))))],
+  done: ({ acls }) => `Created ${plural(acls.length, 'ACL')}.`,
 };
 
 export const deleteAcl = acl => ({

@@ -19,11 +19,12 @@ const users = view => [
   hint('These users log in with SCRAM. Users of PLAIN, OAuth, Kerberos and certificates are defined elsewhere.'),
   !session.login_required && note('warn', 'This node has no SASL listener, so clients connect without a login.'),
   list(view, 'users', () => get('/v1/users'), user => user.name,
-    actionButton('Create user', actions.setPassword(), 'primary'), [
+    [actionButton('Remove by name', actions.removeUser()),
+      actionButton('Create user', actions.setPassword(), 'primary')], [
       ['Name', user => user.name, 'grow'],
       ['Mechanisms', user => user.credentials.map(({ mechanism }) => [pill(mechanism), ' ']), 'wide'],
       ['', ({ name }) => [h('a.button', { href: url`#/security/acls?filter=User:${name}` }, 'ACLs'),
-        actionButton('Set password', actions.setPassword(name)), actionButton('Delete', actions.deleteUser(name))]],
+        actionButton('Set password', actions.setPassword(name)), actionButton('Remove', actions.removeUser(name))]],
     ]),
 ];
 
@@ -41,7 +42,7 @@ const acls = view => !session.authorizer
       ['Permission', acl => pill(acl.permission, acl.permission === 'DENY' ? 'bad' : 'good')],
       ['Operation', acl => acl.operation],
       ['Resource', acl => [h('span.soft.nowrap', acl.resource_type), ` ${acl.resource_name} `,
-        acl.pattern_type === 'PREFIXED' && pill('Prefix')], 'wrap'],
+        acl.pattern_type === 'PREFIXED' && pill('Prefix'), acl.warnings?.map(text => note('warn', text))], 'wrap'],
       ['Host', acl => acl.host], ['', acl => actionButton('Delete', actions.deleteAcl(acl))],
     ])),
   ];

@@ -1,0 +1,45 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Admin.Calls;
+using KRaftSharp.Client.Network;
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Cli.Security;
+
+/// <summary>Sends the requests of a <see cref="UserRemoval"/> with the tool's admin client.</summary>
+internal sealed class AdminUserCluster(KafkaAdmin admin, CancellationToken cancellation) : IUserCluster
+{
+    private static readonly TimeSpan BrokerTimeout = TimeSpan.FromSeconds(10);
+
+    private Dictionary<int, BrokerAddress> _addresses = [];
+
+    private AdminCalls Calls => admin.Users.Calls;
+
+    public async Task<IReadOnlyList<int>> ListBrokersAsync()
+    {
+        _addresses = (await admin.Cluster.DescribeAsync(includeFenced: true, cancellation)).Brokers
+            .ToDictionary(broker => broker.Id, broker => broker.Address);
+        return [.. _addresses.Keys];
+    }
+
+    public Task<T> CallControllerAsync<TResponse, T>(IApiMessage request, Func<TResponse, Outcome<T>> read)
+        where TResponse : class, IApiMessage => Calls.AnyAsync(request, read, cancellation);
+
+    // The admin client's own calls know no fenced broker, and retry at a dead one until the command's timeout.
+    public async Task<Outcome<T>> CallBrokerAsync<TResponse, T>(
+        int broker, IApiMessage request, Func<TResponse, Outcome<T>> read)
+        where TResponse : class, IApiMessage
+    {
+        if (!_addresses.TryGetValue(broker, out BrokerAddress address))
+        {
+            return Outcome.Failed<T>(ErrorCode.ListenerNotFound, "it lacks the listener that this command uses");
+        }
+
+        using BrokerResponse response = await Calls.Cluster.ChannelTo(address)
+            .SendAsync(request, VersionRange.All, BrokerTimeout).WaitAsync(cancellation);
+        return response.Message is TResponse message
+            ? read(message)
+            : Outcome.Failed<T>(response.TransportError, response.Reason);
+    }
+}

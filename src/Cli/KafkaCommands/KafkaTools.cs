@@ -19,6 +19,7 @@ internal static class KafkaTools
         ["kafka-console-share-consumer"] = () => new ConsoleShareConsumerTool(),
         ["kafka-consumer-groups"] = () => new ConsumerGroupsTool(),
         ["kafka-consumer-perf-test"] = () => new ConsumerPerfTool(),
+        ["kafka-delegation-tokens"] = () => new DelegationTokensTool(),
         ["kafka-delete-records"] = () => new DeleteRecordsTool(),
         ["kafka-dump-log"] = () => new DumpLogTool(),
         ["kafka-features"] = () => new FeaturesTool(),
@@ -29,7 +30,10 @@ internal static class KafkaTools
         ["kafka-metadata-quorum"] = () => new MetadataQuorumTool(),
         ["kafka-producer-perf-test"] = () => new ProducerPerfTool(),
         ["kafka-reassign-partitions"] = () => new ReassignTool(),
+        [RunClassTool.Name] = () => new RunClassTool(),
         ["kafka-server-start"] = () => new ServerStartTool(),
+        ["kafka-server-stop"] =
+            () => new ServerStopTool(ServerProcesses.OfMachine, Environment.GetEnvironmentVariable("SIGNAL")),
         ["kafka-share-groups"] = () => new ShareGroupsTool(),
         ["kafka-storage"] = () => new StorageTool(),
         ["kafka-topics"] = () => new TopicsTool(),
@@ -41,8 +45,8 @@ internal static class KafkaTools
     /// <summary>Finds a command in the name of the program or in its first argument.</summary>
     public static (string Name, string[] Arguments)? Resolve(string program, string[] arguments) => arguments switch
     {
-        _ when NameOf(program) is { } link => (link, arguments),
-        [var first, .. var rest] when NameOf(first) is { } name => (name, rest),
+        _ when NameOf(program) is { } link => MapClass(link, arguments),
+        [var first, .. var rest] when NameOf(first) is { } name => MapClass(name, rest),
         _ => null,
     };
 
@@ -72,6 +76,9 @@ internal static class KafkaTools
                 _ = stopping.CancelAsync();
             });
     }
+
+    private static (string Name, string[] Arguments) MapClass(string name, string[] arguments) =>
+        name == RunClassTool.Name ? RunClassTool.Resolve(arguments) : (name, arguments);
 
     private static string? NameOf(string path) =>
         Path.GetExtension(path) is "" or ".sh" or ".bat" or ".exe"

@@ -36,6 +36,7 @@ public static class ServerRun
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
         using PosixSignalRegistration quit = IgnoreQuit(logger);
+        NodeMark.Show(config);
         try
         {
             KafkaServer server = new(config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels)

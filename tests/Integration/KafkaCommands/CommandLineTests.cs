@@ -20,13 +20,15 @@ public sealed class CommandLineTests : IDisposable
         KafkaTools.Names, File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "KafkaCommands", "names.txt")));
 
     [Fact]
-    public async Task ServerStart_ThroughALink_ServesTheFormattedUser()
+    public async Task ServerStart_ThroughALink_ServesTheFormattedUserUntilServerStop()
     {
+        // No other node on this machine has this id.
+        int id = 1_000_000_000 + Environment.ProcessId;
         (int port, int controller) = (TestServer.FreePort(), TestServer.FreePort());
         await File.WriteAllTextAsync($"{_folder}/config", $"""
             process.roles=broker,controller
-            node.id=1
-            controller.quorum.voters=1@127.0.0.1:{controller}
+            node.id={id}
+            controller.quorum.voters={id}@127.0.0.1:{controller}
             listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}
             controller.listener.names=CONTROLLER
             log.dirs={_folder}/data
@@ -48,6 +50,12 @@ public sealed class CommandLineTests : IDisposable
             Assert.Contains("'alice' are SCRAM-SHA-512=iterations=4096", users.Output);
             await Wait.UntilAsync(async () =>
                 (await CommandCluster.RunAsync($"kafka-cluster list-endpoints {bootstrap}")).Output.Contains("west"));
+
+            ToolRun stop = await CommandCluster.RunAsync($"kafka-server-stop --node-id={id}");
+
+            Assert.Equal(new ToolRun(0, "", ""), stop);
+            await server.WaitForExitAsync().WaitAsync(Wait.Timeout);
+            Assert.Equal(0, server.ExitCode);
         }
         finally
         {

@@ -38,6 +38,9 @@ internal abstract class KafkaCommand
 
     protected virtual int HelpExitCode => IsArgparse ? 0 : 1;
 
+    /// <summary>True if an empty command line shows the help.</summary>
+    protected virtual bool NeedsArguments => !Args.HasSubcommands;
+
     protected virtual string ConfigOption => "command-config";
 
     protected KafkaArguments Args { get; private set; } = null!;
@@ -68,7 +71,7 @@ internal abstract class KafkaCommand
         try
         {
             Parse(arguments);
-            if (Args.Has("help") || (arguments.Length == 0 && !Args.HasSubcommands))
+            if (Args.Has("help") || (arguments.Length == 0 && NeedsArguments))
             {
                 (IsArgparse ? io.Output : io.Error).WriteLine(Args.Help);
                 return HelpExitCode;

@@ -1,0 +1,68 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using KRaftSharp.Server.Hosting;
+
+namespace KRaftSharp.Cli.KafkaCommands;
+
+/// <summary>Finds this product's servers among the processes of a Linux machine, and signals them.</summary>
+/// <param name="Root">The folder with a folder for each process.</param>
+/// <param name="Signal">Sends a signal to a process. Returns null, or the error.</param>
+internal sealed partial record ServerProcesses(string Root, Func<int, int, string?> Signal)
+{
+    public static ServerProcesses OfMachine { get; } =
+        new("/proc", static (pid, signal) => Kill(pid, signal) == 0 ? null : Marshal.GetLastPInvokeErrorMessage());
+
+    public IEnumerable<(int Pid, NodeMark Node)> Find()
+    {
+        foreach (string folder in Directory.GetDirectories(Root))
+        {
+            if (int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out int pid)
+                && pid > 0 && MarkOf(folder) is { } node)
+            {
+                yield return (pid, node);
+            }
+        }
+    }
+
+    private static NodeMark? MarkOf(string folder)
+    {
+        // Each way to start a node has one of these words: server, kafka-server-start, kafka-run-class kafka.Kafka.
+        string commandLine = Read(folder, "cmdline");
+        if (!(commandLine.Contains("server", StringComparison.Ordinal)
+            || commandLine.Contains("kafka.Kafka", StringComparison.Ordinal)) || IsInContainer(folder))
+        {
+            return null;
+        }
+
+        try
+        {
+            return Directory.GetDirectories(Path.Combine(folder, "task"))
+                .Select(thread => NodeMark.Parse(Read(thread, "comm").TrimEnd('\n'))).OfType<NodeMark>()
+                .FirstOrDefault();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    // A process in a nested namespace has one more id. Its container's runtime is the one to stop it.
+    private static bool IsInContainer(string folder) =>
+        Read(folder, "status").Split('\n').Any(line => line.Split('\t') is ["NSpid:", _, _, ..]);
+
+    // A process or a thread can end at any time.
+    private static string Read(string folder, string file)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(folder, file));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
+    private static partial int Kill(int pid, int signal);
+}

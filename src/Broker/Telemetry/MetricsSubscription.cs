@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Protocol.Patterns;
 using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Broker.Telemetry;
@@ -67,11 +68,10 @@ internal sealed class MetricsSubscription
     /// <summary>Returns null, which matches nothing, if the pattern is invalid.</summary>
     private static Regex? TryParsePattern(string text)
     {
-        string whole = $@"\A(?:{text})\z";
         try
         {
-            return (PatternCost.Check(text) is null ? TryLinear(whole) : null)
-                ?? new Regex(whole, RegexOptions.CultureInvariant, MaxBacktracking);
+            Regex whole = new JavaPattern(text, MaxBacktracking).Whole;
+            return (PatternCost.Check($"{whole}") is null ? TryLinear($"{whole}") : null) ?? whole;
         }
         catch (ArgumentException)
         {

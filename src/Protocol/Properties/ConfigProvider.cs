@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using KRaftSharp.Protocol.Patterns;
 
 namespace KRaftSharp.Protocol.Properties;
 
@@ -39,7 +40,7 @@ internal abstract class ConfigProvider(IConfigSources sources)
             string pattern = parameters.GetValueOrDefault("allowlist.pattern") ?? ".*";
             try
             {
-                _allowed = new Regex(pattern, RegexOptions.CultureInvariant, MatchTimeout);
+                _allowed = new JavaPattern(pattern, MatchTimeout).Anywhere;
             }
             catch (ArgumentException error)
             {

@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using KRaftSharp.Protocol.Patterns;
 
 namespace KRaftSharp.Quorum.Configs;
 
@@ -22,7 +22,7 @@ public static class ClientMetricsConfigs
     {
         try
         {
-            return new Regex(text) is not null;
+            return new JavaPattern(text) is not null;
         }
         catch (ArgumentException)
         {

@@ -95,7 +95,7 @@ public sealed class SchemaLanguageTests
 
     [Theory]
     [InlineData(@"^\Qa.[\E$", "a.[", "ab[")]
-    [InlineData(@"^[a-z+]++\++\p{L}+$", "a++é", "ab")]
+    [InlineData(@"^[a-z*]++\++\p{L}+$", "a++é", "ab")]
     [InlineData(@"^[\x{4e00}-\x{9fa5}]\x{41}\é$", "人Aé", "aAé")]
     [InlineData(@"^\pL\PL\R\p{IsLatin}[\p{IsAlphabetic}_]$", "a1\r\nñж", "a1\r\nжж")]
     public void Encode_PatternInJavasSyntax_IsApplied(string pattern, string right, string wrong)

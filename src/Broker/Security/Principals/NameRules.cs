@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using KRaftSharp.Protocol.Patterns;
 using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Broker.Security.Principals;
@@ -11,7 +12,7 @@ internal sealed partial class NameRules(List<Func<string, string?>> rules)
     public static NameRules ForCertificates(string text) => Parse(
         text, CertificateRule(), "RULE:pattern/replacement/[L|U]", static name => name, static rule =>
         {
-            Regex whole = Compile($@"\A(?:{rule["from"]})\z");
+            Regex whole = Compile(rule["from"].Value).Whole;
             Func<string, string> replace = Replacer(rule, count: -1);
             return name => whole.IsMatch(name) ? replace(name) : null;
         });
@@ -23,7 +24,7 @@ internal sealed partial class NameRules(List<Func<string, string?>> rules)
         name => Components(name) is [var realm, var first, ..] && realm == defaultRealm ? first : null,
         static rule =>
         {
-            Regex whole = Compile(rule["match"].Success ? $@"\A(?:{rule["match"]})\z" : "");
+            Regex whole = Compile(rule["match"].Success ? rule["match"].Value : "(?s).*").Whole;
             Func<string, string> replace = Replacer(rule, rule["all"].Success ? -1 : 1);
             (int count, string format) = (rule["count"].Value[0] - '0', rule["format"].Value);
             return name =>
@@ -68,33 +69,31 @@ internal sealed partial class NameRules(List<Func<string, string?>> rules)
 
     private static Func<string, string> Replacer(GroupCollection rule, int count)
     {
-        Regex from = Compile(rule["from"].Value);
+        JavaPattern from = Compile(rule["from"].Value);
+        string to = Guarded(rule["to"].Value, from.Substitution);
         string letterCase = rule["case"].Value;
 
-        // Java escapes with a backslash, and reads $12 as group 1 if there is no group 12.
-        string to = JavaReplacement().Replace(rule["to"].Value, part => part.Value switch
+        // Java changes the case of these letters, and .NET does not.
+        return name => (letterCase, from.Anywhere.Replace(name, to, count)) switch
         {
-            ['\\', var literal] => literal == '$' ? "$$" : $"{literal}",
-            var group when from.GetGroupNames().Contains(group[1..]) => $"${{{group[1..]}}}",
-            var group => $"${{{group[1]}}}{group[2..]}",
-        });
-        return name => (letterCase, from.Replace(name, to, count)) switch
-        {
-            ("L", var result) => result.ToLowerInvariant(),
-            ("U", var result) => result.ToUpperInvariant(),
+            ("L", var result) => result.Replace("\u0130", "i\u0307").ToLowerInvariant(),
+            ("U", var result) => result.Replace("\u00DF", "SS").Replace('\u0131', 'I').ToUpperInvariant(),
             (_, var result) => result,
         };
     }
 
-    private static Regex Compile(string pattern)
+    private static JavaPattern Compile(string pattern) =>
+        Guarded(pattern, static text => new JavaPattern(text, TimeSpan.FromSeconds(2)));
+
+    private static T Guarded<T>(string text, Func<string, T> parse)
     {
         try
         {
-            return new Regex(pattern, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(2));
+            return parse(text);
         }
         catch (ArgumentException error)
         {
-            throw new SecurityConfigException(error.Message, error);
+            throw new SecurityConfigException($"{error.Message} in '{text}'", error);
         }
     }
 
@@ -111,7 +110,4 @@ internal sealed partial class NameRules(List<Func<string, string?>> rules)
 
     [GeneratedRegex(@"\$[0-9]")]
     private static partial Regex Parameter();
-
-    [GeneratedRegex(@"\\.|\$[0-9]+")]
-    private static partial Regex JavaReplacement();
 }

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Patterns;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
@@ -53,23 +54,17 @@ internal static class KafkaText
         ? _ => true
         : WholeMatch(pattern.Replace(',', '|').Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'')).IsMatch;
 
-    public static Regex WholeMatch(string pattern)
+    public static Regex WholeMatch(string pattern) => Pattern(pattern).Whole;
+
+    public static JavaPattern Pattern(string text)
     {
         try
         {
-            // Parsing the pattern alone first keeps a stray parenthesis from escaping the anchors.
-            return new Regex($"^(?:{new Regex(pattern)})$");
+            return new JavaPattern(text);
         }
-        catch (RegexParseException error)
+        catch (ArgumentException error)
         {
-            string cause = error.Error switch
-            {
-                RegexParseError.InsufficientClosingParentheses => "Unclosed group",
-                RegexParseError.UnterminatedBracket => "Unclosed character class",
-                RegexParseError.QuantifierAfterNothing => "Dangling meta character",
-                _ => $"{error.Error}",
-            };
-            throw new CommandException($"{pattern} is an invalid regex. {cause} near index {error.Offset}.");
+            throw new CommandException($"{text} is an invalid regex. {error.Message}.");
         }
     }
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using System.Text.RegularExpressions;
 using KRaftSharp.Cli.Server;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
@@ -109,7 +108,7 @@ internal sealed class ProducerPerfTool : KafkaCommand
         Print($"Reading payloads from: {Path.GetFullPath(file)}");
         string text = File.Exists(file) ? File.ReadAllText(file) : "";
         FailIf(text == "", "File does not exist or empty file provided.");
-        string[] entries = Regex.Split(text, Args["payload-delimiter"] ?? "\r?\n");
+        string[] entries = KafkaText.Pattern(Args["payload-delimiter"] ?? "\r?\n").Split(text);
         byte[][] payloads = [.. entries.SkipLast(entries[^1] == "" ? 1 : 0).Select(one => Encoding.UTF8.GetBytes(one))];
         Print($"Number of records read: {payloads.Length}");
         return _ => payloads[Random.Shared.Next(payloads.Length)];

@@ -1,6 +1,6 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol.Patterns;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Cli.KafkaCommands;
@@ -11,7 +11,7 @@ internal sealed class LineFormat
     private readonly byte[]? _headersEnd;
     private readonly byte[]? _keyEnd;
     private readonly byte[]? _nullMarker;
-    private readonly Regex? _headerSeparator;
+    private readonly JavaPattern? _headerSeparator;
     private readonly string _headerKeyEnd;
     private readonly bool _ignoresErrors;
 
@@ -26,7 +26,7 @@ internal sealed class LineFormat
         _headersEnd = properties.IsTrue("parse.headers") ? Bytes("headers.delimiter") : null;
         _keyEnd = properties.IsTrue("parse.key") ? Bytes("key.separator") : null;
         _nullMarker = Bytes("null.marker");
-        _headerSeparator = _headersEnd is null ? null : new Regex(properties["headers.separator"]);
+        _headerSeparator = _headersEnd is null ? null : KafkaText.Pattern(properties["headers.separator"]);
         _headerKeyEnd = properties["headers.key.separator"];
         _ignoresErrors = properties.IsTrue("ignore.error");
 

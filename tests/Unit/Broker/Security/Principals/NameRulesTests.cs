@@ -18,6 +18,15 @@ public sealed class NameRulesTests
         Assert.Equal(user, NameRules.ForCertificates(ForCertificates).Map(name));
 
     [Theory]
+    [InlineData(@"RULE:^CN=([a-zA-Z0-9\.\-\_]+),.*$/$1/", "CN=svc_a-1,OU=Dev", "svc_a-1")]
+    [InlineData(@"RULE:^CN=(\Qsvc_\E[^,]*+),OU=\p{Alnum}+$/$1/", "CN=svc_a-1,OU=Dev", "svc_a-1")]
+    [InlineData(@"RULE:^CN=(\w+).*/$1/", "CN=Jörg", "J")]
+    [InlineData("RULE:^CN=(?<user>.*),OU=(.*)$/$1.$2.${user}/", "CN=a,OU=b", "a.b.a")]
+    [InlineData("RULE:^CN=(.*)$/$1/U", "CN=Groß", "GROSS")]
+    public void Certificates_RuleInJavasSyntax_GivesJavasPrincipal(string rule, string name, string user) =>
+        Assert.Equal(user, NameRules.ForCertificates(rule).Map(name));
+
+    [Theory]
     [InlineData("kafka/host@HOME", "kafka")]
     [InlineData("App/host@OTHER", "app")]
     [InlineData("xax@ANY", "yay")]

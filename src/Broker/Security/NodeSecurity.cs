@@ -26,6 +26,8 @@ internal sealed class NodeSecurity : IDisposable
     private readonly NodeConfig _config;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly Lock _httpsLock = new();
+    private HttpsTls? _https;
     private ITimer? _renewalTimer;
 
     /// <param name="javaOptions">The value of KAFKA_OPTS.</param>
@@ -88,6 +90,22 @@ internal sealed class NodeSecurity : IDisposable
     /// <summary>Returns null for a plaintext listener.</summary>
     public IListenerSecurity? Of(string listener) => _listeners.GetValueOrDefault(listener);
 
+    /// <summary>Returns the current stores of <c>kraftsharp.admin.tls.*</c>, or null without such files. The first call
+    /// reads them, so a node that does not use them need not have them.</summary>
+    /// <exception cref="NodeConfigException">A file is invalid.</exception>
+    public TlsStores? HttpsStores()
+    {
+        lock (_httpsLock)
+        {
+            if (_https is null && HttpsTls.IsConfigured(_config))
+            {
+                Renewal.Add(_https = new HttpsTls(_config));
+            }
+
+            return _https?.Stores;
+        }
+    }
+
     /// <summary>Returns one line for each valid but risky part of the config.</summary>
     public IEnumerable<string> Warnings()
     {
@@ -120,6 +138,13 @@ internal sealed class NodeSecurity : IDisposable
             yield return $"the certificate of listener {tls.Config.Name} has expired: replace its key store";
         }
 
+        foreach (ListenerTls tls in _tls.Values.Where(one => one.Stores.KeyCount > 1))
+        {
+            yield return $"the key store of listener {tls.Name} holds {tls.Stores.KeyCount} keys: the node serves with "
+                + $"{tls.Stores.Identity!.Certificate.Subject}, and connects with "
+                + tls.Stores.ClientIdentity!.Certificate.Subject;
+        }
+
         if (_config.IsController && _config.Voters.Count != 1 && ToControllers is not null
             && ScramAlgorithm.Find(_config.GetString(ControllerMechanism)!) is not null)
         {
@@ -131,7 +156,7 @@ internal sealed class NodeSecurity : IDisposable
     /// <exception cref="NodeConfigException">The keys of an identity provider cannot be loaded.</exception>
     public Task StartAsync()
     {
-        if (_tls.Count > 0)
+        if (_tls.Count > 0 || HttpsTls.IsConfigured(_config))
         {
             _renewalTimer =
                 _time.CreateTimer(_ => Renewal.Reload(), null, StoreRenewal.Interval, StoreRenewal.Interval);
@@ -153,7 +178,7 @@ internal sealed class NodeSecurity : IDisposable
     public TrustedCertificate? CheckCertificate(X509Certificate2 certificate, X509Certificate2Collection intermediates)
     {
         List<ListenerTls> trusting = _certificateLogins.FindAll(tls => ServesUsers(_config, tls.Config.Name)
-            && tls.Stores.Check(certificate, intermediates, TlsStores.ClientUsage) is null);
+            && tls.Stores.Check(certificate, intermediates, CertificateUsage.Client) is null);
         return trusting.Count == 0 ? null : new TrustedCertificate(
             trusting.Where(tls => !tls.Config.UsesSasl).Select(tls => tls.PrincipalOf(certificate))
                 .FirstOrDefault(principal => principal is not null),

@@ -28,12 +28,6 @@ internal static class HttpLogin
     {
         config["security.protocol"] = "SSL";
         TlsOptions tls = config.Build(AdminOptions.FromProperties).Tls;
-        return new SslClientAuthenticationOptions
-        {
-            CertificateChainPolicy = CertificateTrust.PolicyOf(tls.TrustedCertificates),
-            ClientCertificateContext = tls.ClientCertificate is { } own
-                ? SslStreamCertificateContext.Create(own, tls.ClientCertificateChain, offline: true)
-                : null,
-        };
+        return HttpsClients.OptionsOf(tls.Keys, tls.TrustedCertificates);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using KRaftSharp.Client.Security;
 using KRaftSharp.Protocol.Security;
 
@@ -53,32 +54,43 @@ internal static class SecurityProperties
 
         Dictionary<string, string?> stores = StoreKeys.ToDictionary(key => key, reader.Text);
         bool verifies = reader.Bool("enable.ssl.certificate.verification", true);
-        ChooseSource("ssl.truststore.certificates", KeyStores.TrustStoreLocation, "ssl.ca.location");
+        string trustName = ChooseSource("ssl.truststore.certificates", KeyStores.TrustStoreLocation, "ssl.ca.location");
         ChooseSource("ssl.keystore.certificate.chain", KeyStores.KeyStoreLocation, "ssl.certificate.location");
-        ChooseSource("ssl.keystore.key", KeyStores.KeyStoreLocation, "ssl.key.location");
-        TlsIdentity? identity = isUsed ? KeyStores.LoadIdentity(key => stores.GetValueOrDefault(key)) : null;
+        string keyName = ChooseSource("ssl.keystore.key", KeyStores.KeyStoreLocation, "ssl.key.location");
+        IReadOnlyList<TlsIdentity> keys = isUsed ? KeyStores.LoadKeys(Find, keyName) : [];
+        X509Certificate2Collection? trusted = isUsed ? KeyStores.LoadTrust(Find, trustName) : null;
+        keys = TlsIdentity.Rank(keys, CertificateUsage.Client, trusted);
+        TlsIdentity? best = keys.Count > 0 ? keys[0] : null;
         return new TlsOptions
         {
             Protocols = ReadProtocols(reader),
             CipherSuites = ReadCipherSuites(reader),
             VerifyHostName = verifiesHost,
-            TrustedCertificates = isUsed ? KeyStores.LoadTrust(key => stores.GetValueOrDefault(key)) : null,
-            ClientCertificate = identity?.Certificate,
-            ClientCertificateChain = identity?.Chain,
+            TrustedCertificates = trusted,
+            ClientCertificate = best?.Certificate,
+            ClientCertificateChain = best?.Chain,
+            StoreKeys = keys.Count > 1 ? new ClientKeys(keys) : null,
             Validate = verifies ? null : (_, certificate, _, _) => certificate is not null,
         };
 
-        // Inline PEM overrides Kafka's store, which overrides librdkafka's file.
-        void ChooseSource(string inline, string store, string file)
+        string? Find(string key) => stores.GetValueOrDefault(key);
+
+        // Inline PEM overrides Kafka's store, which overrides librdkafka's file. Returns the name for errors.
+        string ChooseSource(string inline, string store, string file)
         {
             if (stores[inline] is { Length: > 0 })
             {
                 stores[store] = null;
+                return reader.NameOf(inline);
             }
-            else if (stores[store] is null or "" && reader.Text(file) is { } path && isUsed)
+
+            if (stores[store] is null or "" && reader.Text(file) is { } path && isUsed)
             {
                 stores[inline] = ReadPem(file, path);
+                return $"{file} {path}";
             }
+
+            return $"{inline} or {file}";
         }
     }
 

@@ -11,25 +11,30 @@ namespace KRaftSharp.Client.Network;
 internal static class TlsStreams
 {
     /// <exception cref="AuthenticationException">The TLS handshake failed.</exception>
+    /// <exception cref="IOException">The connection was closed, or a new one is needed.</exception>
     public static async Task<SslStream> OpenAsync(
         Socket socket, string host, TlsOptions options, CancellationToken cancellation)
     {
         SslStream stream = new(new NetworkStream(socket, ownsSocket: false));
         string? rejection = null;
+        bool needsNewConnection = false;
         try
         {
-            SslClientAuthenticationOptions handshake = OptionsOf(host, options);
+            SslClientAuthenticationOptions handshake = OptionsOf(host, options, () => needsNewConnection = true);
             handshake.RemoteCertificateValidationCallback = options.Validate ?? ((_, certificate, chain, errors) =>
                 (rejection = Check(host, options, certificate as X509Certificate2, chain, errors)) is null);
             await stream.AuthenticateAsClientAsync(handshake, cancellation);
-            return stream;
+            return needsNewConnection ? throw new IOException() : stream;
+        }
+        catch (Exception error) when (error is AuthenticationException or IOException && needsNewConnection)
+        {
+            await stream.DisposeAsync();
+            throw new IOException("the broker asks for a key of ssl.keystore.location that needs a new connection");
         }
         catch (AuthenticationException error) when (options.Validate is null)
         {
             await stream.DisposeAsync();
-            throw new AuthenticationException(rejection ?? $"{error.GetBaseException().Message}; check that the port "
-                + "is a TLS listener, that client and broker share one of ssl.enabled.protocols and ssl.cipher.suites, "
-                + "and that the client has a certificate if the broker requires one");
+            throw new AuthenticationException(rejection ?? Describe(error, options));
         }
         catch (IOException error)
         {
@@ -45,24 +50,56 @@ internal static class TlsStreams
         }
     }
 
-    private static SslClientAuthenticationOptions OptionsOf(string host, TlsOptions options)
+    private static SslClientAuthenticationOptions OptionsOf(string host, TlsOptions options, Action onPinned)
     {
         SslClientAuthenticationOptions result = new()
         {
             TargetHost = host,
-            EnabledSslProtocols = options.Protocols,
+            EnabledSslProtocols = TlsSuites.Narrow(options.Protocols, options.CipherSuites)
+                ?? throw new AuthenticationException($"ssl.cipher.suites: {TlsSuites.NoneUsable}"),
             CipherSuitesPolicy = options.CipherSuites,
             CertificateChainPolicy =
                 options.TrustedCertificates is { } trusted ? CertificateTrust.PolicyOf(trusted) : null,
         };
 
-        if (options.ClientCertificate is { } certificate)
+        if (options.Choice is { Pinned: null } keys)
         {
-            result.ClientCertificateContext = SslStreamCertificateContext.Create(
-                certificate, options.ClientCertificateChain, offline: true);
+            // .NET also asks before the broker has spoken.
+            result.LocalCertificateSelectionCallback = (_, _, _, broker, authorities) =>
+                broker is null && authorities.Length == 0 ? null! : Choose(keys, authorities)!;
+        }
+        else
+        {
+            result.ClientCertificateContext = OwnKey(options)?.NewContext();
         }
 
         return result;
+
+        X509Certificate2? Choose(ClientKeys choice, string[] authorities)
+        {
+            X509Certificate2? chosen = choice.Choose(authorities);
+            if (chosen is null)
+            {
+                onPinned();
+            }
+
+            return chosen;
+        }
+    }
+
+    private static TlsIdentity? OwnKey(TlsOptions options) =>
+        options.Choice?.Pinned ?? (options.Keys is [var first, ..] ? first : null);
+
+    private static string Describe(AuthenticationException error, TlsOptions options)
+    {
+        string cause = error.GetBaseException().Message;
+
+        // OpenSSL says "too weak" or "too small" when it refuses the client's own key.
+        return cause.Contains(" too ", StringComparison.Ordinal) && OwnKey(options)?.FindWeakness() is { } weakness
+            ? weakness
+            : $"{cause}; check that the port is a TLS listener, that client and broker share one of "
+                + "ssl.enabled.protocols and ssl.cipher.suites, and that the client has a certificate if the broker "
+                + "requires one" + (OperatingSystem.IsMacOS() ? "; on macOS, the broker must allow TLSv1.2" : "");
     }
 
     /// <summary>Returns null for a valid certificate, otherwise the error and the change that fixes it.</summary>
@@ -74,23 +111,15 @@ internal static class TlsStreams
             return "the broker sent no certificate; set ssl.keystore.location on the broker";
         }
 
+        X509Certificate2Collection? trusted = options.TrustedCertificates;
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
-            && (options.TrustedCertificates is null || !CertificateTrust.IsTrusted(chain, options.TrustedCertificates)))
+            && CertificateTrust.Check(certificate, chain, trusted, CertificateUsage.Server) is { } reason)
         {
-            X509ChainStatusFlags status = CertificateTrust.ErrorsOf(chain);
-            if (status.HasFlag(X509ChainStatusFlags.NotTimeValid))
-            {
-                return $"the broker's certificate (valid until {certificate.NotAfter.ToUniversalTime():u}) or its "
-                    + "issuer has expired or is not valid yet; renew it on the broker, or correct the client's clock";
-            }
-
-            return status.HasFlag(X509ChainStatusFlags.NotValidForUsage)
-                ? "the broker's certificate is not for servers; give the broker one with the usage serverAuth"
-                : $"the broker's certificate is not trusted ({status}); add its issuer {certificate.Issuer} to the "
-                    + "client's ssl.truststore.location or ssl.ca.location";
+            return $"the client rejects the broker: {reason}. The trust store is the client's "
+                + "ssl.truststore.location or ssl.ca.location";
         }
 
-        if (!options.VerifyHostName || !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        if (!options.VerifyHostName || HostNames.Match(host, certificate, errors, trusted))
         {
             return null;
         }

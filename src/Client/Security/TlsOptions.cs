@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Client.Security;
 
@@ -29,4 +30,15 @@ public sealed record TlsOptions
 
     /// <summary>A callback that replaces the built-in certificate validation. Default: none.</summary>
     public RemoteCertificateValidationCallback? Validate { get; init; }
+
+    /// <summary>The keys of a store that has several.</summary>
+    internal ClientKeys? StoreKeys { private get; init; }
+
+    /// <summary>Null if there is one key, or the application has replaced the store's certificate.</summary>
+    internal ClientKeys? Choice =>
+        ReferenceEquals(StoreKeys?.Ranked[0].Certificate, ClientCertificate) ? StoreKeys : null;
+
+    /// <summary>The keys that the client can present, the best first.</summary>
+    internal IReadOnlyList<TlsIdentity> Keys =>
+        Choice?.Ranked ?? (ClientCertificate is { } own ? [new TlsIdentity(own, ClientCertificateChain ?? [])] : []);
 }

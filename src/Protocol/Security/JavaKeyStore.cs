@@ -9,13 +9,15 @@ namespace KRaftSharp.Protocol.Security;
 /// <summary>Reads Java's JKS and JCEKS formats, which prescribe SHA-1, MD5 and Triple DES.</summary>
 internal static class JavaKeyStore
 {
+    public const int MaxIterations = 5_000_000;
+    public const string WrongKeyPassword = "the key password (ssl.key.password) is wrong";
+
+    private const string Conversion = "convert the store with keytool -importkeystore -deststoretype PKCS12";
     private const int DigestBytes = 20;
     private const int KeyTag = 1;
     private const int CertificateTag = 2;
     private const string KeyProtectorOid = "1.3.6.1.4.1.42.2.17.1.1";
     private const string JceksProtectorOid = "1.3.6.1.4.1.42.2.19.1";
-    private const int MaxIterations = 5_000_000;
-    private const string WrongKeyPassword = "the key password (ssl.key.password) is wrong";
 
     /// <summary>Returns the entries. The key is null for a trusted certificate.</summary>
     /// <param name="password">Null skips the integrity check, as in Java.</param>
@@ -39,7 +41,7 @@ internal static class JavaKeyStore
             {
                 KeyTag => Take(ref rest, ReadInt(ref rest)).ToArray(),
                 CertificateTag => null,
-                _ => throw new CryptographicException("the store has an entry of an unknown type"),
+                _ => throw new CryptographicException($"an entry is a secret key or of an unknown type; {Conversion}"),
             };
             X509Certificate2Collection chain = [];
             for (int count = key is null ? 1 : ReadInt(ref rest); count > 0; count--)
@@ -58,8 +60,17 @@ internal static class JavaKeyStore
         return entries;
     }
 
+    /// <summary>Returns a function for each key that reads it, or throws the reason why it cannot.</summary>
+    public static IEnumerable<Func<TlsIdentity>> Keys(byte[] store, string? storePassword, string? keyPassword)
+    {
+        string password = storePassword ?? throw new CryptographicException("ssl.keystore.password is not set");
+        string secret = string.IsNullOrEmpty(keyPassword) ? password : keyPassword;
+        return Read(store, password).Where(entry => entry.Key is not null).Select(entry => new Func<TlsIdentity>(
+            () => new PrivateKey(PrivateKey.Plain, DecryptKey(entry.Key!, secret)).Pair(entry.Chain, null)));
+    }
+
     /// <summary>Decrypts the key of an entry to PKCS#8.</summary>
-    public static byte[] DecryptKey(byte[] key, string password)
+    private static byte[] DecryptKey(byte[] key, string password)
     {
         AsnReader info = new AsnReader(key, AsnEncodingRules.BER).ReadSequence();
         AsnReader algorithm = info.ReadSequence();
@@ -67,8 +78,7 @@ internal static class JavaKeyStore
         {
             KeyProtectorOid => DecryptJks(info.ReadOctetString(), password),
             JceksProtectorOid => DecryptJceks(info.ReadOctetString(), algorithm.ReadSequence(), password),
-            _ => throw new CryptographicException("the key has an unknown encryption; convert the store with "
-                + "keytool -importkeystore -deststoretype PKCS12"),
+            _ => throw new CryptographicException($"the key has an unknown encryption; {Conversion}"),
         };
     }
 

@@ -2,67 +2,50 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.RegularExpressions;
 
 namespace KRaftSharp.Protocol.Security;
 
 /// <summary>Reads key stores and trust stores in JKS, JCEKS, PKCS12 and PEM. As in Java, the content decides the
 /// format. All methods throw <see cref="SecurityConfigException"/> for a store that cannot be read.</summary>
-public static partial class KeyStores
+public static class KeyStores
 {
     public const string KeyStoreLocation = "ssl.keystore.location";
     public const string TrustStoreLocation = "ssl.truststore.location";
 
     private const int MaxFileBytes = 16 * 1024 * 1024;
 
-    // The default limit of 200 certificates is too low for a copy of Java's cacerts.
-    private static readonly Pkcs12LoaderLimits Limits = new() { MaxCertificates = 10_000 };
+    private const string InlineKey = "ssl.keystore.key";
+    private const string InlineTrust = "ssl.truststore.certificates";
 
-    /// <summary>Loads the key store that Kafka's keys describe. Returns null if there is none.</summary>
-    public static TlsIdentity? LoadIdentity(Func<string, string?> config)
+    /// <summary>Loads the keys of the store that Kafka's keys describe. Empty if there is no store.</summary>
+    /// <param name="inlineName">The name under which the user gave the PEM key, for errors.</param>
+    public static IReadOnlyList<TlsIdentity> LoadKeys(Func<string, string?> config, string inlineName = InlineKey)
     {
-        (string? key, string? chain) = (config("ssl.keystore.key"), config("ssl.keystore.certificate.chain"));
+        (string? key, string? chain) = (config(InlineKey), config("ssl.keystore.certificate.chain"));
         (string? path, string? password) = (config(KeyStoreLocation), config("ssl.keystore.password"));
         string? keyPassword = config("ssl.key.password");
-        Func<TlsIdentity>? inline =
-            string.IsNullOrEmpty(key + chain) ? null : () => PemIdentity($"{chain}\n{key}", keyPassword);
-        return Load(KeyStoreLocation, path, "ssl.keystore.key", inline, FromFile);
-
-        TlsIdentity FromFile(byte[] store) => ReadIdentity(store, password, keyPassword);
+        Func<IReadOnlyList<TlsIdentity>>? inline =
+            string.IsNullOrEmpty(key + chain) ? null : () => ReadPemKeys($"{chain}\n{key}", keyPassword);
+        return Load(KeyStoreLocation, path, inlineName, inline, file => ReadKeys(file, password, keyPassword)) ?? [];
     }
 
     /// <summary>Loads the trust store that Kafka's keys describe. Returns null if there is none.</summary>
-    public static X509Certificate2Collection? LoadTrust(Func<string, string?> config)
+    /// <param name="inlineName">The name under which the user gave the PEM certificates, for errors.</param>
+    public static X509Certificate2Collection? LoadTrust(Func<string, string?> config, string inlineName = InlineTrust)
     {
         (string? path, string? password) = (config(TrustStoreLocation), config("ssl.truststore.password"));
-        byte[] pem = Encoding.UTF8.GetBytes(config("ssl.truststore.certificates") ?? "");
+        byte[] pem = Encoding.UTF8.GetBytes(config(InlineTrust) ?? "");
         Func<X509Certificate2Collection>? inline = pem.Length == 0 ? null : () => ReadTrust(pem, null);
-        return Load(TrustStoreLocation, path, "ssl.truststore.certificates", inline, file => ReadTrust(file, password));
+        return Load(TrustStoreLocation, path, inlineName, inline, file => ReadTrust(file, password));
     }
 
-    /// <summary>Returns the first private key of a store, with its certificates.</summary>
-    public static TlsIdentity ReadIdentity(byte[] store, string? storePassword, string? keyPassword) =>
-        Guarded("", () =>
+    /// <summary>Returns the usable private keys of a store with their certificates: at least one.</summary>
+    public static IReadOnlyList<TlsIdentity> ReadKeys(byte[] store, string? storePassword, string? keyPassword) =>
+        Guarded("", () => store switch
         {
-            if (IsJks(store))
-            {
-                string password = storePassword ?? throw new CryptographicException("ssl.keystore.password is not set");
-                (byte[]? key, var chain) = JavaKeyStore.Read(store, password).Find(entry => entry.Key is not null);
-                byte[] plain = JavaKeyStore.DecryptKey(
-                    key ?? throw NoKey(), string.IsNullOrEmpty(keyPassword) ? password : keyPassword);
-                return WithKey(chain, PemEncoding.WriteString("PRIVATE KEY", plain), null);
-            }
-
-            if (!IsDer(store))
-            {
-                return PemIdentity(Encoding.UTF8.GetString(store), keyPassword);
-            }
-
-            X509Certificate2Collection all = ReadPkcs12(store, storePassword);
-
-            // The loader returns the certificates in reverse order.
-            X509Certificate2 leaf = all.LastOrDefault(one => one.HasPrivateKey) ?? throw NoKey();
-            return new TlsIdentity(leaf, [.. all.Where(one => !one.Equals(leaf))]);
+            _ when IsJks(store) => Usable(JavaKeyStore.Keys(store, storePassword, keyPassword)),
+            _ when IsDer(store) => Usable(Pkcs12Store.Keys(store, storePassword, keyPassword)),
+            _ => ReadPemKeys(Encoding.UTF8.GetString(store), keyPassword),
         });
 
     /// <summary>Returns the certificates of a store.</summary>
@@ -72,8 +55,8 @@ public static partial class KeyStores
         {
             _ when IsJks(store) =>
                 [.. JavaKeyStore.Read(store, password is "" ? null : password).SelectMany(one => one.Chain.Take(1))],
-            _ when IsDer(store) => ReadPkcs12(store, password),
-            _ => PemCertificates(Encoding.UTF8.GetString(store)),
+            _ when IsDer(store) => Pkcs12Store.Certificates(store, password),
+            _ => PemStore.Certificates(Encoding.UTF8.GetString(store)),
         };
         return all.Count > 0 ? all : throw new CryptographicException("it holds no certificate in JKS, PKCS12 or PEM");
     });
@@ -111,50 +94,29 @@ public static partial class KeyStores
 
     private static bool IsDer(byte[] store) => store is [0x30, >= 0x80, ..];
 
-    private static CryptographicException NoKey() => new("it holds no private key in JKS, PKCS12 or PEM");
+    private static IReadOnlyList<TlsIdentity> ReadPemKeys(string text, string? password) =>
+        Usable(PemStore.Keys(text, password));
 
-    private static X509Certificate2Collection ReadPkcs12(byte[] store, string? password) =>
-        X509CertificateLoader.LoadPkcs12Collection(store, password, loaderLimits: Limits);
-
-    private static X509Certificate2Collection PemCertificates(string text) =>
-        [.. PemBlocks(text, "CERTIFICATE").Select(block => X509CertificateLoader.LoadCertificate(block.Bytes))];
-
-    private static TlsIdentity PemIdentity(string text, string? password)
+    // A key that cannot be read matters only if the store has no other.
+    private static IReadOnlyList<TlsIdentity> Usable(IEnumerable<Func<TlsIdentity>> keys)
     {
-        (string? label, byte[] bytes) = PemBlocks(text, "PRIVATE KEY").FirstOrDefault();
-        string key = PemEncoding.WriteString(label ?? throw NoKey(), bytes);
-        return WithKey(PemCertificates(text), key, label == "ENCRYPTED PRIVATE KEY"
-            ? password ?? throw new CryptographicException("the key is encrypted, but ssl.key.password is not set")
-            : null);
-    }
-
-    private static IEnumerable<(string Label, byte[] Bytes)> PemBlocks(string text, string kind) =>
-        from match in PemBlock().Matches(text.Replace("\\n", "\n", StringComparison.Ordinal))
-        where match.Groups[1].Value.EndsWith(kind, StringComparison.Ordinal)
-        select (match.Groups[1].Value, Convert.FromBase64String(match.Groups[2].Value));
-
-    private static TlsIdentity WithKey(X509Certificate2Collection chain, string key, string? password)
-    {
-        foreach (X509Certificate2 candidate in chain)
+        List<TlsIdentity> usable = [];
+        CryptographicException? firstError = null;
+        foreach (Func<TlsIdentity> read in keys)
         {
             try
             {
-                X509Certificate2 leaf = password is null
-                    ? X509Certificate2.CreateFromPem(candidate.ExportCertificatePem(), key)
-                    : X509Certificate2.CreateFromEncryptedPem(candidate.ExportCertificatePem(), key, password);
-
-                // Windows cannot use an ephemeral key for TLS.
-                leaf = OperatingSystem.IsWindows() ? ReadPkcs12(leaf.Export(X509ContentType.Pkcs12), null)[0] : leaf;
-                return new TlsIdentity(leaf, [.. chain.Where(one => !ReferenceEquals(one, candidate))]);
+                usable.Add(read());
             }
-            catch (Exception error) when (error is CryptographicException or ArgumentException)
+            catch (CryptographicException error)
             {
-                // The key belongs to another certificate of the chain.
+                firstError ??= error;
             }
         }
 
-        throw new CryptographicException(
-            "no certificate matches the private key" + (password is null ? "" : ", or ssl.key.password is wrong"));
+        return usable.Count > 0
+            ? [.. usable.DistinctBy(key => key.Certificate.Thumbprint)]
+            : throw firstError ?? new CryptographicException("it holds no private key in JKS, PKCS12 or PEM");
     }
 
     private static T Guarded<T>(string source, Func<T> read)
@@ -164,13 +126,10 @@ public static partial class KeyStores
             return read();
         }
         catch (Exception error) when (error is CryptographicException or AsnContentException or FormatException
-            or IOException or UnauthorizedAccessException or ArgumentException or SecurityConfigException)
+            or IOException or UnauthorizedAccessException or ArgumentException or SecurityConfigException
+            or PlatformNotSupportedException)
         {
             throw new SecurityConfigException(source + error.Message, error);
         }
     }
-
-    // Line continuations in a properties file remove the line breaks that PemEncoding requires.
-    [GeneratedRegex(@"-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\s]*)-----END")]
-    private static partial Regex PemBlock();
 }

@@ -24,17 +24,9 @@ public sealed class OAuthHttp
     {
         _connectTimeout = Limit("sasl.login.connect.timeout.ms");
         _readTimeout = Limit("sasl.login.read.timeout.ms");
-        var trusted = KeyStores.LoadTrust(key => options.GetValueOrDefault(key));
-        _tls = new SslClientAuthenticationOptions
-        {
-            CertificateChainPolicy = CertificateTrust.PolicyOf(trusted),
-            ClientCertificateContext = KeyStores.LoadIdentity(key => options.GetValueOrDefault(key)) is { } own
-                ? SslStreamCertificateContext.Create(own.Certificate, own.Chain, offline: true)
-                : null,
-            RemoteCertificateValidationCallback = (_, _, chain, errors) =>
-                (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == 0
-                && CertificateTrust.IsTrusted(chain, trusted),
-        };
+        _tls = HttpsClients.OptionsOf(
+            KeyStores.LoadKeys(key => options.GetValueOrDefault(key)),
+            KeyStores.LoadTrust(key => options.GetValueOrDefault(key)));
 
         TimeSpan Limit(string key) => TimeSpan.FromMilliseconds(
             Number(config, key, 0) is >= 1 and var ms ? Math.Min(ms, int.MaxValue / 2) : DefaultTimeoutMs);

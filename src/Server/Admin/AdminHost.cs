@@ -23,12 +23,12 @@ internal sealed class AdminHost : IAsyncDisposable
 
     public AdminHost(
         AdminServices services, IReadOnlyList<IMetricsSource> metrics,
-        IReadOnlyList<AdminListener> listeners, AdminTls? tls, NodeHistory history, ILogger logger)
+        IReadOnlyList<AdminListener> listeners, AdminOptions options, NodeHistory history, ILogger logger)
     {
         AdminDispatcher dispatcher = new(services.Guard, services.Node.Config.NodeId, logger);
         _hub = new EventHub(services);
         WebApplicationBuilder builder = KestrelSetup.NewBuilder(
-            listeners, MaxConnections, items => tls!.CreateServerOptions(items, services.Logins));
+            listeners, MaxConnections, items => AdminTls.CreateServerOptions(items, options, services.Logins));
         builder.Services.AddRoutingCore();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {

@@ -20,7 +20,6 @@ internal sealed class AdminServer : IAsyncDisposable
     private readonly Lazy<Task<AdminHost>> _host;
     private readonly NodeHistory _history;
     private OtlpExport? _otlp;
-    private AdminTls? _tls;
 
     public AdminServer(AdminOptions options, AdminServices services, ILoggerFactory loggers)
     {
@@ -41,7 +40,7 @@ internal sealed class AdminServer : IAsyncDisposable
     {
         if (_options.Endpoints.Any(endpoint => endpoint.IsHttps))
         {
-            _tls = new AdminTls(_options);
+            _services.Logins.Security.HttpsStores(); // an invalid file refuses the start
         }
 
         foreach (AdminEndpoint endpoint in _options.Endpoints)
@@ -89,8 +88,6 @@ internal sealed class AdminServer : IAsyncDisposable
         {
             await started.Result.DisposeAsync();
         }
-
-        _tls?.Certificate?.Dispose();
     }
 
     /// <returns>False if the web server failed to start and the connection must be closed.</returns>
@@ -110,7 +107,7 @@ internal sealed class AdminServer : IAsyncDisposable
 
     private async Task<AdminHost> StartHostAsync()
     {
-        AdminHost host = new(_services, _metrics, _listeners, _tls, _history, _logger);
+        AdminHost host = new(_services, _metrics, _listeners, _options, _history, _logger);
         await host.StartAsync();
         return host;
     }

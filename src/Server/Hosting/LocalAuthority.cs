@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using KRaftSharp.Broker.Security.Tls;
+using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Server.Hosting;
 
@@ -32,10 +32,10 @@ public sealed class LocalAuthority(string certificatePem, string keyPem)
         using X509Certificate2 issuer = X509Certificate2.CreateFromPem(certificatePem, keyPem);
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = Request(name, key, false);
-        OidCollection usages = [new Oid(TlsStores.ClientUsage)];
+        OidCollection usages = [new Oid(CertificateUsage.Client)];
         if (hosts.Count > 0)
         {
-            usages.Add(new Oid(TlsStores.ServerUsage));
+            usages.Add(new Oid(CertificateUsage.Server));
             request.CertificateExtensions.Add(AlternativeNames(hosts));
         }
 

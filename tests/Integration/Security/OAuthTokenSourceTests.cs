@@ -22,7 +22,7 @@ public sealed class OAuthTokenSourceTests : IDisposable
     private const string Assertion = "sasl.oauthbearer.assertion.";
 
     private readonly X509Certificate2 _certificate =
-        KeyStores.ReadIdentity(File.ReadAllBytes($"{SecureNode.Stores}/server.jks"), "changeit", "keypw12").Certificate;
+        KeyStores.ReadKeys(File.ReadAllBytes($"{SecureNode.Stores}/server.jks"), "changeit", "keypw12")[0].Certificate;
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly ConcurrentQueue<NameValueCollection> _forms = [];

@@ -10,9 +10,10 @@ using KRaftSharp.Protocol.Security;
 namespace KRaftSharp.Broker.Security.Tls;
 
 /// <summary>The TLS of one listener, as its server and as a client of other nodes. Thread-safe.</summary>
-internal sealed class ListenerTls
+internal sealed class ListenerTls : IRenewedTls
 {
     private const string ClientAuth = "ssl.client.auth";
+    private const string CipherSuites = "ssl.cipher.suites";
     private const string MappingRules = "ssl.principal.mapping.rules";
 
     private readonly bool _verifiesHost;
@@ -36,11 +37,12 @@ internal sealed class ListenerTls
         _verifiesHost = config.GetString("ssl.endpoint.identification.algorithm") is not "";
         _allowsOtherSubject = config.GetBool("ssl.allow.dn.changes");
         _allowsFewerNames = config.GetBool("ssl.allow.san.changes");
-        _protocols = ProtocolsOf(config);
+        SslProtocols enabled = ProtocolsOf(config);
+        _ciphers = CiphersOf(config);
+        _protocols = TlsSuites.Narrow(enabled, _ciphers) ?? throw config.Invalid(CipherSuites, TlsSuites.NoneUsable);
         _clientProtocols = config.GetString("ssl.protocol") == "TLSv1.2" && _protocols.HasFlag(SslProtocols.Tls12)
             ? SslProtocols.Tls12
             : _protocols;
-        _ciphers = CiphersOf(config);
         try
         {
             ListenerConfig source = AsksForCertificates && !config.UsesSasl ? config : config with { OnRead = null };
@@ -56,15 +58,17 @@ internal sealed class ListenerTls
 
     public ListenerConfig Config { get; }
 
-    /// <summary>The stores for new connections.</summary>
+    public string Name => Config.Name;
+
     public TlsStores Stores { get; set; }
 
     public bool AsksForCertificates { get; }
 
     public bool RequiresCertificates { get; }
 
-    /// <summary>Returns the stores that the dynamic configs and the files describe now, without using them.</summary>
-    /// <exception cref="NodeConfigException">They cannot replace the current ones.</exception>
+    // A broker has the controller listener only as a client.
+    private bool Serves => Config.Node.Listeners.Any(one => one.Name == Config.Name);
+
     public TlsStores Prepare(IReadOnlyDictionary<string, string> dynamic)
     {
         (ListenerConfig config, TlsStores current) = (Config with { Dynamic = dynamic }, Stores);
@@ -86,7 +90,7 @@ internal sealed class ListenerTls
                 CipherSuitesPolicy = _ciphers,
                 ClientCertificateRequired = AsksForCertificates,
                 AllowTlsResume = !AsksForCertificates, // a resumed session lacks the client's intermediates
-                CertificateChainPolicy = AsksForCertificates ? stores.NewPolicy(TlsStores.ClientUsage) : null,
+                CertificateChainPolicy = AsksForCertificates ? CertificateTrust.PolicyOf(stores.Trusted) : null,
                 RemoteCertificateValidationCallback = validate,
             }),
             (certificate, chain, _) => certificate switch
@@ -94,7 +98,7 @@ internal sealed class ListenerTls
                 null when RequiresCertificates =>
                     $"the client sent no trusted certificate, and {ClientAuth} is required",
                 null => null,
-                _ => stores.Check(certificate, chain!),
+                _ => CertificateTrust.Check(certificate, chain!, stores.Trusted, CertificateUsage.Client),
             });
     }
 
@@ -106,34 +110,35 @@ internal sealed class ListenerTls
                 new SslClientAuthenticationOptions
                 {
                     TargetHost = host,
-                    ClientCertificateContext = stores.Context,
+                    ClientCertificateContext = stores.ClientContext,
                     EnabledSslProtocols = _clientProtocols,
                     CipherSuitesPolicy = _ciphers,
                     AllowRenegotiation = false,
                     AllowTlsResume = false,
-                    CertificateChainPolicy = stores.NewPolicy(TlsStores.ServerUsage),
+                    CertificateChainPolicy = CertificateTrust.PolicyOf(stores.Trusted),
                     RemoteCertificateValidationCallback = validate,
                 },
                 cancellation),
             (certificate, chain, errors) => certificate switch
             {
                 null => "the peer sent no certificate",
-                _ when _verifiesHost && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) =>
+                _ when _verifiesHost && !HostNames.Match(host, certificate, errors, stores.Trusted) =>
                     $"the certificate of {certificate.Subject} is not valid for {host}; add that name to its "
                     + "subject alternative names, or advertise one of them",
-                _ => stores.Check(certificate, chain!),
+                _ => CertificateTrust.Check(certificate, chain!, stores.Trusted, CertificateUsage.Server),
             });
     }
 
     // SslStream reports only that the callback rejected a certificate. This method adds the reason.
     private static async Task HandshakeAsync(
         Func<RemoteCertificateValidationCallback, Task> run,
-        Func<X509Certificate?, X509Chain?, SslPolicyErrors, string?> check)
+        Func<X509Certificate2?, X509Chain?, SslPolicyErrors, string?> check)
     {
         string? reason = null;
         try
         {
-            await run((_, certificate, chain, errors) => (reason = check(certificate, chain, errors)) is null);
+            await run((_, certificate, chain, errors) =>
+                (reason = check((X509Certificate2?)certificate, chain, errors)) is null);
         }
         catch (AuthenticationException) when (reason is not null)
         {
@@ -145,7 +150,7 @@ internal sealed class ListenerTls
     {
         try
         {
-            TlsStores stores = new(config);
+            TlsStores stores = TlsStores.Load(config, Serves ? new TrialHandshake(_protocols, _ciphers) : null);
             return (Check(stores) ?? CheckChange(previous, stores)) is { } error
                 ? throw new SecurityConfigException(error)
                 : stores;
@@ -160,12 +165,12 @@ internal sealed class ListenerTls
 
     private string? Check(TlsStores stores)
     {
-        if (!Config.Node.Listeners.Any(one => one.Name == Config.Name))
+        if (!Serves)
         {
             return null;
         }
 
-        if (stores.Identity is not var (certificate, chain))
+        if (stores is not { Identity: { } server, ClientIdentity: { } client })
         {
             return "it has no key store; set ssl.keystore.location, or ssl.keystore.key and "
                 + "ssl.keystore.certificate.chain";
@@ -176,8 +181,8 @@ internal sealed class ListenerTls
             return null;
         }
 
-        string? error = stores.Check(certificate, chain, TlsStores.ServerUsage)
-            ?? (AsksForCertificates ? stores.Check(certificate, chain, TlsStores.ClientUsage) : null);
+        string? error = stores.Check(server.Certificate, server.Chain, CertificateUsage.Server)
+            ?? (AsksForCertificates ? stores.Check(client.Certificate, client.Chain, CertificateUsage.Client) : null);
         return error is null ? null : $"brokers could not connect to each other, because {error}";
     }
 
@@ -210,18 +215,17 @@ internal sealed class ListenerTls
 
     private static CipherSuitesPolicy? CiphersOf(ListenerConfig config)
     {
-        const string Key = "ssl.cipher.suites";
         List<TlsCipherSuite> suites = [];
-        foreach (string name in config.GetList(Key).Except(["TLS_EMPTY_RENEGOTIATION_INFO_SCSV"]))
+        foreach (string name in config.GetList(CipherSuites).Except(["TLS_EMPTY_RENEGOTIATION_INFO_SCSV"]))
         {
-            config.Require(Enum.TryParse(name.Replace("SSL_", "TLS_"), out TlsCipherSuite suite), Key,
+            config.Require(Enum.TryParse(name.Replace("SSL_", "TLS_"), out TlsCipherSuite suite), CipherSuites,
                 $"{name} is not the IANA name of a cipher suite");
             suites.Add(suite);
         }
 
         if (OperatingSystem.IsWindows())
         {
-            config.Require(suites.Count == 0, Key, "only the operating system can choose cipher suites here");
+            config.Require(suites.Count == 0, CipherSuites, "only the operating system can choose cipher suites here");
             return null;
         }
 

@@ -12,7 +12,8 @@ internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> list
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<ListenerTls, string> _errors = [];
+    private readonly List<IRenewedTls> _others = [];
+    private readonly Dictionary<IRenewedTls, string> _errors = [];
     private volatile IReadOnlyDictionary<string, string> _dynamic = new Dictionary<string, string>();
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
@@ -48,18 +49,27 @@ internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> list
         }
     }
 
+    /// <summary>Adds stores that belong to no Kafka listener.</summary>
+    public void Add(IRenewedTls other)
+    {
+        lock (_lock)
+        {
+            _others.Add(other);
+        }
+    }
+
     public void Reload()
     {
         lock (_lock)
         {
-            foreach (ListenerTls listener in listeners)
+            foreach (IRenewedTls listener in _others.Concat(listeners))
             {
                 Reload(listener);
             }
         }
     }
 
-    private void Reload(ListenerTls listener)
+    private void Reload(IRenewedTls listener)
     {
         try
         {
@@ -69,7 +79,7 @@ internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> list
             {
                 listener.Stores = stores;
                 DateTime? expiry = stores.Identity?.Certificate.NotAfter.ToUniversalTime();
-                LogReloaded(logger, listener.Config.Name, expiry);
+                LogReloaded(logger, listener.Name, expiry);
             }
         }
         catch (NodeConfigException error)
@@ -77,7 +87,7 @@ internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> list
             if (_errors.GetValueOrDefault(listener) != error.Message)
             {
                 _errors[listener] = error.Message;
-                LogKept(logger, listener.Config.Name, error.Message);
+                LogKept(logger, listener.Name, error.Message);
             }
         }
     }

@@ -8,12 +8,9 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Broker.Security.Tls;
 
-/// <summary>One version of a listener's key store and trust store. Immutable.</summary>
+/// <summary>One version of a key store and a trust store. Immutable.</summary>
 internal sealed class TlsStores
 {
-    public const string ServerUsage = "1.3.6.1.5.5.7.3.1";
-    public const string ClientUsage = "1.3.6.1.5.5.7.3.2";
-
     private const string AlternativeNamesOid = "2.5.29.17";
 
     private static readonly string[] Keys =
@@ -23,8 +20,47 @@ internal sealed class TlsStores
         "ssl.keystore.type", "ssl.truststore.type",
     ];
 
-    /// <exception cref="SecurityConfigException">A store cannot be read.</exception>
-    public TlsStores(ListenerConfig config)
+    /// <param name="trial">Null if the node does not serve with these stores.</param>
+    /// <param name="namesAuthorities">True to send the names of the trusted authorities, by which a client chooses its
+    /// certificate.</param>
+    /// <exception cref="SecurityConfigException">No key can complete a handshake.</exception>
+    public TlsStores(
+        string fingerprint, IReadOnlyList<TlsIdentity> keys, X509Certificate2Collection? trusted, TrialHandshake? trial,
+        bool namesAuthorities)
+    {
+        (Fingerprint, Trusted, KeyCount) = (fingerprint, trusted, keys.Count);
+        if (keys.Count == 0)
+        {
+            return;
+        }
+
+        SslCertificateTrust? names = trusted is null || !namesAuthorities || OperatingSystem.IsWindows()
+            ? null
+            : SslCertificateTrust.CreateForX509Collection(trusted, sendTrustInHandshake: true);
+        (Identity, Context) = ChooseServerKey(TlsIdentity.Rank(keys, CertificateUsage.Server), names, trial);
+        ClientIdentity = TlsIdentity.Rank([Identity, .. keys.Except([Identity])], CertificateUsage.Client, trusted)[0];
+        ClientContext = ClientIdentity == Identity ? Context : ClientIdentity.NewContext();
+    }
+
+    public string Fingerprint { get; }
+
+    public int KeyCount { get; }
+
+    /// <summary>The key with which the node serves.</summary>
+    public TlsIdentity? Identity { get; }
+
+    /// <summary>The key with which the node connects to others.</summary>
+    public TlsIdentity? ClientIdentity { get; }
+
+    /// <summary>Null for the authorities of the system.</summary>
+    public X509Certificate2Collection? Trusted { get; }
+
+    public SslStreamCertificateContext? Context { get; }
+
+    public SslStreamCertificateContext? ClientContext { get; }
+
+    /// <exception cref="SecurityConfigException">A store cannot be read, or cannot complete a handshake.</exception>
+    public static TlsStores Load(ListenerConfig config, TrialHandshake? trial)
     {
         CheckKeys(config, "ssl.keystore.", "key");
         CheckKeys(config, "ssl.truststore.", "certificates");
@@ -32,50 +68,39 @@ internal sealed class TlsStores
             string.IsNullOrEmpty(config.GetString("ssl.key.password"))
                 || config.GetString("ssl.keystore.key") is not { Length: > 0 } pem || pem.Contains("ENCRYPTED"),
             "ssl.key.password", "ssl.keystore.key is not encrypted");
-        Fingerprint = FingerprintOf(config);
-        Identity = KeyStores.LoadIdentity(config.GetString);
-        Trusted = KeyStores.LoadTrust(config.GetString);
-
-        // A client chooses its certificate by the names of the trusted authorities.
-        SslCertificateTrust? names = Trusted is null || OperatingSystem.IsWindows()
-            ? null
-            : SslCertificateTrust.CreateForX509Collection(Trusted, sendTrustInHandshake: true);
-        if (Identity is not null)
+        string fingerprint = FingerprintOf(config);
+        IReadOnlyList<TlsIdentity> keys = KeyStores.LoadKeys(config.GetString);
+        X509Certificate2Collection? trusted = KeyStores.LoadTrust(config.GetString);
+        try
         {
-            Context = SslStreamCertificateContext.Create(Identity.Certificate, Identity.Chain, offline: true, names);
+            return new TlsStores(fingerprint, keys, trusted, trial, namesAuthorities: true);
+        }
+        catch (SecurityConfigException error)
+        {
+            string source = config.GetString(KeyStores.KeyStoreLocation) is { Length: > 0 } path
+                ? $"{KeyStores.KeyStoreLocation} {path}"
+                : "ssl.keystore.key";
+            throw new SecurityConfigException($"{source}: {error.Message}", error);
         }
     }
-
-    public string Fingerprint { get; }
-
-    public TlsIdentity? Identity { get; }
-
-    /// <summary>Null for the authorities of the system.</summary>
-    public X509Certificate2Collection? Trusted { get; }
-
-    public SslStreamCertificateContext? Context { get; }
 
     /// <summary>Hashes the keys and the files. File times are unreliable behind links and after copies.</summary>
-    public static string FingerprintOf(ListenerConfig config)
+    public static string FingerprintOf(ListenerConfig config) => Hash(Keys.SelectMany(key =>
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (string key in Keys)
+        string value = config.GetString(key) ?? "";
+        try
         {
-            string value = config.GetString(key) ?? "";
-            hash.AppendData(Encoding.UTF8.GetBytes(value + '\0'));
-            try
-            {
-                bool isFile = value.Length > 0 && key is KeyStores.KeyStoreLocation or KeyStores.TrustStoreLocation;
-                hash.AppendData(isFile ? KeyStores.ReadFile(value) : []);
-            }
-            catch (SecurityConfigException error)
-            {
-                throw config.Invalid(key, error.Message);
-            }
+            bool isFile = value.Length > 0 && key is KeyStores.KeyStoreLocation or KeyStores.TrustStoreLocation;
+            return new[] { Encoding.UTF8.GetBytes(value), isFile ? KeyStores.ReadFile(value) : [] };
         }
+        catch (SecurityConfigException error)
+        {
+            throw config.Invalid(key, error.Message);
+        }
+    }));
 
-        return Convert.ToHexString(hash.GetHashAndReset());
-    }
+    public static string Hash(IEnumerable<byte[]> parts) =>
+        Convert.ToHexString(SHA256.HashData(parts.SelectMany(part => SHA256.HashData(part)).ToArray()));
 
     public static HashSet<string> AlternativeNames(X509Certificate2 certificate)
     {
@@ -91,25 +116,29 @@ internal sealed class TlsStores
         return names;
     }
 
-    public X509ChainPolicy NewPolicy(string usage)
-    {
-        X509ChainPolicy policy = CertificateTrust.PolicyOf(Trusted);
-        policy.ApplicationPolicy.Add(new Oid(usage));
-        return policy;
-    }
-
     /// <summary>Returns the reason why the trust store rejects a certificate, or null.</summary>
-    public string? Check(X509Certificate2 certificate, X509Certificate2Collection intermediates, string usage)
-    {
-        using X509Chain chain = new() { ChainPolicy = NewPolicy(usage) };
-        chain.ChainPolicy.ExtraStore.AddRange(intermediates);
-        chain.Build(certificate);
-        return Check(certificate, chain);
-    }
+    public string? Check(X509Certificate2 certificate, X509Certificate2Collection intermediates, string usage) =>
+        CertificateTrust.Check(certificate, intermediates, Trusted, usage);
 
-    public string? Check(X509Certificate certificate, X509Chain chain) => CertificateTrust.IsTrusted(chain, Trusted)
-        ? null
-        : $"the trust store rejects the certificate of {certificate.Subject} ({CertificateTrust.ErrorsOf(chain)})";
+    // Of several keys, the first that fits the cipher suites serves.
+    private static (TlsIdentity, SslStreamCertificateContext) ChooseServerKey(
+        IReadOnlyList<TlsIdentity> ranked, SslCertificateTrust? names, TrialHandshake? trial)
+    {
+        string? firstError = null;
+        foreach (TlsIdentity key in ranked.Where((one, index) =>
+            index == 0 || CertificateUsage.Check(one.Certificate, CertificateUsage.Server) is null))
+        {
+            SslStreamCertificateContext context = key.NewContext(names);
+            if (trial?.Check(key, context) is not { } error)
+            {
+                return (key, context);
+            }
+
+            firstError ??= error;
+        }
+
+        throw new SecurityConfigException($"no client could connect, because {firstError}");
+    }
 
     // A password without a trust store is a misspelled location, and the node would trust the system's authorities.
     private static void CheckKeys(ListenerConfig config, string store, string inline)

@@ -13,7 +13,7 @@ internal sealed class PeerClient(AdminOptions options, NodeSecurity security, Pe
 {
     private readonly Lock _lock = new();
     private HttpClient? _http;
-    private TlsStores? _stores;
+    private (TlsStores? Own, TlsStores? Broker) _stores;
 
     /// <param name="isSameHost">True if the peer runs on this machine. Otherwise a loopback URL is not its own.</param>
     public async Task<HttpResponseMessage> SendAsync(
@@ -40,7 +40,7 @@ internal sealed class PeerClient(AdminOptions options, NodeSecurity security, Pe
     {
         lock (_lock)
         {
-            TlsStores? stores = security.BrokerStores;
+            (TlsStores? Own, TlsStores? Broker) stores = (security.HttpsStores(), security.BrokerStores);
             // After a renewal, the old client finishes its requests and its idle connections time out.
             if (_http is null || _stores != stores)
             {
@@ -51,7 +51,7 @@ internal sealed class PeerClient(AdminOptions options, NodeSecurity security, Pe
                     UseProxy = false,
                     AllowAutoRedirect = false,
                     PooledConnectionLifetime = TimeSpan.FromMinutes(10),
-                    SslOptions = new AdminTls(options).CreateClientOptions(stores),
+                    SslOptions = AdminTls.CreateClientOptions(stores.Own, stores.Broker),
                 };
                 (_http, _stores) = (new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan }, stores);
             }

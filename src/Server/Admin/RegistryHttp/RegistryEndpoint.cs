@@ -15,14 +15,11 @@ internal sealed class RegistryEndpoint(
     KafkaNode node, LocalRegistry registry, AdminOptions admin, UserLogins logins, ILogger logger)
 {
     private readonly FairLimit _bodies = AdminCall.NewBodyLimit(RegistryExchange.MaxBodyBytes);
-    private AdminTls? _tls;
 
     /// <exception cref="NodeConfigException">The node has no certificate.</exception>
     public void LoadCertificate(string key)
     {
-        // The admin endpoint's own client certificates grant nothing here.
-        _tls ??= new AdminTls(admin with { ClientCaFile = null });
-        if (_tls.Certificate is null && logins.Security.ServerCertificate is null)
+        if (logins.Security.HttpsStores()?.Context is null && logins.Security.ServerCertificate is null)
         {
             throw new NodeConfigException(
                 $"Invalid value for configuration {key}: https needs {OwnConfigs.AdminCertificateFile} and "
@@ -30,8 +27,9 @@ internal sealed class RegistryEndpoint(
         }
     }
 
+    // The admin endpoint's own client certificates grant nothing here.
     public SslServerAuthenticationOptions TlsOptions(IDictionary<object, object?> connection) =>
-        _tls!.CreateServerOptions(connection, logins);
+        AdminTls.CreateServerOptions(connection, admin with { ClientCaFile = null }, logins);
 
     public async Task ServeAsync(HttpContext http)
     {

@@ -1,0 +1,17 @@
+using KRaftSharp.Broker.Config;
+
+namespace KRaftSharp.Broker.Security.Tls;
+
+/// <summary>A holder of stores that <see cref="StoreRenewal"/> keeps up to date.</summary>
+internal interface IRenewedTls
+{
+    /// <summary>The name of the listener in the log output.</summary>
+    string Name { get; }
+
+    /// <summary>The stores for new connections.</summary>
+    TlsStores Stores { get; set; }
+
+    /// <summary>Returns the stores that the dynamic configs and the files describe now, without using them.</summary>
+    /// <exception cref="NodeConfigException">They cannot replace the current ones.</exception>
+    TlsStores Prepare(IReadOnlyDictionary<string, string> dynamic);
+}

@@ -1,0 +1,45 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace KRaftSharp.Protocol.Security;
+
+/// <summary>The purposes and the period for which one certificate may be used.</summary>
+public static class CertificateUsage
+{
+    public const string Server = "1.3.6.1.5.5.7.3.1";
+    public const string Client = "1.3.6.1.5.5.7.3.2";
+
+    private const string AnyUsage = "2.5.29.37.0";
+
+    /// <summary>Returns the reason why a certificate is not for <see cref="Server"/> or <see cref="Client"/>, or
+    /// null.</summary>
+    public static string? Check(X509Certificate2 certificate, string usage)
+    {
+        try
+        {
+            bool allows = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().All(extension =>
+                extension.EnhancedKeyUsages.Cast<Oid>().Any(oid => oid.Value == usage || oid.Value == AnyUsage));
+            string name = usage == Server ? "serverAuth" : "clientAuth";
+            return allows ? null : $"the certificate of {certificate.Subject} lacks the usage {name}; replace it";
+        }
+        catch (CryptographicException)
+        {
+            return $"the certificate of {certificate.Subject} has malformed usages";
+        }
+    }
+
+    /// <summary>Returns the reason why a certificate is not valid now, or null.</summary>
+    public static string? CheckDates(X509Certificate2 certificate)
+    {
+        // The system's TLS library reads the same clock.
+        DateTime now = TimeProvider.System.GetUtcNow().UtcDateTime;
+        (DateTime start, DateTime end) =
+            (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
+        if (now < start)
+        {
+            return $"the certificate of {certificate.Subject} is not valid before {start:u}; check the clocks";
+        }
+
+        return now > end ? $"the certificate of {certificate.Subject} has expired at {end:u}; renew it" : null;
+    }
+}

@@ -1,0 +1,201 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Security;
+using KRaftSharp.Broker.Security.Tls;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Network;
+using KRaftSharp.Client.Security;
+using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Tests.Unit.Broker.Config;
+using KRaftSharp.Tests.Unit.Protocol.Security;
+using Microsoft.Extensions.Logging.Abstractions;
+using static KRaftSharp.Tests.Unit.Protocol.Security.TestCertificate;
+
+namespace KRaftSharp.Tests.Unit.Broker.Security.Tls;
+
+/// <summary>Handshakes between a listener and the client, and the renewal of stores.</summary>
+public sealed class ListenerTlsTests : IDisposable
+{
+    private const string Listener = "listeners=PLAINTEXT://h:1,CONTROLLER://h:29793,S://h:3"
+        + "~listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,S:SSL~";
+
+    private const string Ecdsa12 = "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
+    private const string Required = "ssl.client.auth=required";
+
+    private readonly DirectoryInfo _files = Directory.CreateTempSubdirectory("kraftsharp-tls-");
+    private readonly X509Certificate2 _root = Authority("CN=Root");
+
+    public void Dispose() => _files.Delete(recursive: true);
+
+    [Theory]
+    [InlineData(Ecdsa12, "", SslProtocols.Tls12)]
+    [InlineData("", Ecdsa12 + "~ssl.enabled.protocols=TLSv1.2,TLSv1.3", SslProtocols.Tls12)]
+    [InlineData("", Ecdsa12, SslProtocols.Tls12)]
+    [InlineData("ssl.cipher.suites=TLS_AES_128_GCM_SHA256", "", SslProtocols.Tls13)]
+    public async Task Handshake_SuitesOfOneProtocol_UsesThatProtocol(string node, string client, SslProtocols used)
+    {
+        ListenerTls listener = NewListener($"{Keys(Leaf("CN=localhost", _root))}~{node}");
+        Assert.Equal(used, (await ConnectAsync(listener, NewClient($"{Trust(_root)}~{client}"))).Protocol);
+    }
+
+    [Theory]
+    [InlineData("ssl.cipher.suites=TLS_DHE_RSA_WITH_AES_256_GCM_SHA384", "add TLS_ECDHE_RSA_WITH")]
+    [InlineData(Ecdsa12, "no suite of ssl.cipher.suites works with the RSA key")]
+    [InlineData(Ecdsa12 + "~ssl.enabled.protocols=TLSv1.3", "belongs to a protocol of ssl.enabled.protocols")]
+    public void Start_SuitesThatServeNoClient_IsRefused(string lines, string cause)
+    {
+        string keys = Keys(new TestCertificate("CN=localhost") { HasRsaKey = true }.Create());
+        Assert.Contains(cause, Assert.Throws<NodeConfigException>(() => NewListener($"{keys}~{lines}")).Message);
+    }
+
+    /// <summary>The security level of the system's OpenSSL decides between the two results.</summary>
+    [Theory]
+    [InlineData("sha1.pem", "CN=localhost is signed with SHA-1")]
+    [InlineData("rsa-1024.pem", "CN=localhost has an RSA key of 1024 bits")]
+    public async Task Start_WeakCertificate_ServesOrNamesTheCause(string file, string cause)
+    {
+        ListenerTls? listener = null;
+        string keys = $"ssl.keystore.location={KeyStoresTests.PathOf(file)}";
+        if (Record.Exception(() => listener = NewListener(keys)) is { } error)
+        {
+            Assert.Contains(cause, Assert.IsType<NodeConfigException>(error).Message);
+            Assert.Contains("ssl.keystore.location", error.Message);
+            return;
+        }
+
+        await ConnectAsync(listener!, NewClient("enable.ssl.certificate.verification=false"));
+    }
+
+    [Fact]
+    public void Prepare_KeyThatFitsNoSuite_IsRejected()
+    {
+        ListenerTls listener = NewListener($"{Keys(Leaf("CN=localhost"))}~{Ecdsa12}");
+        X509Certificate2 rsa = new TestCertificate("CN=localhost") { HasRsaKey = true }.Create();
+        File.WriteAllText(listener.Config.GetString(KeyStores.KeyStoreLocation)!, KeyPem(rsa) + Pem(rsa));
+
+        Assert.Contains("no client could connect", Assert.Throws<NodeConfigException>(
+            () => listener.Prepare(new Dictionary<string, string>())).Message);
+    }
+
+    [Fact]
+    public async Task Handshake_ChainsAndNamesThatOnlyJavaAccepts_Succeeds()
+    {
+        X509Certificate2 fresh = Authority("CN=Root");
+        X509Certificate2 node = new TestCertificate("CN=node", fresh) { Host = "*.kafka-headless" }.Create();
+        X509Certificate2 middle =
+            new TestCertificate("CN=Middle", fresh) { IsAuthority = true, Usage = CertificateUsage.Server }.Create();
+        X509Certificate2 app = new TestCertificate("CN=app", middle) { Usage = "2.5.29.37.0" }.Create();
+        ListenerTls listener = NewListener($"{Keys(node)}~{Trust(_root, fresh)}~{Required}");
+        TlsOptions client = NewClient($"{Store(KeyPem(app) + Pem(app, middle))}~{Trust(_root, fresh)}");
+
+        Assert.Equal("CN=app", (await ConnectAsync(listener, client, "kafka-0.kafka-headless")).Client);
+        await Assert.ThrowsAsync<AuthenticationException>(() => ConnectAsync(listener, client, "kafka-0.other"));
+    }
+
+    [Theory]
+    [InlineData("TLSv1.2", false)]
+    [InlineData("TLSv1.3", false)]
+    [InlineData("TLSv1.2", true)]
+    [InlineData("TLSv1.3", true)]
+    public async Task Client_TwoKeys_PresentsTheOneWhoseAuthorityTheBrokerNames(string protocol, bool hasMiddle)
+    {
+        X509Certificate2 clients = Authority("CN=Clients");
+        X509Certificate2 issuer = hasMiddle ? Authority("CN=Middle", clients) : clients;
+        (X509Certificate2 first, X509Certificate2 second) = (Leaf("CN=first", _root), Leaf("CN=second", issuer));
+        ListenerTls listener = NewListener(
+            $"{Keys(Leaf("CN=localhost", _root))}~{Trust(clients)}~{Required}~ssl.enabled.protocols={protocol}");
+        TlsOptions client =
+            NewClient($"{Store(KeyPem(first) + KeyPem(second) + Pem(first, second, issuer))}~{Trust(_root)}");
+
+        if (hasMiddle)
+        {
+            await Assert.ThrowsAsync<IOException>(() => ConnectAsync(listener, client));
+        }
+
+        Assert.Equal("CN=second", (await ConnectAsync(listener, client)).Client);
+    }
+
+    [Fact]
+    public void Node_SeveralKeys_ChoosesByUsageDatesAndSuites_AndSaysSo()
+    {
+        TestCertificate server = new("CN=server") { Usage = CertificateUsage.Server };
+        string keys = Keys(
+            new TestCertificate("CN=client") { Usage = CertificateUsage.Client }.Create(),
+            (server with { Subject = "CN=expired", HasExpired = true }).Create(),
+            (server with { Subject = "CN=rsa", HasRsaKey = true }).Create(),
+            server.Create());
+        using NodeSecurity security = NewNode($"{Listener}{keys}~{Ecdsa12}", new ManualTime());
+
+        Assert.EndsWith(
+            "holds 4 keys: the node serves with CN=server, and connects with CN=client",
+            Assert.Single(security.Warnings()));
+    }
+
+    [Fact]
+    public async Task HttpsFiles_Replaced_AreUsedOnceTheyAgree()
+    {
+        (X509Certificate2 first, X509Certificate2 second) = (Leaf("CN=first"), Leaf("CN=second"));
+        (string chain, string key, string authorities) = (Write(Pem(first)), Write(KeyPem(first)), Write(Pem(_root)));
+        ManualTime time = new();
+        using NodeSecurity security = NewNode(
+            $"kraftsharp.admin.tls.certificate.file={chain}~kraftsharp.admin.tls.key.file={key}"
+            + $"~kraftsharp.admin.tls.client.ca.file={authorities}", time);
+        await security.StartAsync();
+        TlsStores before = security.HttpsStores()!;
+
+        File.WriteAllText(key, KeyPem(second));
+        time.Advance((long)StoreRenewal.Interval.TotalMilliseconds);
+        Assert.Same(before, security.HttpsStores());
+
+        File.WriteAllText(chain, Pem(second));
+        File.WriteAllText(authorities, Pem(Authority("CN=New")));
+        time.Advance((long)StoreRenewal.Interval.TotalMilliseconds);
+        Assert.Equal("CN=second", security.HttpsStores()!.Context!.TargetCertificate.Subject);
+        Assert.Equal("CN=New", Assert.Single(security.HttpsStores()!.Trusted!).Subject);
+    }
+
+    private static NodeSecurity NewNode(string lines, TimeProvider time) =>
+        new(TestConfigs.Parse(lines), () => MetadataImage.Empty, null, time, NullLogger.Instance);
+
+    private static ListenerTls NewListener(string lines) => new(new(TestConfigs.Parse(Listener + lines), "S"));
+
+    private static TlsOptions NewClient(string lines) =>
+        AdminOptions.FromProperties(TestConfigs.Properties($"bootstrap.servers=h:1~security.protocol=SSL~{lines}")).Tls;
+
+    private static async Task<(SslProtocols Protocol, string? Client)> ConnectAsync(
+        ListenerTls listener, TlsOptions client, string host = "localhost")
+    {
+        using TcpListener port = new(IPAddress.Loopback, 0);
+        port.Start();
+        using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(port.LocalEndpoint);
+        Task<(SslProtocols, string?)> served = ServeAsync(await port.AcceptSocketAsync());
+        await using SslStream stream = await TlsStreams.OpenAsync(socket, host, client, default);
+        return await served;
+
+        async Task<(SslProtocols, string?)> ServeAsync(Socket accepted)
+        {
+            await using SslStream server = new(new NetworkStream(accepted, ownsSocket: true));
+            await listener.AcceptAsync(server);
+            return (server.SslProtocol, server.RemoteCertificate?.Subject);
+        }
+    }
+
+    private string Keys(params X509Certificate2[] own) => Store(string.Concat(own.Select(KeyPem)) + Pem(own));
+
+    private string Store(string text) => $"ssl.keystore.location={Write(text)}";
+
+    private string Trust(params X509Certificate2[] trusted) => $"ssl.truststore.location={Write(Pem(trusted))}";
+
+    private string Write(string text)
+    {
+        string path = Path.Combine(_files.FullName, $"{_files.GetFiles().Length}.pem");
+        File.WriteAllText(path, text);
+        return path;
+    }
+}

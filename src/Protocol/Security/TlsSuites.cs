@@ -21,7 +21,7 @@ public static class TlsSuites
         }
 
         SslProtocols usable = suites.AllowedCipherSuites.Aggregate(SslProtocols.None, static (all, suite) =>
-            all | ((int)suite >> 8 == 0x13 ? SslProtocols.Tls13 : SslProtocols.Tls12));
+            all | (IsOfTls13(suite) ? SslProtocols.Tls13 : SslProtocols.Tls12));
         if (protocols == SslProtocols.None && usable.HasFlag(SslProtocols.Tls13))
         {
             return protocols;
@@ -30,4 +30,6 @@ public static class TlsSuites
         usable &= protocols == SslProtocols.None ? usable : protocols;
         return usable == SslProtocols.None ? null : usable;
     }
+
+    private static bool IsOfTls13(TlsCipherSuite suite) => (int)suite >> 8 == 0x13;
 }

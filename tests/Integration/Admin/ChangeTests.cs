@@ -60,6 +60,9 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         ["post /v1/topics/{topic_name}/dead-letters:replay"] = (null, 200, ""),
         ["put /v1/users/{name}"] = ("""{"password":"secret"}""", 204, ""),
         ["delete /v1/users/{name}"] = (null, 404, ""),
+        ["post /v1/users/{name}:remove"] = (null, 200, ""),
+        ["post /v1/acls"] =
+            ("""{"principal":"User:a","resources":[{"type":"TOPIC","name":"t"}],"producer":true}""", 501, ""),
         ["post /v1/quotas:alter"] = ("""{"entity":{"user":"a"},"values":{"producer_byte_rate":1024}}""", 204, ""),
         ["post /v1/tokens"] = (null, 501, ""),
         ["post /v1/tokens/{token_id}:renew"] = (null, 501, ""),

@@ -56,6 +56,7 @@ public static class ServerRun
                 await start;
                 LogStarted(logger, server);
                 service.Ready();
+                StartupPages.Release();
             }
 
             BrokerLogMessages.ServerStopping(logger, config.NodeId, await stop.Task);

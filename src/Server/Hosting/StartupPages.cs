@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>The pages of the native binary that a start has read. A running node needs few of them again.</summary>
+/// <remarks>They stay in the page cache, where the system can reclaim them first. A later use maps a page again.
+/// </remarks>
+internal static partial class StartupPages
+{
+    private const string MapsFile = "/proc/self/smaps";
+    private const int AdviseDontNeed = 4;
+
+    /// <summary>Unmaps the pages. This does nothing on the .NET runtime, and outside Linux.</summary>
+    public static void Release()
+    {
+        if (!OperatingSystem.IsLinux() || RuntimeFeature.IsDynamicCodeSupported || !File.Exists(MapsFile))
+        {
+            return;
+        }
+
+        foreach ((nuint start, nuint end) in UnchangedRanges(File.ReadAllLines(MapsFile), Environment.ProcessPath))
+        {
+            _ = Advise(start, end - start, AdviseDontNeed);
+        }
+    }
+
+    /// <summary>Returns the read-only mappings of a file that the system can read from that file again.</summary>
+    /// <remarks>The loader changes some pages before it makes them read-only. Those count as anonymous.</remarks>
+    internal static IEnumerable<(nuint Start, nuint End)> UnchangedRanges(IEnumerable<string> maps, string? file)
+    {
+        string[]? range = null;
+        foreach (string line in maps)
+        {
+            switch (line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+            {
+                case [string addresses, "r--p" or "r-xp", _, _, _, string path] when path == file:
+                    range = addresses.Split('-');
+                    break;
+                case ["Anonymous:", "0", _] when range is not null:
+                    yield return (Address(range[0]), Address(range[1]));
+                    range = null;
+                    break;
+                case [string first, ..] when first == "Anonymous:" || !first.EndsWith(':'):
+                    range = null;
+                    break;
+            }
+        }
+    }
+
+    private static nuint Address(string text) =>
+        nuint.Parse(text, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    private static partial int Advise(nuint start, nuint length, int advice);
+}

@@ -11,5 +11,5 @@ internal sealed record ClientResult(string Client, double[][] Runs)
 
     public double P99Ms => Median(3) / 1000;
 
-    private double Median(int column) => Runs.Select(run => run[column]).Order().ElementAt(Runs.Length / 2);
+    private double Median(int column) => Runs.Select(run => run[column]).Median();
 }

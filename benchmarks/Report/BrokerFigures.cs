@@ -38,9 +38,9 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
             cold.Add(await ProduceAsync(side, megabytes: 100 * turns.Seconds, batchBytes: 65536));
         }
 
-        await MeasureThroughputAsync(Row(nodes, Batches), side => ProduceForAWhileAsync(side, 65536), 200);
+        await MeasureThroughputAsync(Row(nodes, Batches), side => ProduceForAWhileAsync(side, 65536), 360);
         AddThroughput(Row(nodes, "the same without warm-up"), [.. cold.Select(run => new List<JsonObject> { run })]);
-        await MeasureThroughputAsync(Row(nodes, SingleRecords), side => ProduceForAWhileAsync(side, 1), 100);
+        await MeasureThroughputAsync(Row(nodes, SingleRecords), side => ProduceForAWhileAsync(side, 1), 240);
         await MeasureReadsAsync(nodes);
         await MeasureLatencyAsync(nodes);
         if (nodes > 1)
@@ -119,7 +119,7 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
             await WriteAsync(side, topics[side], 100 * turns.Seconds, 65536);
         }
 
-        await MeasureThroughputAsync(Row(nodes, Reads), side => ReadForAWhileAsync(side, topics[side]), 50);
+        await MeasureThroughputAsync(Row(nodes, Reads), side => ReadForAWhileAsync(side, topics[side]), 120);
         await Task.WhenAll(sides.Select(side => side.DeleteTopicAsync(topics[side])));
     }
 
@@ -148,7 +148,7 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
         }
 
         string load = Row(nodes, "latency");
-        await turns.WarmAsync(load, sides, side => SendAsync(side, turns.Seconds), TimeSpan.FromSeconds(100));
+        await turns.WarmAsync(load, sides, side => SendAsync(side, turns.Seconds), TimeSpan.FromSeconds(180));
         List<JsonObject>[] runs = await turns.MeasureAsync(load, sides, side => SendAsync(side, 2 * turns.Seconds));
         foreach ((Side side, List<JsonObject> own) in sides.Zip(runs))
         {

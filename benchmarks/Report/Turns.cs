@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json.Nodes;
 
 namespace KRaftSharp.Benchmarks.Report;
@@ -8,7 +9,8 @@ internal sealed class Turns(int rounds, bool isQuick)
 {
     private const int WindowRuns = 4;
     private const double StillFalling = 0.97;
-    private const double BusyCompiler = 0.03;
+    private const double BusyCompiler = 0.1;
+    private const int LevelWindows = 2;
 
     private readonly Stopwatch _time = Stopwatch.StartNew();
 
@@ -22,14 +24,12 @@ internal sealed class Turns(int rounds, bool isQuick)
 
     public TimeSpan Elapsed => _time.Elapsed;
 
-    public static double Median(IEnumerable<JsonObject> runs, string figure)
-    {
-        double[] values = [.. runs.Select(run => Number(run, figure)).Order()];
-        return (values[(values.Length - 1) / 2] + values[values.Length / 2]) / 2;
-    }
+    public static double Median(IEnumerable<JsonObject> runs, string figure) =>
+        runs.Select(run => Number(run, figure)).Median();
 
+    // GetValue<double> throws for a figure that was stored as an integer.
     public static double Number(JsonObject run, string figure) =>
-        JsonNode.Parse(run[figure]!.ToJsonString())!.GetValue<double>();
+        double.Parse(run[figure]!.ToJsonString(), CultureInfo.InvariantCulture);
 
     public void Say(string progress) => Console.Error.WriteLine($"{Elapsed:mm\\:ss}  {progress}");
 
@@ -56,7 +56,7 @@ internal sealed class Turns(int rounds, bool isQuick)
         foreach (Side side in sides)
         {
             TimeSpan begun = Elapsed;
-            double before = double.MaxValue;
+            (double lowest, int level) = (double.MaxValue, 0);
             while (!isQuick)
             {
                 CompilerTime compiler = new(side.Pids);
@@ -68,7 +68,8 @@ internal sealed class Turns(int rounds, bool isQuick)
 
                 (double cost, double share) = (Median(window, "cpu_s_per_gb"), compiler.Share());
                 Say($"{load}: {side.Name} warms up, {cost:F2} CPU-seconds for each GB, {share:P0} in its compiler");
-                if (cost >= before * StillFalling && share < BusyCompiler)
+                level = cost >= lowest * StillFalling && share < BusyCompiler ? level + 1 : 0;
+                if (level == LevelWindows)
                 {
                     break;
                 }
@@ -79,7 +80,7 @@ internal sealed class Turns(int rounds, bool isQuick)
                     break;
                 }
 
-                before = cost;
+                lowest = Math.Min(lowest, cost);
             }
         }
     }

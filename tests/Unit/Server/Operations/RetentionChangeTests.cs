@@ -1,0 +1,118 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Tests.Unit.Server.Operations;
+
+public sealed class RetentionChangeTests
+{
+    private const sbyte OfTopic = 1;
+    private const sbyte OfBroker = 2;
+
+    [Theory]
+    [InlineData("retention.ms", "30", 70L, 700L)]
+    [InlineData("retention.ms", "500", 0L, 0L)]
+    [InlineData("retention.ms", "0", 100L, 1000L)]
+    [InlineData("retention.bytes", "250", 75L, 750L)]
+    [InlineData("retention.bytes", "5000", 0L, 0L)]
+    [InlineData("cleanup.policy", "compact", 100L, 1000L)]
+    [InlineData("cleanup.policy", "", 0L, 0L)]
+    public async Task Estimate_StricterOrOtherPolicy_CountsTheRecords(string key, string value, long records, long size)
+    {
+        DataLoss? loss = await EstimateAsync(new Cluster(), ConfigResource.Topic("t"), ConfigChange.Set(key, value));
+
+        Assert.Equal((records, size), (loss?.Records, loss?.Bytes));
+    }
+
+    [Theory]
+    [InlineData("delete", "retention.ms", "-1")]
+    [InlineData("delete", "cleanup.policy", "delete")]
+    [InlineData("delete", "segment.ms", "1")]
+    [InlineData("compact", "retention.ms", "1")]
+    public async Task Estimate_ChangeThatDeletesNothingMore_IsNull(string policy, string key, string value) =>
+        Assert.Null(await EstimateAsync(
+            new Cluster { Topic = [Set("cleanup.policy", policy, OfTopic)] }, ConfigResource.Topic("t"),
+            ConfigChange.Set(key, value)));
+
+    [Fact]
+    public async Task Estimate_CompactedTopicGetsDeletion_AppliesItsOldLimit()
+    {
+        Cluster cluster = new()
+        {
+            Topic = [Set("cleanup.policy", "compact", OfTopic), Set("retention.ms", "40", OfTopic)],
+        };
+
+        DataLoss? loss = await EstimateAsync(cluster, ConfigResource.Topic("t"), ConfigChange.Delete("cleanup.policy"));
+
+        Assert.Equal(60, loss?.Records);
+    }
+
+    [Fact]
+    public async Task Estimate_DefaultOfAllBrokers_SparesOverrides()
+    {
+        ConfigChange change = ConfigChange.Set("log.retention.ms", "10");
+        Cluster[] spared =
+        [
+            new() { Topic = [Set("retention.ms", "-1", OfTopic)] },
+            new() { Broker = [Set("log.retention.ms", "-1", OfBroker)] },
+        ];
+
+        Assert.Equal(90, (await EstimateAsync(new Cluster(), ConfigResource.AllBrokers, change))?.Records);
+        Assert.Null(await EstimateAsync(new Cluster(), ConfigResource.Broker(2), change));
+        Assert.All(
+            await Task.WhenAll(spared.Select(one => EstimateAsync(one, ConfigResource.AllBrokers, change))),
+            Assert.Null);
+    }
+
+    [Fact]
+    public async Task Estimate_FactsThatCannotBeRead_AreNotTakenForNoLoss()
+    {
+        Cluster hidden = new() { Topic = [Set("retention.ms", "1000", OfTopic)], Broker = null };
+
+        DataLoss? reset = await EstimateAsync(hidden, ConfigResource.Topic("t"), ConfigChange.Delete("retention.ms"));
+        DataLoss? offline = await EstimateAsync(
+            hidden with { HasLeader = false }, ConfigResource.Topic("t"), ConfigChange.Set("retention.ms", "999"));
+
+        Assert.Equal((null, null), (reset!.Records, offline!.Records));
+        Assert.EndsWith("could not be read. This can delete any of 100 records.", Assert.Single(reset.Sentences));
+    }
+
+    private static ConfigEntry Set(string key, string value, sbyte source) =>
+        new(key, value, source, false, false) { Synonyms = [new(key, value, source)] };
+
+    private static Task<DataLoss?> EstimateAsync(Cluster cluster, ConfigResource resource, ConfigChange change) =>
+        RetentionChange.EstimateAsync(cluster, resource, [change], DateTimeOffset.FromUnixTimeMilliseconds(1100));
+
+    /// <summary>One partition on broker 1, with 10 bytes at each of the offsets and times 1000 to 1099.</summary>
+    private sealed record Cluster : IRetentionCluster
+    {
+        public ConfigEntry[] Topic { get; init; } = [];
+
+        public ConfigEntry[]? Broker { get; init; } = [];
+
+        public bool HasLeader { get; init; } = true;
+
+        public Task<IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>>> ListReplicasAsync(string? topic) =>
+            Each<TopicPartition, IReadOnlyList<int>>([new("t", 0)], _ => [1]);
+
+        public Task<IReadOnlyDictionary<string, IReadOnlyList<ConfigEntry>>> DescribeConfigsAsync(
+            ConfigResourceType type, IReadOnlyCollection<string> names, IReadOnlyCollection<string> keys)
+        {
+            IReadOnlyList<ConfigEntry>? entries = type == ConfigResourceType.Topic ? Topic : Broker;
+            return Each(names.Where(_ => entries is not null), _ => entries!);
+        }
+
+        public Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
+            IReadOnlyDictionary<TopicPartition, OffsetSpec> specs) => Each(
+                specs.Keys.Where(_ => HasLeader),
+                one => specs[one].Timestamp switch { -1 => 1100, >= 1100 => -1, var time => Math.Max(time, 1000) });
+
+        public Task<IReadOnlyDictionary<TopicPartition, long>> ListSizesAsync(
+            IReadOnlyCollection<TopicPartition> partitions) => Each(partitions, _ => 1000L);
+
+        private static Task<IReadOnlyDictionary<TKey, TValue>> Each<TKey, TValue>(
+            IEnumerable<TKey> keys, Func<TKey, TValue> value)
+            where TKey : notnull =>
+            Task.FromResult<IReadOnlyDictionary<TKey, TValue>>(keys.ToDictionary(key => key, value));
+    }
+}

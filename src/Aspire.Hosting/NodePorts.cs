@@ -1,5 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
+using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Aspire.Hosting;
 
@@ -20,26 +19,13 @@ internal sealed record NodePorts(int Id, int Kafka, int Controller, int Admin, i
         NodePorts[] all =
         [
             .. Enumerable.Range(MinPort, MaxPort - MinPort).Except(reserved).Shuffle()
-                .Where(port => port != firstPort && IsFree(port)).Chunk(4).Where(ports => ports.Length == 4).Take(nodes)
+                .Where(port => port != firstPort && LocalPorts.IsFree(port))
+                .Chunk(4).Where(ports => ports.Length == 4).Take(nodes)
                 .Select((ports, index) => new NodePorts(
                     index + 1, index == 0 ? firstPort ?? ports[0] : ports[0], ports[1], ports[2], ports[3])),
         ];
         return all.Length == nodes
             ? all
             : throw new InvalidOperationException($"Too few ports from {MinPort} to {MaxPort} are free on {Host}.");
-    }
-
-    private static bool IsFree(int port)
-    {
-        using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Http;
 
@@ -66,7 +67,7 @@ internal sealed class ListenerSockets : IDisposable
         Socket socket = new(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            socket.Bind(new IPEndPoint(IPAddress.IPv6Loopback, bound.Port));
+            LocalPorts.Bind(socket, new IPEndPoint(IPAddress.IPv6Loopback, bound.Port));
             socket.Listen(backlog);
             return socket;
         }

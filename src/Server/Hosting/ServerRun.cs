@@ -31,10 +31,7 @@ public static class ServerRun
         ILogger logger = loggers.CreateLogger("kraftsharp.server");
         HostingLogMessages.SocketThreads(logger, threads.IsInline);
         ServiceNotifier service = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
-        TaskCompletionSource<string> stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
-        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
+        using StopSignals stop = new();
         using PosixSignalRegistration quit = IgnoreQuit(logger);
         NodeMark.Show(config);
         try
@@ -44,7 +41,7 @@ public static class ServerRun
                 UsesBothLoopbacks = usesBothLoopbacks,
             };
             Task start = server.StartAsync();
-            if (await Task.WhenAny(start, stop.Task) == start)
+            if (await Task.WhenAny(start, stop.Received) == start)
             {
                 if (start.Exception?.InnerException is NodeConfigException refused)
                 {
@@ -59,7 +56,7 @@ public static class ServerRun
                 StartupPages.Release();
             }
 
-            BrokerLogMessages.ServerStopping(logger, config.NodeId, await stop.Task);
+            BrokerLogMessages.ServerStopping(logger, config.NodeId, await stop.Received);
             service.Stopping();
             await server.DisposeAsync();
             BrokerLogMessages.ServerStopped(logger, config.NodeId);
@@ -69,12 +66,6 @@ public static class ServerRun
         {
             BrokerLogMessages.StartFailed(logger, error.Message);
             return Failed;
-        }
-
-        void OnSignal(PosixSignalContext context)
-        {
-            context.Cancel = true;
-            stop.TrySetResult(context.Signal.ToString());
         }
     }
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
+using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Testing.Nodes;
 
@@ -20,15 +19,9 @@ internal static class FreePorts
         for (int i = 0; i < Count && Ports.TryDequeue(out int port); i++)
         {
             Ports.Enqueue(port);
-            using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            try
+            if (LocalPorts.IsFree(port))
             {
-                socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
                 return port;
-            }
-            catch (SocketException)
-            {
-                // The port is in use.
             }
         }
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.KafkaCommands;
@@ -7,10 +6,9 @@ namespace KRaftSharp.Cli.KafkaCommands;
 /// <summary>Finds this product's servers among the processes of a Linux machine, and signals them.</summary>
 /// <param name="Root">The folder with a folder for each process.</param>
 /// <param name="Signal">Sends a signal to a process. Returns null, or the error.</param>
-internal sealed partial record ServerProcesses(string Root, Func<int, int, string?> Signal)
+internal sealed record ServerProcesses(string Root, Func<int, int, string?> Signal)
 {
-    public static ServerProcesses OfMachine { get; } =
-        new("/proc", static (pid, signal) => Kill(pid, signal) == 0 ? null : Marshal.GetLastPInvokeErrorMessage());
+    public static ServerProcesses OfMachine { get; } = new("/proc", StopRequest.Signal);
 
     public IEnumerable<(int Pid, NodeMark Node)> Find()
     {
@@ -62,7 +60,4 @@ internal sealed partial record ServerProcesses(string Root, Func<int, int, strin
             return "";
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    private static partial int Kill(int pid, int signal);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Server.Admin.Http;
 
@@ -43,7 +44,7 @@ internal static class ListeningSockets
                 socket.DualMode = true;
             }
 
-            socket.Bind(endpoint);
+            LocalPorts.Bind(socket, endpoint);
             return socket;
         }
         catch

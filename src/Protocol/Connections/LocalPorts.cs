@@ -1,0 +1,120 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace KRaftSharp.Protocol.Connections;
+
+/// <summary>The rule for a free port: it can be bound, and no other program accepts connections on it.</summary>
+/// <remarks>Only on Linux does the first imply the second. Windows and macOS let one program bind 127.0.0.1 while
+/// another listens on all addresses, and then give it the local connections of the other.</remarks>
+public static class LocalPorts
+{
+    private const int SetInitialTimeout = unchecked((int)0x98000011); // SIO_TCP_INITIAL_RTO
+
+    // The kernel completes a local connection at once, however busy the program is.
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>True if a node can listen on this port of 127.0.0.1.</summary>
+    public static bool IsFree(int port) => TryFind(port) is not null;
+
+    /// <summary>Returns the port if it is free on 127.0.0.1, otherwise null. For 0, the system chooses one.</summary>
+    public static int? TryFind(int port)
+    {
+        using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            Bind(socket, new IPEndPoint(IPAddress.Loopback, port));
+            return ((IPEndPoint)socket.LocalEndPoint!).Port;
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Binds a socket that will listen.</summary>
+    /// <exception cref="SocketException">The address cannot be bound, or its port is in use.</exception>
+    public static void Bind(Socket socket, IPEndPoint endpoint)
+    {
+        // Before the bind, because on macOS a bound socket hides the other program's listener.
+        if (!OperatingSystem.IsLinux() && HasListener(endpoint, socket.DualMode))
+        {
+            throw new SocketException((int)SocketError.AddressAlreadyInUse);
+        }
+
+        socket.Bind(endpoint);
+    }
+
+    /// <summary>True if a program accepts connections that a listener on this address would expect.</summary>
+    internal static bool HasListener(IPEndPoint endpoint, bool isDual)
+    {
+        IPAddress[] addresses = endpoint.Address switch
+        {
+            _ when endpoint.Port == 0 => [],
+            _ when isDual => [IPAddress.Loopback, IPAddress.IPv6Loopback],
+            var any when any.Equals(IPAddress.Any) => [IPAddress.Loopback],
+            var any when any.Equals(IPAddress.IPv6Any) => [IPAddress.IPv6Loopback],
+            var own => CanBind(own) ? [own] : [], // an address of another machine is never contacted
+        };
+        return Array.Exists(addresses, address => Accepts(new IPEndPoint(address, endpoint.Port)));
+    }
+
+    private static bool CanBind(IPAddress address)
+    {
+        try
+        {
+            using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(address, 0));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    private static bool Accepts(IPEndPoint target)
+    {
+        try
+        {
+            using Socket probe = new(target.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
+            probe.LingerState = new LingerOption(enable: true, seconds: 0); // leaves no TIME_WAIT on the port
+            SkipRetransmissions(probe);
+            try
+            {
+                probe.Connect(target);
+            }
+            catch (SocketException error) when (error.SocketErrorCode == SocketError.WouldBlock)
+            {
+                // The connection is in progress.
+            }
+
+            List<Socket> connected = [probe];
+            List<Socket> failed = [probe];
+            Socket.Select(null, connected, failed, ProbeTimeout);
+
+            // A socket connects to itself if the system gives it the very port that it calls.
+            return connected.Count > 0 && !target.Equals(probe.LocalEndPoint)
+                && probe.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is 0;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    // Otherwise Windows repeats a refused connection for two seconds.
+    private static void SkipRetransmissions(Socket probe)
+    {
+        try
+        {
+            if (OperatingSystem.IsWindows())
+            {
+                probe.IOControl(SetInitialTimeout, [0xFF, 0xFF, 0xFE, 0], null); // the default timeout, no repeats
+            }
+        }
+        catch (SocketException)
+        {
+            // An older system. The probe's timeout applies.
+        }
+    }
+}

@@ -77,8 +77,11 @@ internal sealed class BatchResultHandler(
         long untilMs = error is null ? nowMs : long.MaxValue;
         while (queue.TakeIf(untilMs, static (batch, limitMs) => batch.DeadlineMs <= limitMs) is { } expired)
         {
-            Fail(expired, error?.Code ?? ErrorCode.RequestTimedOut, error?.Message
-                ?? "not acknowledged within delivery.timeout.ms");
+            const string Late = "not acknowledged within delivery.timeout.ms";
+            string timeout = cluster.View.Find(queue.Partition) is { LeaderId: < 0 }
+                ? $"{Late}; the partition has no leader"
+                : queue.WithLastError(Late);
+            Fail(expired, error?.Code ?? ErrorCode.RequestTimedOut, error?.Message ?? timeout);
         }
     }
 
@@ -136,10 +139,17 @@ internal sealed class BatchResultHandler(
         else if (batch.Attempts - batch.SplitDepth - batch.UnsentAttempts > options.Retries || nowMs >= batch.DeadlineMs
             || !CanRetry(batch, error))
         {
-            Fail(batch, error, message);
+            bool isTimeout = error == ErrorCode.RequestTimedOut;
+            Fail(batch, error, isTimeout ? batch.Queue.WithLastError(message ?? ErrorCodes.Message(error)) : message);
         }
         else
         {
+            // These two errors also follow from the failure of an earlier attempt, and would hide its cause.
+            if (error is not (ErrorCode.RequestTimedOut or ErrorCode.OutOfOrderSequenceNumber))
+            {
+                batch.Queue.LastError = error;
+            }
+
             ClientMetrics.BatchRetried(options.ClientId, batch.Queue.Partition.Topic, batch.Count);
             ClientLogMessages.BatchRetried(
                 _logger, batch.Count, batch.Queue.Partition, batch.Attempts, error, message);
@@ -198,6 +208,7 @@ internal sealed class BatchResultHandler(
         if (result.Error == ErrorCode.None)
         {
             batch.Queue.AcknowledgedId = batch.Queue.Identity.Id;
+            batch.Queue.LastError = ErrorCode.None;
         }
 
         string topic = batch.Queue.Partition.Topic;

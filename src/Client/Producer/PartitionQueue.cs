@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Producer.Transactions;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Client.Producer;
@@ -35,6 +36,14 @@ internal sealed class PartitionQueue(TopicPartition partition)
 
     /// <summary>True when the sequences are unreliable and must restart under the next epoch.</summary>
     public bool NeedsNewEpoch { get; set; }
+
+    /// <summary>The cause of the last retry since a batch was acknowledged. Any thread may read it.</summary>
+    public ErrorCode LastError { get; set; }
+
+    /// <summary>Adds the cause of the retries to the message of a timeout.</summary>
+    public string WithLastError(string timeout) => LastError is not ErrorCode.None and var error
+        ? $"{timeout}; the last error was {ErrorCodes.KafkaName(error)}: {ErrorCodes.Message(error)}"
+        : timeout;
 
     // ---- guarded by Gate ----
 

@@ -66,7 +66,8 @@ internal sealed class RecordAppender(
             if (!await TryTakeMemoryAsync(lane, send, queue, needed))
             {
                 return new KafkaException(
-                    ErrorCode.RequestTimedOut, "the buffer stayed full for max.block.ms: the brokers do not keep up");
+                    ErrorCode.RequestTimedOut,
+                    queue.WithLastError("the buffer stayed full for max.block.ms: the brokers do not keep up"));
             }
 
             if (transaction?.SendError is { } ended)

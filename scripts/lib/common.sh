@@ -4,6 +4,9 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 artifacts=${KRAFTSHARP_ARTIFACTS:-$root/artifacts}
 
+# A test must not reach the cluster of the user's default profile.
+if [[ ${BASH_SOURCE[1]:-} == *.sh ]]; then export KRAFTSHARP_PROFILES=$artifacts/profiles.json KRAFTSHARP_PROFILE=; fi
+
 # Prints an error and exits.
 fail() {
   echo "${0##*/}: $*" >&2

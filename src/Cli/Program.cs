@@ -19,4 +19,6 @@ else
     AppContext.SetSwitch("System.IO.Compression.UseStrictValidation", true);
 }
 
-return await Usage.RunAsync(args is ["server", ..] ? Tool.CreateServerRoot() : Tool.CreateRoot(), args, invocation);
+return await Usage.RunAsync(
+    args is ["server", ..] ? Tool.CreateServerRoot() : Tool.CreateRoot(Environment.GetEnvironmentVariable), args,
+    invocation);

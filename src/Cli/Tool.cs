@@ -22,10 +22,12 @@ internal static class Tool
     /// <summary>Builds only the server command, which shortens the start of a node.</summary>
     public static RootCommand CreateServerRoot() => [ServerCommand.Create()];
 
-    public static RootCommand CreateRoot()
+    /// <param name="environment">Reads the variables that name a cluster or the user's home. Default: none is set.
+    /// </param>
+    public static RootCommand CreateRoot(Func<string, string?>? environment = null)
     {
-        ClusterOptions options = new();
-        return new RootCommand("Kafka without ZooKeeper and without the JVM: the server and its tools. "
+        ClusterOptions options = new(environment ?? (static _ => null));
+        RootCommand root = new("Kafka without ZooKeeper and without the JVM: the server and its tools. "
             + "Kafka's commands work too, for example 'kraftsharp kafka-topics --help'.")
         {
             ServerCommand.Create(),
@@ -50,9 +52,13 @@ internal static class Tool
             Transactions(options),
             Perf(options),
             DumpCommand.Create(options),
+            ProfilesCommand.Create(options),
             CompletionCommand.Create(),
             ApisCommand.Create(options),
         };
+        HelpCommands.AddTo(root);
+        DryRun.AddToPlans(root);
+        return root;
     }
 
     private static Command Storage() => new("storage", "Format, inspect and repair a node's directories")

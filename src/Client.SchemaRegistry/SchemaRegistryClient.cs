@@ -94,6 +94,11 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
             level is null ? HttpMethod.Delete : HttpMethod.Put, ConfigOf(subject),
             level is null ? null : new() { ["compatibility"] = level }, cancellation);
 
+    /// <summary>Returns the id of the Kafka cluster that stores the schemas; null if the registry names none.</summary>
+    public async Task<string?> GetClusterIdAsync(CancellationToken cancellation = default) =>
+        (await GetAsync<JsonMap>("v1/metadata/id", cancellation).ConfigureAwait(false))
+            .Map("scope")?.Map("clusters")?.String("kafka-cluster");
+
     public void Dispose() => _connection.Dispose();
 
     /// <summary>Fetches all references of a schema and parses it.</summary>

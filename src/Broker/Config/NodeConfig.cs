@@ -80,6 +80,18 @@ public sealed class NodeConfig
     /// <exception cref="NodeConfigException">A value or a combination of values is invalid.</exception>
     public static NodeConfig Parse(IEnumerable<KeyValuePair<string, string>> properties, Func<string>? hostName = null)
     {
+        try
+        {
+            return Read(properties, hostName);
+        }
+        catch (NodeConfigException error) when (ConfigValue.AdviceOnQuotes(error.Message, properties) is { } advice)
+        {
+            throw new NodeConfigException($"{error.Message.TrimEnd('.')}; {advice}", error);
+        }
+    }
+
+    private static NodeConfig Read(IEnumerable<KeyValuePair<string, string>> properties, Func<string>? hostName)
+    {
         Dictionary<string, string> known = new(StringComparer.Ordinal);
         List<string> unknown = [];
         Dictionary<string, string> providers = new(StringComparer.Ordinal);

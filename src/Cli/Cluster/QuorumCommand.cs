@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Cluster;
 
@@ -119,7 +120,7 @@ internal static class QuorumCommand
         return found.Length == 1
             ? found[0].DirectoryId
             : throw new ToolException(
-                $"the quorum has {found.Length} {role}s with node id {id}",
+                $"the quorum has {Amounts.Of(found.Length, role)} with node id {id}",
                 "list the replicas with 'kraftsharp quorum describe' and select one with --directory-id");
     }
 }

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Configs;
@@ -44,8 +46,8 @@ internal static class ConfigsCommand
                 [resource], new ConfigDetail { Keys = wanted, Synonyms = true, Documentation = withDocs },
                 cancellation))[resource].Value;
             Report report = new(withDocs
-                ? ["key", "value", "source", "read only", "documentation"]
-                : ["key", "value", "source", "read only"])
+                ? ["key", "value", "source", "read only", "documentation", "in words"]
+                : ["key", "value", "source", "read only", "in words"])
             {
                 Empty = "nothing is set; --all shows the defaults",
             };
@@ -57,7 +59,8 @@ internal static class ConfigsCommand
                     entry.Name, entry.IsSensitive ? Cell.Of("", "(secret)").As(Tone.Dim) : entry.Value,
                     SourceOf(entry.Source).As(entry.IsDefault ? Tone.Dim : Tone.Plain), entry.IsReadOnly,
                 ];
-                report.Add(withDocs ? [.. cells, entry.Documentation] : cells);
+                Cell words = ConfigUnits.InWords(entry.Name, entry.Value);
+                report.Add(withDocs ? [.. cells, entry.Documentation, words] : [.. cells, words]);
             }
 
             context.Screen.Show(report);
@@ -69,7 +72,7 @@ internal static class ConfigsCommand
     {
         Argument<string> type = TypeArgument();
         Argument<string> name = NameArgument();
-        Option<string[]> set = new("--set", "-s") { Description = "key=value; repeatable" };
+        Option<string[]> set = new("--set", "-s") { Description = "key=value, such as retention.ms=30d; repeatable" };
         Option<string[]> delete = new("--delete", "-d")
         {
             Description = "Reset a key to its default; repeatable",
@@ -78,13 +81,17 @@ internal static class ConfigsCommand
         Option<string[]> append = new("--append") { Description = "Add to a list, key=value; repeatable" };
         Option<string[]> subtract = new("--subtract") { Description = "Remove from a list, key=value; repeatable" };
         Option<bool> dryRun = new("--dry-run") { Description = "Validate without applying changes" };
-        Command alter = new("alter", "Change a configuration") { type, name, set, delete, append, subtract, dryRun };
+        Confirmation confirmation = new();
+        Command alter = new("alter", "Change a configuration")
+        {
+            type, name, set, delete, append, subtract, dryRun, confirmation.Yes,
+        };
         return alter.Run(options, async (context, cancellation) =>
         {
             ConfigResource resource = Resource(context.Required(type), context.Required(name));
             ConfigChange[] changes =
             [
-                .. Parse(context.Value(set), ConfigOperation.Set),
+                .. ConfigEdits.Parse(context.Value(set)),
                 .. (context.Value(delete) ?? []).Select(ConfigChange.Delete),
                 .. Parse(context.Value(append), ConfigOperation.Append),
                 .. Parse(context.Value(subtract), ConfigOperation.Subtract),
@@ -92,7 +99,7 @@ internal static class ConfigsCommand
             Usage.RejectIf(changes.Length == 0, "nothing to change: give --set, --delete, --append or --subtract");
             bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
-            await admin.Configs.AlterAsync(resource, changes, checkOnly, cancellation);
+            await ConfigEdits.AlterAsync(context, admin, resource, changes, confirmation, checkOnly, cancellation);
             ChangeReport log = new();
             foreach (ConfigChange change in changes)
             {

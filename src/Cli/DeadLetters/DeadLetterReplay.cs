@@ -85,7 +85,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         }
 
         _changes.Done(
-            $"{(_options.IsDryRun ? "would replay" : "replayed")} {_replayed} of {_replayed + _skipped} dead letters",
+            $"{(_options.IsDryRun ? "would replay" : "replayed")} {_replayed} of "
+            + Amounts.Of(_replayed + _skipped, "dead letter"),
             ("topic", partitions[0].Topic), ("replayed", _replayed), ("skipped", _skipped));
     }
 

@@ -50,6 +50,11 @@ internal static class DeadLettersCommand
                 await TopicLookup.FindAsync(admin, [target], cancellation);
             }
 
+            if (wanted.IsDryRun)
+            {
+                DryRun.RequireEmpty(await admin.Groups.ListAsync(cancellation: cancellation), wanted.Group);
+            }
+
             ChangeReport changes = new();
             await using DeadLetterReplay run = new(context, admin, wanted, changes);
             await run.RunAsync(partitions, cancellation);

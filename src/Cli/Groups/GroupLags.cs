@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -31,11 +32,39 @@ internal static class GroupLags
         return [.. partitions.Select(partition =>
         {
             (long offset, long lag) = offsets.GetValueOrDefault(partition, (-1, -1));
-            // Committed offsets can outlive their topic.
-            long end = ends.GetValueOrDefault(partition) is { IsOk: true } found ? found.Value.Offset : -1;
-            lag = isShare || offset < 0 || end < 0 ? lag : Math.Max(end - offset, 0);
-            return new GroupLag(partition, offset, end, lag, owners.GetValueOrDefault(partition));
+            GroupLag found = Of(partition, offset, isShare ? lag : null, ends.GetValueOrDefault(partition));
+            return found with { Member = owners.GetValueOrDefault(partition) };
         })];
+    }
+
+    /// <summary>Returns the lag of each group that has offsets. It is -1 if a partition cannot be read.</summary>
+    public static async Task<Dictionary<string, long>> TotalsAsync(
+        KafkaAdmin admin, IEnumerable<GroupListing> groups, CancellationToken cancellation)
+    {
+        var positions = (await Task.WhenAll(groups.Select(PositionsAsync))).SelectMany(ofGroup => ofGroup).ToArray();
+        var ends = await LogOffsets.FindAsync(
+            admin, [.. positions.Select(one => one.Partition).Distinct()], OffsetSpec.Latest, cancellation);
+        return (
+            from one in positions
+            let end = ends.GetValueOrDefault(one.Partition)
+            where end?.Error != ErrorCode.UnknownTopicOrPartition
+            group Of(one.Partition, one.Offset, one.ShareLag, end).Lag by one.Group)
+            .ToDictionary(lags => lags.Key, lags => lags.Contains(-1) ? -1 : lags.Sum());
+
+        async Task<IEnumerable<(string Group, TopicPartition Partition, long Offset, long? ShareLag)>> PositionsAsync(
+            GroupListing group)
+        {
+            bool isShare = group.Type == GroupType.Share;
+            try
+            {
+                return (await OffsetsAsync(admin, group.Id, isShare, cancellation)).Where(one => one.Value.Offset >= 0)
+                    .Select(one => (group.Id, one.Key, one.Value.Offset, isShare ? one.Value.Lag : (long?)null));
+            }
+            catch (KafkaException)
+            {
+                return [];
+            }
+        }
     }
 
     /// <summary>Returns a group's offsets. Only a share group knows its lags. An unknown number is -1.</summary>
@@ -50,5 +79,12 @@ internal static class GroupLags
 
         return (await admin.Groups.ListOffsetsAsync(group, partitions: null, requireStable: false, cancellation))
             .ToDictionary(one => one.Key, one => (one.Value.Offset, -1L));
+    }
+
+    // Committed offsets can outlive their topic.
+    private static GroupLag Of(TopicPartition partition, long offset, long? shareLag, Outcome<ListedOffset>? found)
+    {
+        long end = found is { IsOk: true } ? found.Value.Offset : -1;
+        return new(partition, offset, end, shareLag ?? (offset < 0 || end < 0 ? -1 : Math.Max(end - offset, 0)), null);
     }
 }

@@ -15,7 +15,8 @@ internal static class GroupsDescribeCommand
             Description = "Group ids (default: all groups)",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        Command command = new("describe", "Show the members, offsets and lag of groups") { ids };
+        AdminEndpoints endpoints = new();
+        Command command = new("describe", "Show the members, offsets and lag of groups") { ids, endpoints.Urls };
         ids.CompleteWith(Completions.Groups(options));
         command.Run(options, async (context, cancellation) =>
         {
@@ -25,6 +26,9 @@ internal static class GroupsDescribeCommand
                 : [.. (await admin.Groups.ListAsync(cancellation: cancellation)).Select(group => group.Id)];
             IReadOnlyDictionary<string, Outcome<GroupDescription>> found = await admin.Groups.DescribeAsync(
                 wanted, cancellation);
+            GroupProgress progress = context.Outage.Current is null && found.Values.Any(result => result.IsOk)
+                ? await GroupProgress.ReadAsync(context, endpoints, wanted, cancellation)
+                : new();
             List<Page> pages = [];
             foreach (string id in wanted.Distinct())
             {
@@ -40,7 +44,9 @@ internal static class GroupsDescribeCommand
                     continue;
                 }
 
-                pages.Add(Describe(result.Value, await GroupLags.OfAsync(admin, result.Value, cancellation)));
+                Page page = Describe(result.Value, await GroupLags.OfAsync(admin, result.Value, cancellation));
+                pages.Add(progress.IsEmpty ? page : page.Fact("progress", progress.StateOf(id))
+                    .Fact("last commit", progress.LastCommitOf(id)).Fact("oldest unread", progress.OldestUnreadOf(id)));
             }
 
             context.Screen.Show(pages);
@@ -81,13 +87,10 @@ internal static class GroupsDescribeCommand
 
     private static async Task<ToolException> UnknownAsync(KafkaAdmin admin, string id, CancellationToken cancellation)
     {
-        IReadOnlyList<string> similar = Hints.Similar(
-            id, (await admin.Groups.ListAsync(cancellation: cancellation)).Select(group => group.Id));
+        IReadOnlyList<GroupListing> all = await admin.Groups.ListAsync(cancellation: cancellation);
         return new ToolException(
             $"group '{id}' does not exist",
-            similar.Count > 0
-                ? $"did you mean '{string.Join("' or '", similar)}'?"
-                : "'kraftsharp groups list' shows the existing groups",
+            Hints.Suggest(id, all.Select(group => group.Id)) ?? "'kraftsharp groups list' shows the existing groups",
             ErrorCode.GroupIdNotFound);
     }
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Server.Operations;
@@ -7,17 +8,12 @@ namespace KRaftSharp.Cli.Groups;
 /// <summary>Looks up the log offsets that lags and resets need.</summary>
 internal static class LogOffsets
 {
-    /// <summary>Leaves out the partitions without a leader, which would delay the others until the timeout.</summary>
+    /// <summary>Leaves out the partitions without a leader.</summary>
     public static async Task<IReadOnlyDictionary<TopicPartition, Outcome<ListedOffset>>> FindAsync(
         KafkaAdmin admin, IReadOnlyCollection<TopicPartition> partitions, OffsetSpec spec,
-        CancellationToken cancellation = default)
-    {
-        var topics = await admin.Topics.DescribeAsync(partitions.Select(one => one.Topic), cancellation);
-        var leaderless = partitions.Where(
-            one => topics[one.Topic].IsOk && topics[one.Topic].Value.Find(one.Partition)?.LeaderId < 0);
-        return await admin.Logs.ListOffsetsAsync(
-            partitions.Except(leaderless), spec, readCommitted: false, cancellation);
-    }
+        CancellationToken cancellation = default) => await admin.Logs.ListOffsetsAsync(
+            partitions.Except(await TopicLookup.LeaderlessAsync(admin, partitions, cancellation)), spec,
+            readCommitted: false, cancellation);
 
     public static async Task<ResetPlan<TopicPartition>> PlanResetAsync(
         KafkaAdmin admin, Dictionary<TopicPartition, ResetTarget> targets,

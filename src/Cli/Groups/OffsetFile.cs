@@ -39,7 +39,7 @@ internal static class OffsetFile
                 : new Columns(separator, cells.Count, Group: -1, Topic: 0, Partition: 1, Offset: 2);
             (TopicPartition partition, long offset) = columns.Read(cells) ?? throw new FormatException(
                 $"{name}, line {number}: '{TextFile.Excerpt(line)}' is not of the form "
-                + $"{(columns.Group < 0 ? "" : "group,")}topic,partition,offset");
+                + $"{(columns.Group < 0 ? "" : "group,")}topic,partition,offset: {columns.Check(cells)}");
             if (columns.Group >= 0 && cells[columns.Group] != group)
             {
                 otherGroups.Add(cells[columns.Group]);
@@ -96,8 +96,16 @@ internal static class OffsetFile
         return cells[..(cells.FindLastIndex(one => one.Length > 0) + 1)];
     }
 
-    private static long? ParseNumber(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+    // pandas writes 1200.0 in a column with an empty cell. But 1.000 can be a thousand, and a double is exact only up
+    // to 2^53.
+    private static long? ParseNumber(string text)
+    {
+        bool isDouble = text.EndsWith(".0", StringComparison.Ordinal);
+        return long.TryParse(isDouble ? text[..^2] : text, NumberStyles.None, CultureInfo.InvariantCulture, out long n)
+            && (!isDouble || n < 1L << 53)
+                ? n
+                : null;
+    }
 
     private sealed record Columns(char Separator, int Count, int Group, int Topic, int Partition, int Offset)
     {
@@ -114,12 +122,23 @@ internal static class OffsetFile
                 spellings.Select(one => names.IndexOf(one)).FirstOrDefault(index => index >= 0, -1);
         }
 
-        // A row with more cells than the first one may hold a number such as 1,234.
-        public (TopicPartition, long)? Read(List<string> cells) =>
-            cells.Count <= Count && cells.Count > Math.Max(Math.Max(Group, Topic), Math.Max(Partition, Offset))
-            && cells[Topic].Length > 0 && ParseNumber(cells[Partition]) is <= int.MaxValue and long partition
-            && ParseNumber(cells[Offset]) is { } offset
-                ? (new TopicPartition(cells[Topic], (int)partition), offset)
-                : null;
+        public (TopicPartition, long)? Read(List<string> cells) => Check(cells) is null
+            ? (new TopicPartition(cells[Topic], (int)ParseNumber(cells[Partition])!), ParseNumber(cells[Offset])!.Value)
+            : null;
+
+        /// <summary>Returns the error of a row, or null.</summary>
+        public string? Check(List<string> cells) => cells.Count switch
+        {
+            // One of them may hold a number such as 1,234.
+            var count when count > Count => $"it has {count} cells, but the first row has {Count}",
+            var count when count <= new[] { Group, Topic, Partition, Offset }.Max() => "a cell is missing",
+            _ when cells[Topic].Length == 0 => "the topic is empty",
+            _ when ParseNumber(cells[Partition]) is not <= int.MaxValue => NoNumber("partition", cells[Partition]),
+            _ when ParseNumber(cells[Offset]) is null => NoNumber("offset", cells[Offset]),
+            _ => null,
+        };
+
+        private static string NoNumber(string column, string cell) =>
+            $"the {column} '{TextFile.Excerpt(cell)}' must be a whole number in plain digits";
     }
 }

@@ -35,8 +35,8 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
     {
         string group = context.Required(_group);
         await using KafkaAdmin admin = context.Admin();
-        bool isShare = (await admin.Groups.ListAsync(cancellation: cancellation)).Any(
-            one => one.Id == group && one.Type == GroupType.Share);
+        IReadOnlyList<GroupListing> groups = await admin.Groups.ListAsync(cancellation: cancellation);
+        bool isShare = groups.Any(one => one.Id == group && one.Type == GroupType.Share);
         Dictionary<TopicPartition, long> current = (await GroupLags.OffsetsAsync(admin, group, isShare, cancellation))
             .Where(pair => pair.Value.Offset >= 0).ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
         HashSet<TopicPartition> partitions = [.. await _partitions.FindAsync(context, admin, cancellation)];
@@ -53,7 +53,16 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
         IReadOnlyDictionary<TopicPartition, Outcome>? results = execute
             ? await ApplyAsync(admin, group, isShare, target, cancellation)
             : null;
-        return Print(context, current, target, results);
+        Print(context, current, target, results);
+        if (results is null)
+        {
+            DryRun.RequireEmpty(groups, group);
+            context.Warn("nothing was changed: add --execute to apply the reset");
+        }
+
+        return results?.Values.FirstOrDefault(result => !result.IsOk) is { } failed
+            ? throw new KafkaException(failed.Error, failed.Message)
+            : 0;
     }
 
     private static Task<IReadOnlyDictionary<TopicPartition, Outcome>> ApplyAsync(
@@ -63,7 +72,7 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
             : admin.Groups.AlterOffsetsAsync(
                 group, target.ToDictionary(pair => pair.Key, pair => new OffsetAndMetadata(pair.Value)), cancellation);
 
-    private static int Print(
+    private static void Print(
         ToolContext context, Dictionary<TopicPartition, long> current, Dictionary<TopicPartition, long> target,
         IReadOnlyDictionary<TopicPartition, Outcome>? results)
     {
@@ -84,16 +93,5 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
         }
 
         context.Screen.Show(report);
-        if (results is null)
-        {
-            context.Warn("nothing was changed: add --execute to apply the reset");
-        }
-
-        if (results?.Values.FirstOrDefault(result => !result.IsOk) is { } failed)
-        {
-            throw new KafkaException(failed.Error, failed.Message);
-        }
-
-        return 0;
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Output;
 
@@ -74,7 +75,7 @@ internal readonly record struct Cell
         : new Cell(timestampMs, $"{Quantities.Duration(TimeSpan.FromMilliseconds(Math.Max(
             DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - timestampMs, 0)))} ago");
 
-    public static Cell Bytes(long count) => count < 0 ? None : new Cell(count, Quantities.Bytes(count));
+    public static Cell Bytes(long count) => count < 0 ? None : new Cell(count, Amounts.Bytes(count));
 
     public Cell As(Tone tone) => this with { Tone = tone };
 

@@ -8,13 +8,13 @@ namespace KRaftSharp.Cli.Output;
 internal sealed class ChangeReport
 {
     private readonly List<(string? Sentence, (string Name, Cell Value)[] Fields, Outcome Outcome)> _items = [];
+    private readonly List<(string Message, ErrorCode Error, string? Hint)> _failures = [];
 
     /// <summary>The messages of the successful changes.</summary>
     public IEnumerable<string> Lines => _items.Where(item => item.Outcome.IsOk).Select(item => item.Sentence!);
 
     /// <summary>The failed changes, for standard error.</summary>
-    public IEnumerable<(string Message, ErrorCode Error)> Failures => _items.Where(item => !item.Outcome.IsOk).Select(
-        item => ($"{item.Fields[0].Name} {item.Fields[0].Value.Text}: {item.Outcome.Text}", item.Outcome.Error));
+    public IEnumerable<(string Message, ErrorCode Error, string? Hint)> Failures => _failures;
 
     public void Done(string sentence, params (string Name, Cell Value)[] fields) =>
         _items.Add((sentence, fields, Outcome.Ok));
@@ -22,8 +22,21 @@ internal sealed class ChangeReport
     /// <param name="result">The result of the change.</param>
     /// <param name="sentence">The message to print on success.</param>
     /// <param name="fields">The JSON fields. The first one identifies the item.</param>
-    public void Add(Outcome result, string sentence, params (string Name, Cell Value)[] fields) =>
+    public void Add(Outcome result, string sentence, params (string Name, Cell Value)[] fields)
+    {
         _items.Add((sentence, fields, result));
+        if (!result.IsOk)
+        {
+            _failures.Add(($"{fields[0].Name} {fields[0].Value.Text}: {result.Text}", result.Error, null));
+        }
+    }
+
+    /// <summary>Adds a failure with a message that names its item, in place of the broker's.</summary>
+    public void Fail(ErrorCode error, string message, string hint, params (string Name, Cell Value)[] fields)
+    {
+        _items.Add((null, fields, new Outcome(error, message)));
+        _failures.Add((message, error, hint));
+    }
 
     public void WriteTo(Utf8JsonWriter json)
     {

@@ -39,7 +39,7 @@ internal sealed class Page(string kind, Cell name)
         return this;
     }
 
-    /// <summary>Adds a part that is displayed as <c>key=value</c> lines.</summary>
+    /// <summary>Adds configs, which are displayed as <c>key=value</c> lines.</summary>
     public Page Add(string partName, IEnumerable<KeyValuePair<string, string?>> pairs)
     {
         _pairs.Add((partName, [.. pairs]));

@@ -1,28 +1,12 @@
-using System.Buffers;
 using System.Globalization;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Output;
 
-/// <summary>Formats and parses sizes, counts, durations and times.</summary>
+/// <summary>Formats and parses rounded counts, durations and times.</summary>
 internal static class Quantities
 {
-    private static readonly string[] ByteUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
-
-    private static readonly SearchValues<char> NumberLetters = SearchValues.Create("0123456789.");
-
-    public static string Bytes(double count)
-    {
-        int unit = 0;
-        while (Math.Abs(count) >= 1024 && unit < ByteUnits.Length - 1)
-        {
-            count /= 1024;
-            unit++;
-        }
-
-        return string.Create(CultureInfo.InvariantCulture, $"{count:0.#} {ByteUnits[unit]}");
-    }
-
     public static string Count(double count) => count switch
     {
         >= 1e9 => string.Create(CultureInfo.InvariantCulture, $"{count / 1e9:0.##}G"),
@@ -49,23 +33,9 @@ internal static class Quantities
             return JavaDuration.TryParse(text, out TimeSpan duration) ? duration : ParseCalendarDuration(text);
         }
 
-        int unitAt = text.AsSpan().IndexOfAnyExcept(NumberLetters);
-        double perUnitMs = unitAt <= 0
-            ? 0
-            : text[unitAt..] switch
-            {
-                "ms" => 1,
-                "s" => 1000,
-                "m" => 60_000,
-                "h" => 3_600_000,
-                "d" => 86_400_000,
-                _ => 0,
-            };
-        return perUnitMs > 0
-            && double.TryParse(
-                text.AsSpan(0, unitAt), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double number)
-                ? new TimeSpan(long.CreateSaturating(number * perUnitMs * TimeSpan.TicksPerMillisecond))
-                : throw new FormatException($"invalid duration '{text}': use a value like 30s, 15m, 2h, 7d or PT15M");
+        return Amounts.ParseDuration(text) is { } ms
+            ? new TimeSpan(long.CreateSaturating(ms * TimeSpan.TicksPerMillisecond))
+            : throw new FormatException($"invalid duration '{text}': use a value like 30s, 15m, 2h, 7d or PT15M");
     }
 
     /// <summary>Parses Unix milliseconds or a date. The default time zone is UTC.</summary>

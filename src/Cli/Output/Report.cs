@@ -14,6 +14,16 @@ internal sealed class Report(params string[] columns)
     /// <summary>The text that a terminal shows when there are no rows.</summary>
     public string Empty { get; init; } = "nothing found";
 
+    /// <summary>The columns that a terminal leaves out, to have room for the others.</summary>
+    public string[] Minor { get; init; } = [];
+
+    public Report WithoutMinor()
+    {
+        int[] kept = [.. Enumerable.Range(0, columns.Length).Where(i => !Minor.Contains(columns[i]))];
+        return new Report(Array.ConvertAll(kept, i => columns[i])) { Empty = Empty }.AddRange(
+            _rows.Select(row => Array.ConvertAll(kept, i => row[i])));
+    }
+
     public void Add(params Cell[] cells)
     {
         if (cells.Length != columns.Length)

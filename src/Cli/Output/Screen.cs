@@ -1,4 +1,5 @@
 using System.Text.Json;
+using KRaftSharp.Server.Operations;
 using Spectre.Console;
 
 namespace KRaftSharp.Cli.Output;
@@ -24,7 +25,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         }
         else
         {
-            Print(report);
+            Print(IsTerminal ? report.WithoutMinor() : report);
         }
     }
 
@@ -118,7 +119,8 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         configuration.Output.WriteLine(IsTerminal ? WrapAtCommas(page.Line, configuration.Width) : page.Line);
         foreach ((string key, string? value) in page.Pairs)
         {
-            configuration.Output.WriteLine(VisibleText.Line($"  {key}={value}"));
+            string words = IsTerminal && ConfigUnits.InWords(key, value) is { } amount ? $" ({amount})" : "";
+            configuration.Output.WriteLine(VisibleText.Line($"  {key}={value}{words}"));
         }
 
         foreach ((string name, Report report) in page.Reports.Where(part => part.Report.Rows.Count > 0))

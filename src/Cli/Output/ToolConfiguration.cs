@@ -24,6 +24,9 @@ internal sealed class ToolConfiguration : InvocationConfiguration
 
     public bool IsErrorTerminal { get; init; }
 
+    /// <summary>True if a person sees the output and can type: no stream is redirected.</summary>
+    public bool CanAsk { get; init; }
+
     public bool HasColors { get; init; }
 
     /// <summary>The width of the terminal in columns.</summary>
@@ -42,6 +45,7 @@ internal sealed class ToolConfiguration : InvocationConfiguration
         ReadKey = static () => Console.ReadKey(intercept: true),
         IsOutputTerminal = !Console.IsOutputRedirected,
         IsErrorTerminal = !Console.IsErrorRedirected && !IsDumb,
+        CanAsk = !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected,
         HasColors = !Console.IsOutputRedirected
             && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"))
             && !IsDumb,

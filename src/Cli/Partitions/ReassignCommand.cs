@@ -6,6 +6,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Placement;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Partitions;
 
@@ -66,9 +67,17 @@ internal sealed class ReassignCommand(ClusterOptions options)
         context.Screen.Show(ReassignmentPlan.Show(plan, current));
         if (!context.Value(_execute))
         {
-            context.Warn(changes.Count == 0
-                ? "no partition needs to move"
-                : $"nothing was changed: add --execute to move {changes.Count} partitions");
+            if (context.IsGiven(_plan))
+            {
+                await CheckAsync(context, admin, changes, cancellation);
+            }
+
+            context.Warn((context.ExitCode, changes.Count) switch
+            {
+                (not 0, _) => "nothing was changed: correct the plan",
+                (_, 0) => "no partition needs to move",
+                _ => $"nothing was changed: add --execute to move {Amounts.Of(changes.Count, "partition")}",
+            });
             return 0;
         }
 
@@ -92,10 +101,33 @@ internal sealed class ReassignCommand(ClusterOptions options)
             await WaitAsync(context, admin, changes.Keys, cancellation);
         }
 
+        string count = Amounts.Of(changes.Count, "partition");
         context.Warn(context.Value(_noWait)
-            ? $"started reassigning {changes.Count} partitions: 'kraftsharp partitions moves' shows the progress"
-            : $"reassigned {changes.Count} partitions");
+            ? $"started reassigning {count}: 'kraftsharp partitions moves' shows the progress"
+            : $"reassigned {count}");
         return 0;
+    }
+
+    /// <summary>Applies the controller's rules to a plan from a file, because the request has no dry run.</summary>
+    private static async Task CheckAsync(
+        ToolContext context, KafkaAdmin admin, Dictionary<TopicPartition, IReadOnlyList<int>?> changes,
+        CancellationToken cancellation)
+    {
+        ClusterDescription cluster = await admin.Cluster.DescribeAsync(includeFenced: true, cancellation);
+        Dictionary<int, bool?> takesReplicas = cluster.Brokers.ToDictionary(broker => broker.Id, bool? (_) => true);
+        foreach (PlacementBroker live in await PlannerInput.BrokersAsync(
+            admin, [.. cluster.Brokers.Where(broker => !cluster.Fenced.Contains(broker.Id))], cancellation))
+        {
+            takesReplicas[live.Id] = !live.IsCordoned;
+        }
+
+        foreach ((TopicPartition partition, IReadOnlyList<int>? replicas) in changes)
+        {
+            if (ManualAssignment.Check(id => takesReplicas.GetValueOrDefault(id), replicas!) is { } message)
+            {
+                context.Skip($"partition '{partition}'", new Outcome(ErrorCode.InvalidReplicaAssignment, message));
+            }
+        }
     }
 
     private async Task<Dictionary<TopicPartition, IReadOnlyList<int>>> PlanAsync(
@@ -124,8 +156,8 @@ internal sealed class ReassignCommand(ClusterOptions options)
         var settled = await PlannerInput.SettledAsync(admin, current, cancellation);
         var plan = Planner.Plan(brokers, settled, new Goal(factor));
         return current.Keys.Except(plan.Keys).ToArray() is [var partition, ..]
-            ? throw new ArgumentException($"{partition} needs {factor ?? settled[partition].Count} replicas, but only "
-                + $"{brokers.Count(broker => !broker.IsCordoned)} brokers are selected")
+            ? throw new ArgumentException($"{partition} needs {factor ?? settled[partition].Count} replicas, but the "
+                + $"selection has only {Amounts.Of(brokers.Count(broker => !broker.IsCordoned), "broker")}")
             : plan;
     }
 
@@ -149,7 +181,9 @@ internal sealed class ReassignCommand(ClusterOptions options)
         while (true)
         {
             int left = (await admin.Partitions.ListReassignmentsAsync(moved, cancellation)).Count;
-            progress.Update(moved.Count - left, moved.Count, $"{moved.Count - left} of {moved.Count} partitions moved");
+            progress.Update(
+                moved.Count - left, moved.Count,
+                $"{moved.Count - left} of {Amounts.Of(moved.Count, "partition")} moved");
             if (left == 0)
             {
                 return;

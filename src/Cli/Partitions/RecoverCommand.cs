@@ -4,6 +4,7 @@ using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 using OfflinePartition = KRaftSharp.Protocol.Messages.OfflinePartitionsData.OfflinePartition;
 
 namespace KRaftSharp.Cli.Partitions;
@@ -44,6 +45,13 @@ internal sealed class RecoverCommand(ClusterOptions options)
 
         if (!context.Value(_execute))
         {
+            foreach (OfflinePartition partition in offline.Where(one => one.BestId < 0))
+            {
+                context.Skip(
+                    $"partition '{NameOf(partition)}'",
+                    new Outcome(ErrorCode.EligibleLeadersNotAvailable, "no replica is present that could be elected"));
+            }
+
             context.Warn("nothing was changed: start the awaited nodes, or add --execute to do without them");
             return 0;
         }
@@ -62,7 +70,7 @@ internal sealed class RecoverCommand(ClusterOptions options)
             }
         }
 
-        context.Warn($"{elected} of {offline.Count} partitions have a leader again");
+        context.Warn($"elected a leader for {elected} of {Amounts.Of(offline.Count, "partition")}");
         return 0;
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Perf;
 
@@ -22,7 +23,7 @@ internal sealed class PerfResult(string topic)
     public double Seconds => Math.Max(Stopwatch.GetElapsedTime(_startedAt).TotalSeconds, 0.000001);
 
     public string Progress => $"{Quantities.Count(Records)} records, {Quantities.Count(Records / Seconds)}/s, "
-        + $"{Quantities.Bytes(Bytes / Seconds)}/s";
+        + $"{Amounts.Bytes(Bytes / Seconds)}/s";
 
     public void Show(Screen screen)
     {

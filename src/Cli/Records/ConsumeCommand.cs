@@ -7,18 +7,17 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Metadata;
-using KRaftSharp.Client.SchemaRegistry;
 
 namespace KRaftSharp.Cli.Records;
 
-/// <summary><c>consume</c>: prints the records of a topic.</summary>
+/// <summary><c>consume</c>: prints the records of topics.</summary>
 internal sealed class ConsumeCommand
 {
-    private readonly Argument<string> _topic = new("topic") { Description = "Topic name" };
+    private readonly Argument<string[]> _topics = ListArgument.Required("topic", "Topic names");
 
     private readonly Option<int[]> _partitions = new("--partition", "-p")
     {
-        Description = "Only this partition; repeatable",
+        Description = "Only this partition of each topic; repeatable",
     };
 
     private readonly Option<bool> _fromBeginning = new("--from-beginning")
@@ -77,16 +76,16 @@ internal sealed class ConsumeCommand
     public static Command Create(ClusterOptions options)
     {
         ConsumeCommand consume = new();
-        Command command = new("consume", "Print the records of a topic")
+        Command command = new("consume", "Print the records of topics")
         {
-            consume._topic, consume._partitions, consume._fromBeginning, consume._offset, consume._maxMessages,
+            consume._topics, consume._partitions, consume._fromBeginning, consume._offset, consume._maxMessages,
             consume._untilEnd, consume._format, consume._isolation, consume._group, consume._protocol,
             consume._shareGroup, consume._registry.Url,
         };
         consume._isolation.AcceptOnlyFromAmong("read_committed", "read_uncommitted");
         consume._protocol.CompletionSources.Clear(); // the enum names would be duplicates
         consume._protocol.CompletionSources.Add("classic", "consumer");
-        consume._topic.CompleteWith(Completions.Topics(options));
+        consume._topics.CompleteWith(Completions.Topics(options));
         return options.AddTo(command).Run(options, consume.RunAsync);
     }
 
@@ -94,12 +93,11 @@ internal sealed class ConsumeCommand
     {
         Check(context);
         string format = context.Screen.IsJson ? RecordPrinter.Json : context.Value(_format)!;
-        bool decodes = context.IsGiven(_registry.Url) || SchemaFiles.TypeOf(context.Value(_format)) is not null;
-        using SchemaRegistryClient? registry = decodes ? _registry.Connect(context) : null;
+        using ValueDecoder? decoder = await DecoderAsync(context, cancellation);
         await using RecordPrinter printer = new(
             SchemaFiles.TypeOf(format) is null ? format : RecordFormat.Default, context.Configuration)
         {
-            Decoder = registry is null ? null : JsonTextSerdes.Deserializer(registry),
+            Decoder = decoder,
         };
         long maxRecords = context.Value(_maxMessages) ?? long.MaxValue;
         try
@@ -107,7 +105,7 @@ internal sealed class ConsumeCommand
             if (context.Value(_shareGroup) is { } shareGroup)
             {
                 await ShareReading.RunAsync(
-                    context, context.Required(_topic), shareGroup, maxRecords, printer, cancellation);
+                    context, context.Required(_topics), shareGroup, maxRecords, printer, cancellation);
             }
             else
             {
@@ -120,6 +118,20 @@ internal sealed class ConsumeCommand
         }
 
         return 0;
+    }
+
+    /// <summary>Returns a decoder if the user asks for one, or reads on a terminal and has chosen no format.</summary>
+    private async Task<ValueDecoder?> DecoderAsync(ToolContext context, CancellationToken cancellation)
+    {
+        if (context.IsGiven(_registry.Url) || SchemaFiles.TypeOf(context.Value(_format)) is not null)
+        {
+            ValueDecoder decoder = new(context, _registry, cancellation);
+            await decoder.RequireAsync();
+            return decoder;
+        }
+
+        bool isForPerson = context.Configuration.IsOutputTerminal && !context.Screen.IsJson;
+        return isForPerson && !context.IsGiven(_format) ? new(context, _registry, cancellation) : null;
     }
 
     /// <exception cref="ArgumentException">The options conflict.</exception>
@@ -181,7 +193,12 @@ internal sealed class ConsumeCommand
         ConsumerOptions options = Configure(context);
         await using KafkaConsumer consumer = KafkaConsumer.Create(options);
         await using KafkaAdmin admin = context.Admin(warns: false);
-        List<TopicPartition> partitions = await PartitionsAsync(consumer, context, cancellation);
+        List<TopicPartition> partitions = [];
+        foreach (string topic in context.Required(_topics).Distinct())
+        {
+            partitions.AddRange(await PartitionsAsync(consumer, topic, context, cancellation));
+        }
+
         Dictionary<TopicPartition, long> ends = [];
         if (context.Value(_untilEnd) || context.Value(_offset) is [not '@', ..])
         {
@@ -196,7 +213,7 @@ internal sealed class ConsumeCommand
 
         if (options.GroupId is not null)
         {
-            consumer.Subscribe(context.Required(_topic));
+            consumer.Subscribe(context.Required(_topics));
         }
         else
         {
@@ -209,9 +226,9 @@ internal sealed class ConsumeCommand
     }
 
     private async Task<List<TopicPartition>> PartitionsAsync(
-        KafkaConsumer consumer, ToolContext context, CancellationToken cancellation)
+        KafkaConsumer consumer, string name, ToolContext context, CancellationToken cancellation)
     {
-        TopicView topic = await consumer.TopicAsync(context.Required(_topic), cancellation);
+        TopicView topic = await consumer.TopicAsync(name, cancellation);
         int[] wanted = context.Value(_partitions) is { Length: > 0 } given
             ? given
             : [.. Enumerable.Range(0, topic.Partitions.Count)];

@@ -3,6 +3,7 @@ using System.Globalization;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -50,7 +51,7 @@ internal sealed class DeliveryCounter
         string failures = _failed > 0 ? $", {_failed} failed" : "";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{Acknowledged} records ({Bytes / 1e6:0.00} MB) in {seconds:0.00} s: "
-            + $"{Acknowledged / seconds:0} records/s, {Bytes / 1e6 / seconds:0.0} MB/s{failures}");
+            $"{Amounts.Of(Acknowledged, "record")} ({Amounts.Bytes(Bytes)}) in {seconds:0.00} s: "
+            + $"{Acknowledged / seconds:0} records/s, {Amounts.Bytes(Bytes / seconds)}/s{failures}");
     }
 }

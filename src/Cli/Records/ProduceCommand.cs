@@ -3,9 +3,12 @@ using System.IO.Compression;
 using System.Text;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -31,6 +34,11 @@ internal sealed class ProduceCommand
     {
         Description = "Separator between key and value, \\t for a tab (default: records have no key)",
         HelpName = "text",
+    };
+
+    private readonly Option<bool> _allowsMissingKey = new("--allow-missing-key")
+    {
+        Description = "Send a line without the key separator as a record without a key (default: stop)",
     };
 
     private readonly Option<int?> _partition = new("--partition", "-p")
@@ -59,8 +67,8 @@ internal sealed class ProduceCommand
         ProduceCommand produce = new();
         Command command = new("produce", "Send the lines of the standard input, or of a file, as records")
         {
-            produce._topic, produce._file, produce._format, produce._separator, produce._partition, produce._headers,
-            produce._transaction, produce._quiet,
+            produce._topic, produce._file, produce._format, produce._separator, produce._allowsMissingKey,
+            produce._partition, produce._headers, produce._transaction, produce._quiet,
         };
         produce._producerOptions.AddTo(command);
         produce._schemaOptions.AddTo(command);
@@ -72,9 +80,27 @@ internal sealed class ProduceCommand
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
-        DeliveryCounter delivery = new();
         ProducerOptions options = _producerOptions.Connect(context, _transaction);
         options = options with { Partitioner = options.Partitioner ?? new FirstRoundPartitioner(Random.Shared.Next()) };
+        ProducedTopic topic = new(context, options, context.Required(_topic));
+        try
+        {
+            return await ProduceAsync(context, options, topic, cancellation);
+        }
+        catch (KafkaException error) when (topic.Explain(error) is { } explained)
+        {
+            throw explained;
+        }
+        catch (SchemaRegistryException error) when (RegistryErrors.Explain(error) is { } explained)
+        {
+            throw explained;
+        }
+    }
+
+    private async Task<int> ProduceAsync(
+        ToolContext context, ProducerOptions options, ProducedTopic topic, CancellationToken cancellation)
+    {
+        DeliveryCounter delivery = new();
         await using Stream source = context.Value(_file) is { } file
             ? TextFile.Open(file.FullName)
             : context.Configuration.InputStream;
@@ -86,14 +112,14 @@ internal sealed class ProduceCommand
         {
             await using KafkaProducer producer = KafkaProducer.Create(options);
             Task Send() => SendAllAsync(
-                context, producer, Lines(context, input, options), source, delivery, cancellation);
+                context, producer, topic, Lines(context, input, options), source, delivery, cancellation);
             await (options.TransactionalId is null ? Send() : InTransactionAsync(producer, Send, cancellation));
         }
         catch (Exception) when (options.TransactionalId is null && !context.Screen.IsJson && !context.Value(_quiet))
         {
             if (delivery.Acknowledged > 0)
             {
-                context.Warn($"{delivery.Acknowledged} records were sent before the command stopped");
+                context.Warn($"sent {Amounts.Of(delivery.Acknowledged, "record")} before the command stopped");
             }
 
             throw;
@@ -130,8 +156,8 @@ internal sealed class ProduceCommand
     }
 
     private async Task SendAllAsync(
-        ToolContext context, KafkaProducer producer, LineReader lines, Stream source, DeliveryCounter delivery,
-        CancellationToken cancellation)
+        ToolContext context, KafkaProducer producer, ProducedTopic topic, LineReader lines, Stream source,
+        DeliveryCounter delivery, CancellationToken cancellation)
     {
         RecordHeader[] headers =
         [
@@ -146,13 +172,15 @@ internal sealed class ProduceCommand
         };
         RecordParser parser = RecordParser.For(
             context.Value(_format), context.Value(_separator),
-            await _schemaOptions.EncoderAsync(context, template.Topic, context.Value(_format), cancellation));
+            await _schemaOptions.EncoderAsync(context, template.Topic, context.Value(_format), cancellation),
+            needsKey: !context.Value(_allowsMissingKey));
         Action<RecordMetadata, KafkaException?> onDone = delivery.Count;
-        bool skipsBlankLines = context.Value(_format) is not (RecordEncoding.String or RecordEncoding.Hex);
+        bool isFirst = true;
+        bool isJson = context.Value(_format) is not (RecordEncoding.String or RecordEncoding.Hex);
         using ProgressLine progress = new(context.Configuration);
         while (await lines.ReadAsync(cancellation) is { } line)
         {
-            if (skipsBlankLines && line.Span.Trim(" \t"u8).IsEmpty)
+            if (line.Span.Trim(" \t"u8).IsEmpty && (isJson || parser.Skips(line.Span)))
             {
                 continue;
             }
@@ -160,12 +188,18 @@ internal sealed class ProduceCommand
             try
             {
                 ProducerRecord record = parser.Parse(line, template);
+                if (isFirst)
+                {
+                    isFirst = false;
+                    await topic.PrepareAsync(producer, cancellation);
+                }
+
                 delivery.Bytes += record.Key.GetValueOrDefault().Length + record.Value.GetValueOrDefault().Length;
                 await producer.PostAsync(record, onDone, cancellation);
             }
             catch (Exception error) when (error is FormatException or ArgumentException)
             {
-                throw new FormatException($"line {lines.Number}: {error.Message}", error);
+                throw new FormatException(LineErrors.Describe(lines.Number, line.Span, error.Message, isJson), error);
             }
             catch (KafkaException error) when (!error.IsAbortable)
             {
@@ -177,7 +211,7 @@ internal sealed class ProduceCommand
                 progress.Update(
                     source.CanSeek ? source.Position : 0, source.CanSeek ? source.Length : 0,
                     $"{Quantities.Count(delivery.Acknowledged)} records, "
-                    + $"{Quantities.Bytes(delivery.BytesPerSecond)}/s");
+                    + $"{Amounts.Bytes(delivery.BytesPerSecond)}/s");
             }
         }
 

@@ -37,7 +37,7 @@ internal sealed class ProduceSchemaOptions
                 : null;
         }
 
-        using SchemaRegistryClient registry = _registry.Connect(context);
+        using SchemaRegistryClient registry = await _registry.ConnectAsync(context, cancellation);
         SchemaSerializer<string?> serializer = await JsonTextSerdes.SerializerAsync(
             registry, new SchemaSerializerOptions(topic) { Subject = context.Value(_subject) },
             context.Value(_file) is { } path ? SchemaFiles.Read(path, type, context.Value(_references)) : null,

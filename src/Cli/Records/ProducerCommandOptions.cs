@@ -22,12 +22,14 @@ internal sealed class ProducerCommandOptions
     private readonly Option<int> _linger = new("--linger-ms")
     {
         Description = "Time in milliseconds that a batch waits for more records",
+        CustomParser = UnitOption.Parse,
         DefaultValueFactory = _ => 5,
     };
 
     private readonly Option<int> _batch = new("--batch-size")
     {
-        Description = "Maximum batch size in bytes",
+        Description = "Maximum batch size in bytes, or with a unit such as 1MiB",
+        CustomParser = UnitOption.Parse,
         DefaultValueFactory = _ => 64 * 1024,
     };
 

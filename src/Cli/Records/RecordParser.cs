@@ -10,8 +10,10 @@ internal abstract class RecordParser
     /// <param name="encoding">The encoding of a line.</param>
     /// <param name="separator">The separator between key and value, or null if lines have no key.</param>
     /// <param name="bySchema">Encodes a value, for the formats that have a schema.</param>
+    /// <param name="needsKey">False to send a line without the separator as a record without a key.</param>
     public static RecordParser For(
-        RecordEncoding encoding, string? separator, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? bySchema = null)
+        RecordEncoding encoding, string? separator, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? bySchema = null,
+        bool needsKey = true)
     {
         byte[]? between = separator is { Length: > 0 }
             ? Encoding.UTF8.GetBytes(separator.Replace("\\t", "\t", StringComparison.Ordinal))
@@ -20,9 +22,9 @@ internal abstract class RecordParser
         {
             RecordEncoding.Json when between is null => new JsonParser(),
             RecordEncoding.Json => throw new ArgumentException("--key-separator cannot be used with --format json"),
-            RecordEncoding.Msgpack => new LineParser(between, static bytes => bytes, MessagePackJson.FromJson),
-            RecordEncoding.Hex => new LineParser(between, FromHex, FromHex),
-            _ => new LineParser(between, static bytes => bytes, bySchema ?? (static bytes => bytes)),
+            RecordEncoding.Msgpack => new LineParser(between, needsKey, Unchanged, MessagePackJson.FromJson),
+            RecordEncoding.Hex => new LineParser(between, needsKey, FromHex, FromHex),
+            _ => new LineParser(between, needsKey, Unchanged, bySchema ?? Unchanged),
         };
     }
 
@@ -30,6 +32,11 @@ internal abstract class RecordParser
     /// <param name="template">The fields that all records share.</param>
     /// <exception cref="FormatException">The line is malformed.</exception>
     public abstract ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template);
+
+    /// <summary>True if a line of white space is no record, although the format could send it.</summary>
+    public virtual bool Skips(ReadOnlySpan<byte> blankLine) => false;
+
+    private static ReadOnlyMemory<byte> Unchanged(ReadOnlyMemory<byte> bytes) => bytes;
 
     private static ReadOnlyMemory<byte> FromHex(ReadOnlyMemory<byte> text)
     {
@@ -44,12 +51,23 @@ internal abstract class RecordParser
     }
 
     private sealed class LineParser(
-        byte[]? separator, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> key,
+        byte[]? separator, bool needsKey, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> key,
         Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> value) : RecordParser
     {
+        public override bool Skips(ReadOnlySpan<byte> blankLine) =>
+            separator is not null && needsKey && blankLine.IndexOf(separator) < 0;
+
         public override ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template)
         {
             int at = separator is null ? -1 : line.Span.IndexOf(separator);
+            if (at < 0 && separator is not null && needsKey)
+            {
+                throw new FormatException(
+                    $"no key separator '{Encoding.UTF8.GetString(separator)}' in "
+                    + $"'{TextFile.Excerpt(Encoding.UTF8.GetString(line.Span))}'; correct --key-separator, "
+                    + "or send such lines without a key with --allow-missing-key");
+            }
+
             return at < 0
                 ? template with { Value = value(line) }
                 : template with { Key = key(line[..at]), Value = value(line[(at + separator!.Length)..]) };

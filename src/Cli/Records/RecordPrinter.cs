@@ -1,7 +1,5 @@
-using System.Text;
 using System.Text.Json;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Protocol.Compression;
 
 namespace KRaftSharp.Cli.Records;
@@ -30,25 +28,15 @@ internal sealed class RecordPrinter : IAsyncDisposable
         _json = new Utf8JsonWriter(_line, JsonText.OneLine);
     }
 
-    /// <summary>Converts each value to JSON by its schema, if set.</summary>
-    public SchemaDeserializer<string>? Decoder { get; init; }
+    /// <summary>Converts values to JSON by their schemas, if set.</summary>
+    public ValueDecoder? Decoder { get; init; }
 
     /// <exception cref="FormatException">The value does not match the format.</exception>
     public void Print(in PrintedRecord record)
     {
         try
         {
-            if (Decoder is null || !record.HasValue)
-            {
-                Write(record);
-                return;
-            }
-
-            // Blocks only for the first record of each schema.
-            string? json = Decoder
-                .DeserializeAsync(record.Value.ToArray(), record.Partition.Topic, false, record.Headers, default)
-                .AsTask().GetAwaiter().GetResult();
-            Write(record with { Value = Encoding.UTF8.GetBytes(json!) });
+            Write(Decoder?.Decode(record) is { } json ? record with { Value = json } : record);
         }
         catch (FormatException error)
         {

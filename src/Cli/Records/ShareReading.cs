@@ -1,5 +1,6 @@
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Sharing;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -9,7 +10,7 @@ internal static class ShareReading
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(500);
 
     public static async Task RunAsync(
-        ToolContext context, string topic, string group, long maxRecords, RecordPrinter printer,
+        ToolContext context, string[] topics, string group, long maxRecords, RecordPrinter printer,
         CancellationToken cancellation)
     {
         if (maxRecords <= 0)
@@ -35,11 +36,11 @@ internal static class ShareReading
             if (result.Error is { } error)
             {
                 context.Warn(
-                    $"{result.Partition}: {result.Offsets.Count} printed records will be delivered again: "
-                    + error.Message);
+                    $"{result.Partition}: {Amounts.Of(result.Offsets.Count, "printed record")} will be delivered "
+                    + $"again: {error.Message}");
             }
         };
-        consumer.Subscribe(topic);
+        consumer.Subscribe(topics);
         try
         {
             await PrintAsync(consumer, maxRecords, printer, cancellation);

@@ -5,6 +5,7 @@ using KRaftSharp.Cli.Records;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Search;
 
@@ -145,8 +146,9 @@ internal sealed class SearchCommand
     private static long? TimeOf(string? text) => text switch
     {
         null => null,
-        ['P', ..] or [.., 's' or 'm' or 'h' or 'd'] => Math.Max(
-            0, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)Quantities.ParseDuration(text).TotalMilliseconds),
+        _ when text is ['P', ..] or [.., 's' or 'm' or 'h' or 'd'] || Amounts.ParseDuration(text) is not null =>
+            Math.Max(0, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()
+                - (long)Quantities.ParseDuration(text).TotalMilliseconds),
         _ => Quantities.ParseTime(text.TrimStart('@')).ToUnixTimeMilliseconds(),
     };
 }

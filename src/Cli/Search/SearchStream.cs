@@ -5,6 +5,7 @@ using KRaftSharp.Cli.Records;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Search;
 
@@ -117,7 +118,7 @@ internal sealed class SearchStream(
         }
 
         string summary = $"{_printed} of {Quantities.Count(Number("scanned_records"))} records match, "
-            + $"{Quantities.Bytes(Number("scanned_bytes"))} at {Quantities.Bytes(Number("bytes_per_second"))}/s";
+            + $"{Amounts.Bytes(Number("scanned_bytes"))} at {Amounts.Bytes(Number("bytes_per_second"))}/s";
         bar.Update(Number("scanned_bytes"), Number("total_bytes"), summary);
         isEnd |= _printed == limit || context.Configuration.IsOutputClosed();
         if (isEnd && context.Configuration.IsErrorTerminal)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.Security;
@@ -55,7 +56,7 @@ internal static class CertificatesCommand
         if (!File.Exists(certificateFile) && !File.Exists(keyFile))
         {
             LocalAuthority created = LocalAuthority.Create();
-            WriteSecret(keyFile, created.KeyPem);
+            PrivateFile.Write(keyFile, created.KeyPem);
             File.WriteAllText(certificateFile, created.CertificatePem);
             output.WriteLine($"created the authority {certificateFile}; keep {keyFile} secret");
         }
@@ -65,27 +66,9 @@ internal static class CertificatesCommand
         {
             (string certificate, string key) = authority.Issue(name, hosts, days);
             string path = Path.Combine(folder, $"{name}.pem");
-            WriteSecret(path, key + certificate);
+            PrivateFile.Write(path, key + certificate);
             output.WriteLine($"wrote {path}: CN={name}, for "
                 + (hosts.Length == 0 ? "a client (a node needs --host)" : string.Join(", ", hosts)));
         }
-    }
-
-    // The rename keeps a running node from reading half a file.
-    private static void WriteSecret(string path, string text)
-    {
-        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        File.Delete(path + ".new");
-        using (StreamWriter file = new(path + ".new", options))
-        {
-            file.Write(text);
-        }
-
-        File.Move(path + ".new", path, overwrite: true);
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Security;
 
@@ -30,7 +31,10 @@ internal sealed class QuotasCommand
         Command list = new("list", "List the quotas of an entity (default: all)") { _user, _client, _ip };
         return list.Run(options, async (context, admin, cancellation) =>
         {
-            Report report = new("user", "client id", "ip", "quota", "value") { Empty = "there are no quotas" };
+            Report report = new("user", "client id", "ip", "quota", "value", "in words")
+            {
+                Empty = "there are no quotas",
+            };
             foreach ((QuotaEntity entity, IReadOnlyDictionary<string, double> values) in
                 (await admin.Quotas.DescribeAsync(
                     Parts(context).Select(part => part.Value is null
@@ -42,7 +46,8 @@ internal sealed class QuotasCommand
                 {
                     report.Add(
                         Name(entity, QuotaEntity.User), Name(entity, QuotaEntity.ClientId),
-                        Name(entity, QuotaEntity.Ip), quota, value);
+                        Name(entity, QuotaEntity.Ip), quota, value,
+                        ConfigUnits.InWords(quota, ((Cell)value).Text));
                 }
             }
 
@@ -54,7 +59,7 @@ internal sealed class QuotasCommand
     {
         Argument<string[]> values = new("quota=value")
         {
-            Description = "producer_byte_rate, consumer_byte_rate (bytes/s), request_percentage, "
+            Description = "producer_byte_rate, consumer_byte_rate (bytes/s, or 10MB), request_percentage, "
                 + "controller_mutation_rate; connection_creation_rate of addresses",
             Arity = ArgumentArity.OneOrMore,
         };
@@ -62,10 +67,12 @@ internal sealed class QuotasCommand
         return set.Run(options, (context, cancellation) => AlterAsync(
             context,
             KeyValueOption.Parse(context.Required(values)).ToDictionary(pair => pair.Key, double? (pair) =>
-                double.TryParse(pair.Value, NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
-                    ? number
-                    : throw new ArgumentException($"the value of {pair.Key} must be a number, not '{pair.Value}'")),
+                NumberOf(pair.Value) ?? NumberOf(ConfigUnits.Resolve(pair.Key, pair.Value))
+                ?? throw new ArgumentException($"the value of {pair.Key} must be a number, not '{pair.Value}'")),
             cancellation));
+
+        static double? NumberOf(string text) =>
+            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : null;
     }
 
     private Command Remove(ClusterOptions options)

@@ -6,6 +6,7 @@ using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Server;
 
@@ -110,7 +111,7 @@ internal sealed class StorageStraysCommand
             }
 
             arguments.InvocationConfiguration.Output.WriteLine(
-                $"{(executes ? "Deleted" : "--execute would delete")} {log.Path} ({Quantities.Bytes(log.SizeBytes)})");
+                $"{(executes ? "Deleted" : "--execute would delete")} {log.Path} ({Amounts.Bytes(log.SizeBytes)})");
         }
 
         return Task.FromResult(0);

@@ -27,10 +27,10 @@ internal sealed class AdminEndpoints
     /// <summary>Returns the URLs that the user gave, if any.</summary>
     public Uri[] Given(ToolContext context) =>
     [
-        .. (context.Value(Urls) ?? Environment.GetEnvironmentVariable("KRAFTSHARP_ADMIN") ?? "")
+        .. (context.Value(Urls) ?? context.Profile?.Admin ?? context.Variable(ClusterOptions.AdminVariable) ?? "")
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .Select(
-                text => Parse(text) ?? throw new ArgumentException($"--admin needs http://host:port, not '{text}'")),
+            .Select(text => Parse(text) ?? throw new ArgumentException(
+                $"--admin needs http://host:port, not '{text[(text.LastIndexOf('@') + 1)..]}'")),
     ];
 
     /// <summary>Reads the URLs from the brokers' configs, and returns each as soon as its broker responds.</summary>
@@ -38,25 +38,40 @@ internal sealed class AdminEndpoints
     public static async IAsyncEnumerable<Uri> DiscoverAsync(
         KafkaAdmin admin, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        ConfigDetail detail = new() { Keys = [OwnConfigs.AdminAdvertised, OwnConfigs.AdminListeners] };
+        await foreach ((_, ErrorCode error, Uri[]? urls) in ReadListenersAsync(
+            admin, [OwnConfigs.AdminAdvertised, OwnConfigs.AdminListeners], cancellation))
+        {
+            if (error == ErrorCode.ClusterAuthorizationFailed)
+            {
+                throw new ToolException(
+                    "reading the admin address from the brokers' configs needs DESCRIBE_CONFIGS on the cluster",
+                    "give the address of the console with --admin URL or KRAFTSHARP_ADMIN", error);
+            }
+
+            foreach (Uri url in urls ?? [])
+            {
+                yield return url;
+            }
+        }
+    }
+
+    /// <summary>Returns the HTTP listeners of each broker, as soon as it responds. They are null if the broker does not
+    /// know or show the keys.</summary>
+    public static async IAsyncEnumerable<(BrokerNode Broker, ErrorCode Error, Uri[]? Urls)> ReadListenersAsync(
+        KafkaAdmin admin, string[] keys, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        ConfigDetail detail = new() { Keys = keys };
         var calls = (await admin.Cluster.DescribeAsync(cancellation: cancellation)).Brokers.Select(async broker =>
             (broker, await admin.Configs.DescribeAsync([ConfigResource.Broker(broker.Id)], detail, cancellation)));
         await foreach (var call in Task.WhenEach(calls))
         {
             (BrokerNode broker, var results) = await call;
             var configs = results.Values.Single();
-            if (configs.Error == ErrorCode.ClusterAuthorizationFailed)
-            {
-                throw new ToolException(
-                    "reading the admin address from the brokers' configs needs DESCRIBE_CONFIGS on the cluster",
-                    "give the address of the console with --admin URL or KRAFTSHARP_ADMIN", configs.Error);
-            }
-
-            foreach (Uri url in (configs.IsOk ? configs.Value : []).SelectMany(one => one.Value?.Split(',') ?? [])
-                .Select(text => Resolve(text, broker.Host)).OfType<Uri>())
-            {
-                yield return url;
-            }
+            Uri[]? urls = configs.IsOk && configs.Value is [_, ..] entries
+                ? [.. entries.SelectMany(one => one.Value?.Split(',') ?? [])
+                    .Select(text => Resolve(text, broker.Host)).OfType<Uri>()]
+                : null;
+            yield return (broker, configs.Error, urls);
         }
     }
 

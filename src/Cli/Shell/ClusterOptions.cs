@@ -8,17 +8,35 @@ namespace KRaftSharp.Cli;
 /// <summary>The connection, timeout and output options of all commands that use a cluster.</summary>
 internal sealed class ClusterOptions
 {
+    private const string ServersVariable = "KRAFTSHARP_BOOTSTRAP";
+    private const string ConfigVariable = "KRAFTSHARP_COMMAND_CONFIG";
+    private const string PortVariable = "KRAFTSHARP_PORT_BASE";
+    public const string AdminVariable = "KRAFTSHARP_ADMIN";
+    public const string RegistryVariable = "KRAFTSHARP_REGISTRY";
+
+    private static readonly string[] ClusterVariables =
+        [ServersVariable, ConfigVariable, PortVariable, AdminVariable, RegistryVariable];
+
+    private readonly Func<string, string?> _environment;
+
+    private readonly Option<string?> _profile = new("--profile")
+    {
+        Description = "A cluster that 'kraftsharp profiles set' has stored (or KRAFTSHARP_PROFILE)",
+        HelpName = "name",
+        Recursive = true,
+    };
+
     private readonly Option<string> _servers = new("--bootstrap-server", "-b")
     {
         Description = "Bootstrap brokers as comma-separated host:port (or KRAFTSHARP_BOOTSTRAP)",
-        DefaultValueFactory = _ => DefaultServers(Environment.GetEnvironmentVariable),
         HelpName = "servers",
         Recursive = true,
     };
 
     private readonly Option<int> _timeout = new("--timeout-ms")
     {
-        Description = "Timeout of cluster operations in milliseconds",
+        Description = "Timeout of cluster operations in milliseconds, or with a unit such as 30s",
+        CustomParser = UnitOption.Parse,
         DefaultValueFactory = _ => 10_000,
         HelpName = "ms",
         Recursive = true,
@@ -38,11 +56,20 @@ internal sealed class ClusterOptions
         Recursive = true,
     };
 
-    public ClusterOptions()
+    /// <param name="environment">Returns the value of an environment variable.</param>
+    public ClusterOptions(Func<string, string?> environment)
     {
+        _environment = environment;
+        _servers.DefaultValueFactory = _ => DefaultServers(environment);
+        _profile.CompleteWith(Completions.Profiles(this));
         _format.CompletionSources.Clear(); // the enum names would be duplicates
         _format.CompletionSources.Add("text", "tsv", "json");
     }
+
+    public string? ProfilesPath => ProfileFile.PathOf(Variable);
+
+    /// <summary>Returns an environment variable, or null if it is empty.</summary>
+    public string? Variable(string name) => _environment(name) is { Length: > 0 } value ? value : null;
 
     /// <summary>Adds the options to a command and its subcommands.</summary>
     public Command AddTo(Command command)
@@ -50,20 +77,26 @@ internal sealed class ClusterOptions
         command.Add(_servers);
         command.Add(_timeout);
         command.Add(_config);
+        command.Add(_profile);
+        return AddFormatTo(command);
+    }
+
+    public Command AddFormatTo(Command command)
+    {
         command.Add(_format);
         return command;
     }
 
-    /// <summary>Returns the first three nodes of <c>scripts/cluster.sh</c>, and with its default ports also a single
+    /// <summary>Returns the first three nodes of the local cluster, and with its default ports also a single
     /// server.</summary>
     public static string DefaultServers(Func<string, string?> environment)
     {
-        if (environment("KRAFTSHARP_BOOTSTRAP") is { Length: > 0 } servers)
+        if (environment(ServersVariable) is { Length: > 0 } servers)
         {
             return servers;
         }
 
-        string portBase = environment("KRAFTSHARP_PORT_BASE") is { Length: > 0 } first ? first : "9092";
+        string portBase = environment(PortVariable) is { Length: > 0 } first ? first : "9092";
         string portStep = environment("KRAFTSHARP_PORT_STEP") is { Length: > 0 } second ? second : "10000";
         if (!ushort.TryParse(portBase, out ushort start) || !ushort.TryParse(portStep, out ushort step)
             || start + step > ushort.MaxValue)
@@ -77,7 +110,7 @@ internal sealed class ClusterOptions
     }
 
     /// <summary>Returns how many of the first addresses surely belong to one cluster. The last default address is a
-    /// single server, which can run beside the nodes of <c>scripts/cluster.sh</c>.</summary>
+    /// single server, which can run beside the nodes of the local cluster.</summary>
     public static int ServersOfOneCluster(string servers) =>
         servers.Split(',').Length - (servers == DefaultServers(_ => null) ? 1 : 0);
 
@@ -85,15 +118,43 @@ internal sealed class ClusterOptions
 
     public bool HasTimeout(ParseResult arguments) => arguments.GetResult(_timeout) is { Implicit: false };
 
+    /// <summary>Returns the profile of a command. There is none if a source of higher rank names a cluster, which must
+    /// not get the profile's login or registry. Options rank above variables, and these above the default.</summary>
+    public Profile? ProfileOf(ParseResult arguments)
+    {
+        string? name = arguments.GetValue(_profile);
+        bool hasServers = arguments.GetResult(_servers) is { Implicit: false };
+        if (name is null && (hasServers || arguments.GetValue(_config) is not null))
+        {
+            return null;
+        }
+
+        name ??= Variable("KRAFTSHARP_PROFILE");
+        if (name is null && ClusterVariables.Any(variable => Variable(variable) is not null))
+        {
+            return null;
+        }
+
+        ProfileFile file = ProfileFile.Read(ProfilesPath);
+        return (name ?? file.Default) is { } chosen ? file.Get(chosen) : null;
+    }
+
+    public bool HasProfile(ParseResult arguments) => arguments.GetValue(_profile) is not null;
+
     /// <summary>Reads the file of <c>--command-config</c> and adds the address and the timeout.</summary>
-    public Dictionary<string, string> ReadProperties(ParseResult arguments)
+    public Dictionary<string, string> ReadProperties(ParseResult arguments, Profile? profile)
     {
         Usage.RejectIf(arguments.GetValue(_timeout) <= 0, "--timeout-ms must be 1 or more");
         string? path = arguments.GetValue(_config)?.FullName
-            ?? Environment.GetEnvironmentVariable("KRAFTSHARP_COMMAND_CONFIG");
-        Dictionary<string, string> properties = path is { Length: > 0 }
+            ?? (profile is null ? Variable(ConfigVariable) : profile.CommandConfig);
+        Dictionary<string, string> properties = path is not null
             ? new(PropertyFile.Parse(TextFile.Read(path)), StringComparer.Ordinal)
             : [];
+        if (profile is not null)
+        {
+            properties["bootstrap.servers"] = profile.BootstrapServer;
+        }
+
         properties.TryAdd("client.id", "kraftsharp-cli");
         if (!HasTimeout(arguments) && !properties.Keys.Any(key => key is ClientConfig.TimeoutKey or "max.block.ms"))
         {

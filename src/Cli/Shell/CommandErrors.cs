@@ -88,12 +88,12 @@ internal static class CommandErrors
         }
         catch (Exception error) when (error is ArgumentException or FormatException)
         {
-            PrintError(context, error.Message, ErrorCode.None, null);
+            PrintError(context, error.Message, ErrorCode.None, Hints.ForInput(error.Message, context.Properties));
             return UsageError;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            PrintError(context, error.Message, ErrorCode.None, null);
+            PrintError(context, error.Message, ErrorCode.None, Hints.ForInput(error.Message, context.Properties));
             return Failed;
         }
     }

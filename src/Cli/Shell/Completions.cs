@@ -20,6 +20,9 @@ internal static class Completions
     public static Func<CompletionContext, IEnumerable<CompletionItem>> Transactions(ClusterOptions options) =>
         Of(options, async admin => (await admin.Transactions.ListAsync()).Select(one => one.TransactionalId));
 
+    public static Func<CompletionContext, IEnumerable<CompletionItem>> Profiles(ClusterOptions options) =>
+        Of(_ => ProfileFile.Read(options.ProfilesPath).Profiles.Select(profile => profile.Name));
+
     /// <summary>Adds a completion source. Also sets the help name, or the help would list all completions.</summary>
     public static void CompleteWith(
         this Argument argument, Func<CompletionContext, IEnumerable<CompletionItem>> source)
@@ -36,16 +39,20 @@ internal static class Completions
     }
 
     private static Func<CompletionContext, IEnumerable<CompletionItem>> Of(
-        ClusterOptions options, Func<KafkaAdmin, Task<IEnumerable<string>>> list) => context =>
+        ClusterOptions options, Func<KafkaAdmin, Task<IEnumerable<string>>> list) =>
+        Of(context => FetchNamesAsync(options, context, list).GetAwaiter().GetResult());
+
+    private static Func<CompletionContext, IEnumerable<CompletionItem>> Of(
+        Func<CompletionContext, IEnumerable<string>> list) => context =>
         {
             try
             {
-                return [.. FetchNamesAsync(options, context, list).GetAwaiter().GetResult()
+                return [.. list(context)
                     .Where(name => name.StartsWith(context.WordToComplete, StringComparison.Ordinal))
                     .Where(name => VisibleText.Line(name) == name).Select(name => new CompletionItem(name))];
             }
             catch (Exception error) when (error is KafkaException or ArgumentException or IOException
-                or UnauthorizedAccessException or InvalidDataException or InvalidOperationException)
+                or UnauthorizedAccessException or InvalidDataException or InvalidOperationException or ToolException)
             {
                 return [];
             }
@@ -54,7 +61,8 @@ internal static class Completions
     private static async Task<IEnumerable<string>> FetchNamesAsync(
         ClusterOptions options, CompletionContext context, Func<KafkaAdmin, Task<IEnumerable<string>>> list)
     {
-        AdminOptions known = AdminOptions.FromProperties(options.ReadProperties(context.ParseResult));
+        AdminOptions known = AdminOptions.FromProperties(
+            options.ReadProperties(context.ParseResult, options.ProfileOf(context.ParseResult)));
         await using KafkaAdmin admin = KafkaAdmin.Create(known with
         {
             BootstrapTimeout = TimeSpan.Zero,

@@ -1,5 +1,7 @@
+using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Cli;
 
@@ -16,10 +18,34 @@ internal static class Hints
                 + "sasl.oauthbearer.* keys in --command-config";
         }
 
+        if (message.Contains(ErrorCodes.KafkaName(ErrorCode.NotEnoughReplicas), StringComparison.Ordinal))
+        {
+            return For(ErrorCode.NotEnoughReplicas, servers);
+        }
+
+        if (message.EndsWith("the partition has no leader", StringComparison.Ordinal))
+        {
+            return For(ErrorCode.LeaderNotAvailable, servers);
+        }
+
         return message.Contains("; set security.protocol", StringComparison.Ordinal)
             ? "put security.protocol and the login into the file of --command-config or KRAFTSHARP_COMMAND_CONFIG"
             : For(error, servers);
     }
+
+    /// <summary>Returns the hint for an error in the arguments or in the client config, or null.</summary>
+    public static string? ForInput(string message, IReadOnlyDictionary<string, string> properties) =>
+        ConfigValue.AdviceOnQuotes(message, properties)
+        ?? (message.StartsWith("Invalid url in bootstrap.servers", StringComparison.Ordinal)
+            ? "write each broker as HOST:PORT, such as localhost:9092, with commas between them"
+            : null);
+
+    /// <summary>Names the command that adds a missing ACL.</summary>
+    /// <param name="resource">The option and the name, such as <c>--topic orders</c>.</param>
+    public static string ForAcl(ClientOptions client, string operation, string resource) =>
+        "an administrator may allow it with: kraftsharp acls add --principal "
+        + $"User:{(client.Sasl is { UserName.Length: > 0 } login ? login.UserName : "NAME")} "
+        + $"--operation {operation} {resource}";
 
     /// <returns>The hint, or null if there is none.</returns>
     private static string? For(ErrorCode error, string servers) => error switch
@@ -59,6 +85,10 @@ internal static class Hints
         ErrorCode.BrokerNotAvailable => "'kraftsharp cluster describe' shows the brokers",
         _ => null,
     };
+
+    /// <summary>Returns a question that offers the similar names, or null if there are none.</summary>
+    public static string? Suggest(string wrong, IEnumerable<string> known) =>
+        Similar(wrong, known) is [_, ..] similar ? $"did you mean '{string.Join("' or '", similar)}'?" : null;
 
     /// <summary>Returns up to three similar names, the closest first.</summary>
     public static IReadOnlyList<string> Similar(string wrong, IEnumerable<string> known)

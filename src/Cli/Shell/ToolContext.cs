@@ -10,6 +10,9 @@ namespace KRaftSharp.Cli;
 /// <summary>The context of one command run: arguments, client configuration and output.</summary>
 internal sealed class ToolContext(ParseResult arguments, ClusterOptions options, string path)
 {
+    private static readonly TimeSpan DefaultDetailTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly Lazy<Profile?> _profile = new(() => options.ProfileOf(arguments));
     private Dictionary<string, string>? _properties;
     private SaslOptions? _login;
 
@@ -31,6 +34,18 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>True if <c>--timeout-ms</c> is on the command line.</summary>
     public bool HasTimeout => options.HasTimeout(Arguments);
 
+    /// <summary>The wait for figures that a command can do without, such as sizes on a broker that has just died.
+    /// </summary>
+    public TimeSpan DetailTimeout => HasTimeout ? HttpLogin.TimeoutOf(Config(warns: false)) : DefaultDetailTimeout;
+
+    /// <summary>The properties of the client config; empty until a client has been made.</summary>
+    public IReadOnlyDictionary<string, string> Properties => _properties ?? [];
+
+    public Profile? Profile => _profile.Value;
+
+    /// <summary>Returns an environment variable with an address. A profile replaces all of them.</summary>
+    public string? Variable(string name) => Profile is null ? options.Variable(name) : null;
+
     public bool IsGiven(Option option) => Arguments.GetResult(option) is { Implicit: false };
 
     public T? Value<T>(Option<T> option) => Arguments.GetValue(option);
@@ -42,7 +57,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>Returns the properties for a new client. The file is read once, because it can be a pipe.</summary>
     /// <param name="warns">False for a command's second client, to which the keys of the first are unknown.</param>
     public ClientConfig Config(bool warns = true) => new(
-        Arguments, new(_properties ??= options.ReadProperties(Arguments)), warns ? Warn : static _ => { })
+        Arguments, new(_properties ??= ReadProperties()), warns ? Warn : static _ => { })
     {
         ShareLogin = login => _login ??= login,
     };
@@ -57,6 +72,10 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
             Outages = new OutageOptions(Outage.Observe, ClusterOptions.ServersOfOneCluster(Servers)),
         });
     }
+
+    /// <summary>Creates a client for a side question, with a timeout of its own. It reports no outage.</summary>
+    public KafkaAdmin SideAdmin(TimeSpan timeout) =>
+        KafkaAdmin.Create(Config(warns: false).Build(AdminOptions.FromProperties) with { ApiTimeout = timeout });
 
     /// <summary>Returns the successful results. The others are reported and make the command end with 1.</summary>
     /// <param name="kind">The word for a key, such as <c>partition</c>.</param>
@@ -93,9 +112,9 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     public int Finish(ChangeReport changes)
     {
         Screen.Show(changes);
-        foreach ((string message, ErrorCode error) in changes.Failures)
+        foreach ((string message, ErrorCode error, string? hint) in changes.Failures)
         {
-            CommandErrors.PrintError(this, message, error, Hints.For(error, message, Servers));
+            CommandErrors.PrintError(this, message, error, hint ?? Hints.For(error, message, Servers));
             ExitCode = CommandErrors.Failed;
         }
 
@@ -113,4 +132,14 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>Writes a line to standard error, prefixed with the command name.</summary>
     public void Warn(string message) =>
         Configuration.Error.WriteLine($"kraftsharp {path}: {VisibleText.Line(message.ReplaceLineEndings(" "))}");
+
+    private Dictionary<string, string> ReadProperties()
+    {
+        if (Profile is { } profile && Configuration.IsErrorTerminal && !options.HasProfile(Arguments))
+        {
+            Warn($"using profile {profile.Name}");
+        }
+
+        return options.ReadProperties(Arguments, Profile);
+    }
 }

@@ -1,23 +1,72 @@
 using System.CommandLine;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Cli.Subjects;
 
-/// <summary>The option <c>--registry</c>, and the registry keys of <c>--command-config</c>.</summary>
+/// <summary>Finds the schema registry of a command's cluster, and logs in with the keys of its client config.</summary>
 internal sealed class RegistryOption
 {
+    private const int UsualPort = 8081;
+
     public Option<string?> Url { get; } = new("--registry")
     {
-        Description = "Schema registry URLs, comma-separated (or KRAFTSHARP_REGISTRY; default: http://127.0.0.1:8081)",
+        Description = "Schema registry URLs, comma-separated (or KRAFTSHARP_REGISTRY; default: that of the cluster)",
         HelpName = "urls",
         Recursive = true,
     };
 
-    public SchemaRegistryClient Connect(ToolContext context)
+    /// <summary>Connects to the URLs that the user gave, which can be any service, or else to the cluster's registry.
+    /// </summary>
+    /// <exception cref="ToolException">No registry of the cluster was found.</exception>
+    public async Task<SchemaRegistryClient> ConnectAsync(ToolContext context, CancellationToken cancellation)
+    {
+        string? given = context.Value(Url) ?? context.Profile?.Registry
+            ?? context.Config(warns: false).ForRegistry()["url"] ?? context.Variable(ClusterOptions.RegistryVariable);
+        return Connect(context, given ?? await DiscoverAsync(context, cancellation));
+    }
+
+    // An address in a broker's config can lead elsewhere: its port was taken, or the broker runs in a container.
+    private static async Task<string> DiscoverAsync(ToolContext context, CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.Admin(warns: false);
+        string cluster = (await admin.Cluster.DescribeAsync(cancellation: cancellation)).ClusterId;
+        HashSet<Uri> tried = [];
+        List<string> failures = [];
+        string hint = "give its address with --registry URL; a node serves it on schema.registry.listeners";
+        await foreach ((BrokerNode broker, _, Uri[]? urls) in AdminEndpoints.ReadListenersAsync(
+            admin, [OwnConfigs.RegistryListeners, OwnConfigs.RegistryOptionalListeners], cancellation))
+        {
+            foreach (Uri url in (urls ?? [new UriBuilder("http", broker.Host, UsualPort).Uri]).Where(tried.Add))
+            {
+                try
+                {
+                    using SchemaRegistryClient registry = Connect(context, url.AbsoluteUri);
+                    string? owner = await registry.GetClusterIdAsync(cancellation);
+                    if (owner == cluster)
+                    {
+                        return url.AbsoluteUri;
+                    }
+
+                    failures.Add($"{url.Authority} belongs to cluster {owner}");
+                }
+                catch (SchemaRegistryException error)
+                {
+                    failures.Add(error.ErrorCode == 0 ? error.Message : $"{url.Authority}: {error.Message}");
+                    hint = error.ErrorCode is 401 or 403 ? RegistryErrors.Explain(error)!.Hint : hint;
+                }
+            }
+        }
+
+        throw new ToolException(
+            string.Join("; ", failures.Prepend($"found no schema registry of cluster {cluster}")), hint);
+    }
+
+    private static SchemaRegistryClient Connect(ToolContext context, string urls)
     {
         ClientConfig config = context.Config(warns: false).ForRegistry();
-        string urls = context.Value(Url) ?? config["url"]
-            ?? Environment.GetEnvironmentVariable("KRAFTSHARP_REGISTRY") ?? "http://127.0.0.1:8081";
         return new SchemaRegistryClient(new SchemaRegistryOptions
         {
             Urls = urls,

@@ -33,31 +33,19 @@ internal sealed class SchemasCommand(ClusterOptions options)
         return options.AddTo(command);
     }
 
-    private static string IncompatibleHint(string reasons) =>
-        reasons.Contains("ADDED_TO_OPEN_CONTENT_MODEL", StringComparison.Ordinal)
-            ? "old data may already use that name; start with \"additionalProperties\": false, or set the subject's "
-                + "compatibilityPolicy to LENIENT"
-            : "give new fields a default, or change the level with 'schemas config SUBJECT --compatibility LEVEL'";
-
     private Command With(Command command, Handler handle)
     {
         return command.Run(options, async (context, cancellation) =>
         {
-            using SchemaRegistryClient registry = _registry.Connect(context);
+            using SchemaRegistryClient registry = await _registry.ConnectAsync(context, cancellation);
             try
             {
                 await handle(context, registry, cancellation);
                 return 0;
             }
-            catch (SchemaRegistryException error) when (error.ErrorCode is 0 or 401 or 403 or 40901)
+            catch (SchemaRegistryException error) when (RegistryErrors.Explain(error) is { } explained)
             {
-                throw new ToolException(error.Message, error.ErrorCode switch
-                {
-                    0 => "pass --registry URL; a node serves the registry on schema.registry.listeners",
-                    401 => "pass --command-config with a SASL login or basic.auth.user.info=USER:PASSWORD",
-                    403 => "reading needs READ on the topic _schemas, and writing needs WRITE",
-                    _ => IncompatibleHint(error.Message),
-                });
+                throw explained;
             }
         });
     }
@@ -135,13 +123,12 @@ internal sealed class SchemasCommand(ClusterOptions options)
         async (context, registry, cancellation) =>
         {
             string subject = context.Required(_subject);
-            string reasons = string.Join(' ', (await registry.CheckAsync(subject, ReadFile(context), cancellation))
-                .Where(reason => !reason.StartsWith("{oldSchema:", StringComparison.Ordinal)));
-            if (reasons.Length > 0)
+            IReadOnlyList<string> reasons = await registry.CheckAsync(subject, ReadFile(context), cancellation);
+            if (reasons.Count > 0)
             {
-                throw reasons.StartsWith("Invalid", StringComparison.Ordinal)
-                    ? new FormatException(reasons)
-                    : new ToolException($"incompatible with {subject}: {reasons}", IncompatibleHint(reasons));
+                throw reasons[0].StartsWith("Invalid", StringComparison.Ordinal)
+                    ? new FormatException(string.Join(' ', reasons))
+                    : RegistryErrors.Incompatible($"incompatible with {subject}", reasons);
             }
 
             context.Done($"compatible with {subject}", ("subject", subject), ("compatible", true));

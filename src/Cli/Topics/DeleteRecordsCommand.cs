@@ -19,9 +19,10 @@ internal static class DeleteRecordsCommand
             Description = "Delete the records older than this time (Unix milliseconds or 2026-01-31)",
         };
         Option<bool> all = new("--all") { Description = "Delete every acknowledged record" };
+        Confirmation confirmation = new();
         Command command = new("delete-records", "Delete the oldest records of partitions")
         {
-            where, before, time, all,
+            where, before, time, all, confirmation.Yes,
         };
         return command.Run(options, async (context, cancellation) =>
         {
@@ -37,6 +38,7 @@ internal static class DeleteRecordsCommand
                 // The lookup returns -1 if all records are older, and -1 deletes them all.
                 : await TopicLookup.OffsetsAsync(
                     context, admin, partitions, OffsetSpec.At(Quantities.ParseTime(moment)), cancellation);
+            await confirmation.WarnOfInternalAsync(context, partitions.Select(one => one.Topic), cancellation);
             ChangeReport changes = new();
             foreach ((TopicPartition partition, Outcome<long> result) in
                 (await admin.Logs.DeleteRecordsAsync(limits, cancellation)).OrderBy(

@@ -21,7 +21,10 @@ internal static class TopicLookup
                 throw await UnknownAsync(admin, name, cancellation);
             }
 
-            result.ThrowIfFailed();
+            if (!result.IsOk)
+            {
+                throw new KafkaException(result.Error, $"topic '{name}': {result.Text}");
+            }
         }
 
         return [.. names.Distinct().Select(name => found[name].Value)];
@@ -59,16 +62,23 @@ internal static class TopicLookup
             "partition", await admin.Logs.ListOffsetsAsync(partitions, spec, readCommitted: false, cancellation))
             .ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
 
+    /// <summary>Returns the partitions without a leader. A lookup of them would last until the timeout.</summary>
+    public static async Task<IEnumerable<TopicPartition>> LeaderlessAsync(
+        KafkaAdmin admin, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        var topics = await admin.Topics.DescribeAsync(partitions.Select(one => one.Topic), cancellation);
+        return partitions.Where(
+            one => topics[one.Topic].IsOk && topics[one.Topic].Value.Find(one.Partition)?.LeaderId < 0);
+    }
+
     public static async Task<ToolException> UnknownAsync(
         KafkaAdmin admin, string name, CancellationToken cancellation)
     {
         IReadOnlyList<TopicView> all = await admin.Topics.ListAsync(includeInternal: true, cancellation);
-        IReadOnlyList<string> similar = Hints.Similar(name, all.Select(topic => topic.Name));
         return new ToolException(
             $"topic '{name}' does not exist",
-            similar.Count > 0
-                ? $"did you mean '{string.Join("' or '", similar)}'?"
-                : "'kraftsharp topics list' shows the existing topics",
+            Hints.Suggest(name, all.Select(topic => topic.Name))
+            ?? "'kraftsharp topics list' shows the existing topics",
             ErrorCode.UnknownTopicOrPartition);
     }
 

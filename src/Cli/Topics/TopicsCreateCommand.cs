@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Topics;
 
@@ -19,55 +20,65 @@ internal static class TopicsCreateCommand
         {
             Description = "Number of replicas per partition (default: the broker's default.replication.factor)",
         };
-        Option<string[]> configs = new("--config", "-c") { Description = "A topic config, key=value; repeatable" };
+        Option<string[]> configs = new("--config", "-c")
+        {
+            Description = "A config, key=value, such as retention.ms=30d or retention.bytes=10GB; repeatable",
+        };
         Option<bool> ifNotExists = new("--if-not-exists") { Description = "Succeed if the topic already exists" };
-        Option<bool> validateOnly = new("--validate-only") { Description = "Validate without creating topics" };
+        Option<bool> dryRun = new("--dry-run", "--validate-only") { Description = "Validate without creating topics" };
         Command command = new("create", "Create topics")
         {
-            names, partitions, replication, configs, ifNotExists, validateOnly,
+            names, partitions, replication, configs, ifNotExists, dryRun,
         };
         return command.Run(options, async (context, cancellation) =>
         {
-            Dictionary<string, string> settings = KeyValueOption.Parse(context.Value(configs)).ToDictionary();
-            bool checkOnly = context.Value(validateOnly);
+            ConfigChange[] settings = [.. ConfigEdits.Parse(context.Value(configs))];
+            bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
             IReadOnlyDictionary<string, Outcome<CreatedTopic>> results = await admin.Topics.CreateAsync(
                 context.Required(names).Distinct().Select(name => new NewTopic(name)
                 {
                     Partitions = context.Value(partitions) ?? -1,
                     ReplicationFactor = context.Value(replication) ?? -1,
-                    Configs = settings,
+                    Configs = settings.ToDictionary(one => one.Name, one => one.Value!),
                 }),
                 checkOnly, cancellation);
-            ChangeReport changes = new();
-            foreach ((string name, Outcome<CreatedTopic> result) in results)
-            {
-                if (result.Error == ErrorCode.TopicAlreadyExists && context.Value(ifNotExists))
-                {
-                    changes.Done($"topic {name} already exists", ("topic", name), ("created", false));
-                    continue;
-                }
-
-                CreatedTopic created = result.IsOk ? result.Value : new CreatedTopic(name, Uuid.Zero, -1, -1);
-                changes.Add(
-                    result,
-                    checkOnly
-                        ? $"topic {name} could be created"
-                        : $"created topic {name}: {created.Partitions} partitions, "
-                            + $"replication factor {created.ReplicationFactor}, id {created.Id}",
-                    ("topic", name), ("created", result.IsOk && !checkOnly), ("id", created.Id),
-                    ("partitions", Cell.Known(created.Partitions)),
-                    ("replication", Cell.Known(created.ReplicationFactor)));
-            }
-
+            ConfigEdits.PrintInWords(context, results.Values.Any(result => result.IsOk) ? settings : []);
             if (!checkOnly)
             {
                 await WaitUntilVisibleAsync(
                     admin, [.. results.Where(one => one.Value.IsOk).Select(one => one.Key)], cancellation);
             }
 
-            return context.Finish(changes);
+            return context.Finish(Describe(results, checkOnly, context.Value(ifNotExists)));
         });
+    }
+
+    private static ChangeReport Describe(
+        IReadOnlyDictionary<string, Outcome<CreatedTopic>> results, bool checkOnly, bool mayExist)
+    {
+        ChangeReport changes = new();
+        foreach ((string name, Outcome<CreatedTopic> result) in results)
+        {
+            if (result.Error == ErrorCode.TopicAlreadyExists && mayExist)
+            {
+                changes.Done($"topic {name} already exists", ("topic", name), ("created", false));
+                continue;
+            }
+
+            CreatedTopic created = result.IsOk ? result.Value : new CreatedTopic(name, Uuid.Zero, -1, -1);
+            changes.Add(
+                result,
+                checkOnly
+                    ? $"topic {name} could be created"
+                    : $"created topic {name}: {Amounts.Of(created.Partitions, "partition")}, "
+                        + $"replication factor {created.ReplicationFactor}, id {created.Id}",
+                ("topic", name), ("created", result.IsOk && !checkOnly), ("id", created.Id),
+                ("partitions", Cell.Known(created.Partitions)),
+                ("replication", Cell.Known(created.ReplicationFactor)));
+        }
+
+        return changes;
     }
 
     // Brokers learn of a new topic asynchronously. Wait, so that the user's next command finds it.

@@ -11,10 +11,12 @@ internal static class TopicsDeleteCommand
     {
         Argument<string[]> names = ListArgument.Required("topic", "Topic names");
         Option<bool> ifExists = new("--if-exists") { Description = "Succeed if the topic does not exist" };
-        Command command = new("delete", "Delete topics and their records") { names, ifExists };
+        Confirmation confirmation = new();
+        Command command = new("delete", "Delete topics and their records") { names, ifExists, confirmation.Yes };
         names.CompleteWith(Completions.Topics(options));
         return command.Run(options, async (context, admin, cancellation) =>
         {
+            await confirmation.WarnOfInternalAsync(context, context.Required(names), cancellation);
             ChangeReport changes = new();
             foreach ((string name, Outcome result) in await admin.Topics.DeleteAsync(
                 context.Required(names), cancellation))
@@ -22,6 +24,11 @@ internal static class TopicsDeleteCommand
                 if (result.Error == ErrorCode.UnknownTopicOrPartition && context.Value(ifExists))
                 {
                     changes.Done($"there is no topic {name}", ("topic", name), ("deleted", false));
+                }
+                else if (result.Error == ErrorCode.UnknownTopicOrPartition)
+                {
+                    ToolException error = await TopicLookup.UnknownAsync(admin, name, cancellation);
+                    changes.Fail(error.Error, error.Message, error.Hint, ("topic", name), ("deleted", false));
                 }
                 else
                 {

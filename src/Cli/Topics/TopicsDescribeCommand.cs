@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Server.Operations;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Topics;
@@ -44,12 +45,13 @@ internal static class TopicsDescribeCommand
                 Cell.Ids(partition.Offline).As(partition.Offline.Count > 0 ? Tone.Bad : Tone.Dim));
         }
 
-        return new Page("topic", topic.Name)
+        Page page = new Page("topic", topic.Name)
             .Fact("id", topic.Id)
             .Fact("partitions", topic.Partitions.Count)
             .Fact("replication factor", topic.Partitions.Count > 0 ? topic.Partitions[0].Replicas.Count : 0)
             .Add("configs", configs.Where(one => all || (ConfigSource)one.Source == ConfigSource.DynamicTopic).Select(
                 config => KeyValuePair.Create(config.Name, config.Value)))
             .Add("partitionStates", partitions);
+        return InternalTopics.Contains(topic.Name) ? page.Fact("internal", true) : page;
     }
 }

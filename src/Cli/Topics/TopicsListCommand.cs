@@ -1,9 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
+using Numbers = System.Collections.Generic.IReadOnlyDictionary<KRaftSharp.Client.TopicPartition, long>;
 
 namespace KRaftSharp.Cli.Topics;
 
@@ -29,7 +32,7 @@ internal static class TopicsListCommand
         {
             Description = "Only topics with a replica on a stopped broker or a failed disk",
         };
-        Command command = new("list", "List topics; with several filters, those that match any")
+        Command command = new("list", "List topics with their sizes; with several filters, those that match any")
         {
             isInternal, underReplicated, underMinIsr, atMinIsr, unavailable, offline,
         };
@@ -42,31 +45,74 @@ internal static class TopicsListCommand
                 ? await admin.Configs.DescribeAsync(
                     topics.Select(topic => ConfigResource.Topic(topic.Name)), new ConfigDetail(), cancellation)
                 : null;
-            Report report = new("topic", "partitions", "replication", "id", "out of sync", "without leader")
+            TopicView[] shown = [.. topics.Where(topic => !isFiltered || Matches(topic))];
+            context.Screen.Show(await ReportAsync(
+                context, shown, isFiltered ? "no topic matches the filters" : "there are no topics", cancellation));
+
+            bool Matches(TopicView topic)
             {
-                Empty = isFiltered ? "no topic matches the filters" : "there are no topics",
-            };
-            foreach (TopicView topic in topics)
-            {
-                int replication = topic.Partitions.Count > 0 ? topic.Partitions[0].Replicas.Count : 0;
-                int behind = topic.Partitions.Count(partition => partition.Isr.Count < partition.Replicas.Count);
-                int leaderless = topic.Partitions.Count(partition => partition.LeaderId < 0);
                 int[] spare = configs is null ? [] : SpareReplicas(topic, configs[ConfigResource.Topic(topic.Name)]);
-                if (!isFiltered || (context.Value(underReplicated) && behind + leaderless > 0)
+                return (context.Value(underReplicated) && Behind(topic) + Leaderless(topic) > 0)
                     || (context.Value(underMinIsr) && spare.Any(count => count < 0))
                     || (context.Value(atMinIsr) && spare.Contains(0))
-                    || (context.Value(unavailable) && leaderless > 0)
-                    || (context.Value(offline) && topic.Partitions.Any(partition => partition.Offline.Count > 0)))
-                {
-                    report.Add(
-                        topic.Name, topic.Partitions.Count, replication, topic.Id,
-                        ((Cell)behind).As(behind > 0 ? Tone.Warning : Tone.Dim),
-                        ((Cell)leaderless).As(leaderless > 0 ? Tone.Bad : Tone.Dim));
-                }
+                    || (context.Value(unavailable) && Leaderless(topic) > 0)
+                    || (context.Value(offline) && topic.Partitions.Any(partition => partition.Offline.Count > 0));
             }
-
-            context.Screen.Show(report);
         });
+    }
+
+    private static int Behind(TopicView topic) => topic.Partitions.Count(one => one.Isr.Count < one.Replicas.Count);
+
+    private static int Leaderless(TopicView topic) => topic.Partitions.Count(one => one.LeaderId < 0);
+
+    private static IEnumerable<TopicPartition> PartitionsOf(TopicView topic) =>
+        topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.Index));
+
+    private static async Task<Report> ReportAsync(
+        ToolContext context, TopicView[] topics, string empty, CancellationToken cancellation)
+    {
+        Report report = new(
+            "topic", "partitions", "replication", "id", "out of sync", "without leader", "records", "size", "internal")
+        {
+            Empty = empty,
+            Minor = topics.Any(topic => InternalTopics.Contains(topic.Name)) ? ["id"] : ["id", "internal"],
+        };
+        (var starts, var ends, var sizes) = await MeasureAsync(context, topics, cancellation);
+        foreach (TopicView topic in topics)
+        {
+            (int behind, int leaderless) = (Behind(topic), Leaderless(topic));
+            report.Add(
+                topic.Name, topic.Partitions.Count, topic.Partitions is [var first, ..] ? first.Replicas.Count : 0,
+                topic.Id, ((Cell)behind).As(behind > 0 ? Tone.Warning : Tone.Dim),
+                ((Cell)leaderless).As(leaderless > 0 ? Tone.Bad : Tone.Dim),
+                Cell.Known((Sum(topic, ends) - Sum(topic, starts)) ?? -1), Cell.Bytes(Sum(topic, sizes) ?? -1),
+                InternalTopics.Contains(topic.Name));
+        }
+
+        return report;
+
+        static long? Sum(TopicView topic, Numbers numbers) =>
+            PartitionsOf(topic).All(numbers.ContainsKey) ? PartitionsOf(topic).Sum(one => numbers[one]) : null;
+    }
+
+    private static async Task<(Numbers Starts, Numbers Ends, Numbers Sizes)> MeasureAsync(
+        ToolContext context, TopicView[] topics, CancellationToken cancellation)
+    {
+        // In an outage, the metadata still names brokers that are gone.
+        if (topics.Length == 0 || context.Outage.Current is not null)
+        {
+            Dictionary<TopicPartition, long> none = [];
+            return (none, none, none);
+        }
+
+        await using KafkaAdmin admin = context.SideAdmin(context.DetailTimeout);
+        StoredRecords stored = new(admin, cancellation);
+        TopicPartition[] partitions = [.. topics.SelectMany(PartitionsOf)];
+        Numbers[] found = await Task.WhenAll(
+            stored.ListOffsetsAsync(partitions.ToDictionary(one => one, _ => OffsetSpec.Earliest)),
+            stored.ListOffsetsAsync(partitions.ToDictionary(one => one, _ => OffsetSpec.Latest)),
+            stored.ListSizesAsync(partitions));
+        return (found[0], found[1], found[2]);
     }
 
     /// <summary>Returns each partition's in-sync replicas above the minimum, which is capped at its replicas.</summary>

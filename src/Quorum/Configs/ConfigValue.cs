@@ -42,6 +42,15 @@ public static class ConfigValue
         return error is null;
     }
 
+    /// <summary>Returns advice if an error names a key or value of a properties file that stands in quotes.</summary>
+    public static string? AdviceOnQuotes(string error, IEnumerable<KeyValuePair<string, string>> properties) => (
+        from property in properties
+        let value = Trim(property.Value)
+        where value is ['"', .., '"'] or ['\'', .., '\'']
+            && value.Split(',').Append(property.Key).Any(part => part.Length > 2 && error.Contains(part))
+        select $"remove the quotes around the value of {property.Key}: in a properties file they are part of it")
+        .FirstOrDefault();
+
     private static string Describe(ConfigKey key, object? value, ConfigValueError violation)
     {
         if (violation.IsWhole)

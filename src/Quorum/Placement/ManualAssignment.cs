@@ -7,7 +7,11 @@ public static class ManualAssignment
 {
     /// <summary>Returns the message for INVALID_REPLICA_ASSIGNMENT, or null if the replicas are valid.</summary>
     /// <param name="factor">The replication factor of the earlier partitions, if there are any.</param>
-    public static string? Check(ClusterImage cluster, IReadOnlyList<int> replicas, int? factor = null)
+    public static string? Check(ClusterImage cluster, IReadOnlyList<int> replicas, int? factor = null) =>
+        Check(id => cluster.Broker(id)?.TakesReplicas, replicas, factor);
+
+    /// <param name="takesReplicas">False for a cordoned broker, and null for one that is not registered.</param>
+    public static string? Check(Func<int, bool?> takesReplicas, IReadOnlyList<int> replicas, int? factor = null)
     {
         const string Includes = "The manual partition assignment includes";
         if (replicas.Count == 0)
@@ -18,13 +22,13 @@ public static class ManualAssignment
         HashSet<int> seen = [];
         foreach (int id in replicas.Order())
         {
-            switch (cluster.Broker(id))
+            switch (takesReplicas(id))
             {
                 case null:
                     return $"{Includes} broker {id}, but no such broker is registered.";
-                case { TakesReplicas: false }:
+                case false:
                     return $"{Includes} broker {id}, but all its log directories are cordoned.";
-                case not null when !seen.Add(id):
+                case true when !seen.Add(id):
                     return $"{Includes} the broker {id} more than once.";
             }
         }

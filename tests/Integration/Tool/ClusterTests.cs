@@ -66,7 +66,7 @@ public sealed class ClusterTests(ToolCluster cluster)
             "configs", "alter", "topic", "tuned", "-s", "retention.ms=1000", "--append", "cleanup.policy=compact");
         Assert.Equal("retention.ms set 1000\ncleanup.policy append compact\n", set.Output);
         ToolRun shown = await cluster.RunAsync("configs", "describe", "topic", "tuned");
-        Assert.Contains(shown.Rows, row => row is ["retention.ms", "1000", "topic", "no"]);
+        Assert.Contains(shown.Rows, row => row is ["retention.ms", "1000", "topic", "no", "1 second"]);
         Assert.Contains(shown.Rows, row => row[0] == "cleanup.policy" && row[1].Contains("compact"));
         await cluster.RunAsync("configs", "alter", "topic", "tuned", "-d", "retention.ms");
         JsonElement json = (await cluster.RunAsync(

@@ -24,7 +24,7 @@ public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
 
         Assert.Equal((1, 0, 1), (without.Code, compressed.Code, plain.Code));
         Assert.Contains("line 2 is longer than 1048576 bytes: max.request.size", without.Error);
-        Assert.Contains("1 records were sent", without.Error);
+        Assert.Contains("sent 1 record before", without.Error);
         Assert.Contains("lingr.ms", compressed.Error);
         Assert.Contains("MESSAGE_TOO_LARGE", plain.Error);
     }

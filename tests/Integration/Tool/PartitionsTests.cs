@@ -41,7 +41,7 @@ public sealed class PartitionsTests(ToolCluster cluster)
         ToolRun broker = await cluster.RunAsync("partitions", "reassign", "still", "--brokers", "1,9");
         Assert.Contains("there is no broker 9", broker.Error, StringComparison.Ordinal);
         ToolRun many = await cluster.RunAsync("partitions", "reassign", "still", "-r", "3");
-        Assert.Contains("needs 3 replicas, but only 2 brokers are selected", many.Error, StringComparison.Ordinal);
+        Assert.Contains("needs 3 replicas, but the selection has only 2 brokers", many.Error);
         string file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, "{}");
         ToolRun plan = await cluster.RunAsync("partitions", "reassign", "--plan", file);

@@ -11,7 +11,7 @@ public sealed class RecordsTests(ToolCluster cluster)
         await cluster.CreateTopicAsync("forms");
         ToolRun sent = await cluster.RunAsync(
             ["produce", "forms", "-k", "\\t", "-p", "1", "-H", "a=b"], "k1\tv1\nk2\tv2\n");
-        Assert.StartsWith("2 records (0.00 MB) in ", sent.Error, StringComparison.Ordinal);
+        Assert.StartsWith("2 records (8 B) in ", sent.Error, StringComparison.Ordinal);
 
         string[] read = ["consume", "forms", "--from-beginning", "-e"];
         Assert.Equal("v1\nv2\n", (await cluster.RunAsync(read)).Output);
@@ -29,7 +29,7 @@ public sealed class RecordsTests(ToolCluster cluster)
     [Fact]
     public async Task Consume_OffsetBeyondTheEnd_PrintsOnlyNewRecords()
     {
-        await cluster.CreateTopicAsync("beyond", 1, "old");
+        await cluster.CreateTopicAsync("beyond", 1, "k:old");
 
         Task<ToolRun> consume = cluster.RunAsync("consume", "beyond", "-o", "100000", "-n", "1");
         while (!consume.IsCompleted)

@@ -35,7 +35,7 @@ public sealed class RecoverTests
         ToolRun execution = await RunAsync("partitions recover --execute");
 
         Assert.Equal(0, execution.Code);
-        Assert.Contains("1 of 1 partitions have a leader again", execution.Error, StringComparison.Ordinal);
+        Assert.Contains("elected a leader for 1 of 1 partition", execution.Error, StringComparison.Ordinal);
         Assert.Equal("first\nsecond\n", (await RunAsync("consume orders --from-beginning -e")).Output);
 
         Task<ToolRun> RunAsync(string command) =>

@@ -97,6 +97,9 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         await Wait.UntilAsync(async () => (await RunAsync(node.Cluster, "topics list", bob)).Output.Length > 0);
         Assert.Equal("classified\n", (await SucceedAsync("consume classified --from-beginning -e", bob)).Output);
         Assert.Contains("TOPIC_AUTHORIZATION_FAILED", (await RunAsync(node.Cluster, "topics create no", bob)).Error);
+        Assert.Contains(
+            "acls add --principal User:bob --operation write --topic classified",
+            (await RunAsync(node.Cluster, "produce classified", bob)).Error);
 
         string hmac = $"{(await SucceedAsync("tokens create --output json", bob)).Json.GetProperty("hmac")}";
         await SucceedAsync($"tokens renew {hmac} --period 1h", bob);

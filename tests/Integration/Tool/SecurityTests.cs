@@ -34,11 +34,11 @@ public sealed class SecurityTests(ToolCluster cluster)
     public async Task Quotas_SetListRemove()
     {
         ToolRun set = await cluster.RunAsync(
-            "quotas", "set", "producer_byte_rate=1024", "--user", "bob", "--client-id", "default");
+            "quotas", "set", "producer_byte_rate=1KiB/s", "--user", "bob", "--client-id", "default");
         Assert.Equal("client-id (default), user bob: producer_byte_rate is 1024\n", set.Output);
         Assert.Contains(
             (await cluster.RunAsync("quotas", "list", "--user", "bob")).Rows,
-            row => row is ["bob", "default", "-", "producer_byte_rate", "1024"]);
+            row => row is ["bob", "default", "-", "producer_byte_rate", "1024", "1 KiB/s"]);
         JsonElement json = (await cluster.RunAsync("quotas", "list", "--output", "json")).Json;
         Assert.Contains(json.EnumerateArray(), one => one.GetProperty("clientId").GetString() == "default");
         ToolRun wrong = await cluster.RunAsync("quotas", "set", "no_such_rate=1", "--user", "bob");

@@ -56,8 +56,16 @@ public sealed class ToolCluster : IAsyncLifetime
         string[] arguments, string bootstrap, string input, int? terminalWidth, Func<bool>? isOutputClosed = null) =>
         RunAsync(arguments, bootstrap, Encoding.UTF8.GetBytes(input), terminalWidth, isOutputClosed);
 
+    /// <summary>Runs a command line without quotes. With a terminal, the input is what the user types.</summary>
+    /// <param name="bootstrap">Empty to name no cluster.</param>
+    internal static Task<ToolRun> RunLineAsync(
+        string line, string bootstrap, string input = "", bool onTerminal = false,
+        Dictionary<string, string>? variables = null) => RunAsync(
+            line.Split(' '), bootstrap, Encoding.UTF8.GetBytes(input), onTerminal ? 200 : null, null, variables);
+
     internal static async Task<ToolRun> RunAsync(
-        string[] arguments, string bootstrap, byte[] input, int? terminalWidth, Func<bool>? isOutputClosed = null)
+        string[] arguments, string bootstrap, byte[] input, int? terminalWidth, Func<bool>? isOutputClosed = null,
+        Dictionary<string, string>? variables = null)
     {
         using MemoryStream output = new();
         await using StreamWriter writer = new(output, new UTF8Encoding(false)) { AutoFlush = true, NewLine = "\n" };
@@ -70,13 +78,16 @@ public sealed class ToolCluster : IAsyncLifetime
             Output = writer,
             Error = error,
             IsOutputTerminal = terminalWidth is not null,
+            CanAsk = terminalWidth is not null,
             HasColors = terminalWidth is not null,
             Width = terminalWidth ?? 120,
         };
-        string[] all = Array.Exists(arguments, argument => argument is "-b" or "completion" || argument.StartsWith('['))
+        string[] all = bootstrap.Length == 0
+            || Array.Exists(arguments, argument => argument is "-b" or "completion" || argument.StartsWith('['))
             ? arguments
             : [.. arguments, "-b", bootstrap];
-        int code = await Cli.Usage.RunAsync(Cli.Tool.CreateRoot(), all, configuration);
+        int code = await Cli.Usage.RunAsync(
+            Cli.Tool.CreateRoot(name => variables?.GetValueOrDefault(name)), all, configuration);
         return new ToolRun(code, Encoding.UTF8.GetString(output.ToArray()), error.ToString());
     }
 

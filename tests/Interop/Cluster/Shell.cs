@@ -19,6 +19,13 @@ internal static class Shell
             StandardOutputEncoding = Encoding.UTF8,
             StandardInputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
             WorkingDirectory = Repository.Root,
+
+            // The tool must not reach the cluster of the user's default profile.
+            Environment =
+            {
+                ["KRAFTSHARP_PROFILES"] = Repository.PathOf("artifacts", "profiles.json"),
+                ["KRAFTSHARP_PROFILE"] = "",
+            },
         };
         foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
         {

@@ -43,6 +43,7 @@ public sealed class InputFormatTests
 
     [Theory]
     [InlineData("t,0,4")]
+    [InlineData("t,0.0,4.0")]
     [InlineData("\"a,\"\"b\",t,0,1\r\nmine,t,0,4\r\n")]
     [InlineData("sep=;\nTopic;Partition;Offset;\n;;;\n\"t\"; \"0\" ;4;\n")]
     [InlineData("NEW-OFFSET\tPARTITION\tTOPIC\tGROUP\n4\t0\tt\tmine\n5\t0\tt\tother")]
@@ -54,6 +55,9 @@ public sealed class InputFormatTests
     [InlineData("t,0,1\nt,0,2", "line 2: an earlier line")]
     [InlineData("t,0,1\nt,1,1,234", "line 2")]
     [InlineData("t,0,1.2E+11", "line 1")]
+    [InlineData("t,0,1.000", "the offset '1.000' must be a whole number")]
+    [InlineData("t,0,9007199254740992.0", "the offset '9007199254740992.0'")]
+    [InlineData("t,x,1", "the partition 'x'")]
     public void Offsets_Ambiguous_AreRejected(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<FormatException>(() => ParseOffsets(text)).Message);
 

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using KRaftSharp.Cli;
 using KRaftSharp.Cli.Output;
 
@@ -17,6 +18,10 @@ public sealed class UsageTests
     [InlineData(
         "kraftsharp configs describe: Argument 'topics' not recognized. Must be one of: 'topic' 'broker'",
         "configs", "describe", "topics", "a")]
+    [InlineData(
+        "kraftsharp acls remove: --dry-run and --execute cannot be combined",
+        "acls", "remove", "--dry-run", "--execute")]
+    [InlineData("kraftsharp topics list: Invalid value 3GB for --timeout-ms", "topics", "list", "--timeout-ms", "3GB")]
     public async Task WrongCommandLine_SaysWhatIsWrong(string expected, params string[] args)
     {
         (int code, string output, string error) = await RunAsync(args);
@@ -44,6 +49,34 @@ public sealed class UsageTests
 
         Assert.Equal(0, code);
         Assert.Contains("--partitions", output);
+    }
+
+    [Theory]
+    [InlineData("help", "--help")]
+    [InlineData("help topics", "topics --help")]
+    [InlineData("help topics delete orders", "topics delete --help")]
+    [InlineData("version", "--version")]
+    public async Task HelpAndVersion_AsCommands_PrintWhatTheOptionsPrint(string command, string option) =>
+        Assert.Equal(await RunAsync(option.Split(' ')), await RunAsync(command.Split(' ')));
+
+    [Fact]
+    public async Task Help_UnknownCommand_OffersTheRightOne() => Assert.Equal(
+        (2, "", $"kraftsharp help: unknown command 'topic'; did you mean 'topics'?{Environment.NewLine}"),
+        await RunAsync("help", "topic"));
+
+    [Fact]
+    public void Commands_WithAnyKindOfDryRun_AcceptOneSpelling()
+    {
+        Command[] plans =
+            [.. All(Tool.CreateRoot()).Where(one => Has(one, "--execute") || Has(one, "--validate-only"))];
+
+        Assert.InRange(plans.Length, 8, int.MaxValue);
+        Assert.All(plans, command => Assert.True(Has(command, "--dry-run"), command.Name));
+
+        static IEnumerable<Command> All(Command command) => command.Subcommands.SelectMany(All).Append(command);
+
+        static bool Has(Command command, string name) =>
+            command.Options.Any(option => option.Name == name || option.Aliases.Contains(name));
     }
 
     [Theory]

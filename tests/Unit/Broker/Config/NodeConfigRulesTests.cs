@@ -119,4 +119,11 @@ public sealed class NodeConfigRulesTests
         ];
         Assert.True(differences.Length == 0, string.Join('\n', differences));
     }
+
+    [Theory]
+    [InlineData("node.id", "\"1\"")]
+    [InlineData("process.roles", "'broker,controller'")]
+    public void NodeConfig_QuotedValue_GetsAdvice(string key, string value) => Assert.Contains(
+        $"remove the quotes around the value of {key}",
+        Assert.Throws<NodeConfigException>(() => NodeConfig.Parse([new(key, value)])).Message);
 }

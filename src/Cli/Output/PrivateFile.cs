@@ -1,0 +1,23 @@
+namespace KRaftSharp.Cli.Output;
+
+/// <summary>Writes files that only their owner can read. On Windows they have the rights of their folder.</summary>
+internal static class PrivateFile
+{
+    /// <summary>Replaces a file by a rename, so that no other process reads half of it.</summary>
+    public static void Write(string path, string text)
+    {
+        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        File.Delete(path + ".new");
+        using (StreamWriter file = new(path + ".new", options))
+        {
+            file.Write(text);
+        }
+
+        File.Move(path + ".new", path, overwrite: true);
+    }
+}

@@ -1,0 +1,26 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace KRaftSharp.Cli.Records;
+
+/// <summary>Describes an input line that <c>produce</c> cannot parse.</summary>
+internal static partial class LineErrors
+{
+    public static string Describe(long number, ReadOnlySpan<byte> line, string message, bool isJson)
+    {
+        // The JSON parser sees one line, so its own line number is always 0.
+        string text = JsonPosition().Replace(
+            message, found => $" (byte {long.Parse(found.Groups[1].ValueSpan, CultureInfo.InvariantCulture) + 1})");
+        string advice = line.Trim(" \t"u8) switch
+        {
+            _ when !isJson => "",
+            [(byte)'[', ..] when number == 1 => "; jq -c '.[]' turns a JSON array into one line for each item",
+            [(byte)'{'] => "; jq -c . puts each object on one line",
+            _ => "",
+        };
+        return $"line {number}: {text}{advice}";
+    }
+
+    [GeneratedRegex(@"\.? LineNumber: 0 \| BytePositionInLine: ([0-9]{1,10})\.")]
+    private static partial Regex JsonPosition();
+}

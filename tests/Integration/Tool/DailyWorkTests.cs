@@ -1,0 +1,123 @@
+using System.Text.Json;
+using KRaftSharp.Protocol;
+using KRaftSharp.Testing;
+
+namespace KRaftSharp.Tests.Integration.Tool;
+
+/// <summary>The lists with their figures, and the messages for common slips.</summary>
+[Collection(ToolGroup.Name)]
+public sealed class DailyWorkTests(ToolCluster cluster)
+{
+    [Fact]
+    public async Task Lists_ShowRecordsSizeMembersAndLag()
+    {
+        await cluster.CreateTopicAsync("counted", 2, "a:1", "b:2", "c:3", "d:4");
+        await RunAsync("topics delete-records counted:0 --before-offset 1");
+        await RunAsync("groups reset-offsets counter counted --to-offset 2 --execute");
+
+        JsonElement topic = await FindAsync("topic", "counted");
+        Assert.Equal(3, topic.GetProperty("records").GetInt32());
+        Assert.InRange(topic.GetProperty("size").GetInt32(), 61, 400);
+        JsonElement group = await FindAsync("group", "counter");
+        Assert.Equal((0, 2), (group.GetProperty("members").GetInt32(), group.GetProperty("lag").GetInt32()));
+
+        async Task<JsonElement> FindAsync(string kind, string name) =>
+            (await RunAsync($"{kind}s list --output json --timeout-ms 1m")).Json.EnumerateArray().Single(
+                one => one.GetProperty(kind).GetString() == name);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" -g of-both")]
+    public async Task Consume_SeveralTopics_ReadsAll(string group)
+    {
+        (string one, string other) = ($"one{group.Length}", $"other{group.Length}");
+        await cluster.CreateTopicAsync(one, 1, "a:1");
+        await cluster.CreateTopicAsync(other, 1, "b:2");
+
+        ToolRun run = await RunAsync($"consume {one} {other} --from-beginning -e{group}");
+
+        Assert.Equal(["1", "2"], run.Rows.Select(row => row[0]).Order());
+    }
+
+    [Fact]
+    public async Task MistypedTopic_IsNamedWithTheRightOne()
+    {
+        await cluster.CreateTopicAsync("greetings");
+
+        Assert.Contains(
+            "topic 'greetngs' does not exist (UNKNOWN_TOPIC_OR_PARTITION)\n  hint: did you mean 'greetings'?",
+            (await RunAsync("topics delete greetngs")).Error);
+        Assert.Contains(
+            "created topic greetngs; did you mean 'greetings'?\n1 record (2 B) in ",
+            (await RunAsync("produce greetngs", "hi\n")).Error);
+        Assert.DoesNotContain("created", (await RunAsync("produce greetngs", "hi\n")).Error);
+    }
+
+    [Theory]
+    [InlineData("string", "", 2, "61=62")]
+    [InlineData("hex", "", 2, "a=b")]
+    [InlineData("msgpack", "", 2, "61=>")]
+    [InlineData("string", " --allow-missing-key", 0, "61=62 = =63")]
+    public async Task Produce_LineWithoutTheSeparator_StopsWithItsNumber(
+        string format, string option, int code, string expected)
+    {
+        string topic = $"keyed-{format}{option.Length}";
+        await cluster.CreateTopicAsync(topic, 1);
+
+        ToolRun run = await RunAsync($"produce {topic} -k \\t -f {format}{option}", "61\t62\n\n63\n");
+
+        Assert.Equal(code, run.Code);
+        Assert.Equal(code != 0, run.Error.Contains(@"line 3: no key separator '\t' in '63'", StringComparison.Ordinal));
+        Assert.Equal(
+            expected,
+            string.Join(' ', (await RunAsync($@"consume {topic} --from-beginning -e -f %k=%s\n")).Rows.Select(
+                row => row[0])));
+    }
+
+    [Theory]
+    [InlineData("{\"value\":1}\n{\"value\":x}", "line 2: ", "(byte 10)\n")]
+    [InlineData("[{\"value\":1}]", "line 1: ", "jq -c '.[]'")]
+    [InlineData("{\n\"value\":1\n}", "line 1: ", "jq -c . ")]
+    public async Task Produce_WrongJson_NamesOneLineAndAWayOut(string input, string line, string expected)
+    {
+        string error = (await RunAsync("produce wrong-json -f json", input)).Error;
+
+        Assert.Contains(line, error);
+        Assert.Contains(expected, error);
+        Assert.DoesNotContain("LineNumber", error);
+    }
+
+    [Theory]
+    [InlineData("-b localhost", "", "hint: write each broker as HOST:PORT")]
+    [InlineData("--command-config FILE", "security.protocol=\"SSL\"", "hint: remove the quotes")]
+    [InlineData("--command-config FILE", "request.timeout.ms='5'", "hint: remove the quotes")]
+    public async Task WrongAddressOrQuotedValue_GetsAHint(string options, string properties, string expected)
+    {
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, properties);
+
+        ToolRun run = await RunAsync($"topics list {options.Replace("FILE", file)}");
+
+        File.Delete(file);
+        Assert.Equal(2, run.Code);
+        Assert.Contains(expected, run.Error);
+    }
+
+    [Fact]
+    public async Task Produce_RetriedUntilTheTimeout_NamesTheLastCause()
+    {
+        await using KafkaTestCluster own = await KafkaTestCluster.StartAsync();
+        await own.CreateTopicAsync("thin");
+        own.Faults.Fail(ApiKey.Produce, ErrorCode.NotEnoughReplicas, int.MaxValue);
+
+        ToolRun run = await ToolCluster.RunLineAsync("produce thin --timeout-ms 5s", own.BootstrapServers, "x");
+
+        Assert.Equal(1, run.Code);
+        Assert.Contains("NOT_ENOUGH_REPLICAS", run.Error);
+        Assert.Contains("which replicas are out of sync", run.Error);
+    }
+
+    private Task<ToolRun> RunAsync(string line, string input = "") =>
+        ToolCluster.RunLineAsync(line, cluster.Bootstrap, input);
+}

@@ -1,0 +1,153 @@
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Testing;
+
+namespace KRaftSharp.Tests.Integration.Tool;
+
+/// <summary>Units, the warnings before data is lost, and dry runs that refuse what the real run refuses.</summary>
+public sealed class DataProtectionTests : IAsyncLifetime
+{
+    private KafkaTestCluster _cluster = null!;
+
+    public async Task InitializeAsync() => _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+    {
+        Properties = new Dictionary<string, string>
+        {
+            ["log.retention.hours"] = "36",
+            ["log.retention.check.interval.ms"] = "3600000",
+        },
+    });
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task Configs_WithUnits_AreStoredAsNumbersAndShownInWords()
+    {
+        ToolRun created = await RunAsync("topics create t -c retention.ms=30d -c retention.bytes=10GB");
+
+        Assert.StartsWith("created topic t: 1 partition, ", created.Output);
+        Assert.Contains("retention.ms=2592000000 means 30 days", created.Error);
+        Assert.Equal(
+            ["retention.bytes 10000000000 10 GB", "retention.ms 2592000000 30 days"],
+            (await RunAsync("configs describe topic t")).Rows.Select(row => $"{row[0]} {row[1]} {row[^1]}"));
+        Assert.Contains("retention.ms=2592000000\n", (await RunAsync("topics describe t")).Output);
+        Assert.Contains("retention.ms=2592000000 (30 days)", (await TypeAsync("topics describe t", "")).Output);
+        Assert.Equal(2, (await RunAsync("topics alter t -c retention.ms=10GB")).Code);
+    }
+
+    [Theory]
+    [InlineData("topics alter t -c retention.ms=1d", "from 30 days to 1 day. This deletes up to 3 records (about")]
+    [InlineData("topics alter t --delete-config retention.ms", "to 1 day 12 hours. This deletes up to 2 records")]
+    [InlineData("configs alter topic t -s retention.bytes=0", "per partition. This deletes up to 4 records")]
+    [InlineData("configs alter topic t --append cleanup.policy=compact", "from delete to compact,delete. Compaction")]
+    [InlineData("configs alter broker default -s log.cleanup.policy=compact", "In topic 't', cleanup.policy changes")]
+    [InlineData("configs alter broker 1 -s log.retention.bytes=1B", "In topic 't', the retention falls from no limit")]
+    public async Task Change_ThatDeletes_AsksOnATerminalAndWarnsAScript(string command, string expected)
+    {
+        await CreateWithAgesAsync(72, 48, 30, 0);
+
+        Assert.Contains(expected, (await TypeAsync($"{command} --dry-run", "")).Error);
+        ToolRun declined = await TypeAsync(command, "\n");
+        Assert.Equal(1, declined.Code);
+        Assert.Contains("Continue? [y/N]", declined.Error);
+
+        ToolRun script = await RunAsync(command);
+        Assert.Equal(0, script.Code);
+        Assert.Contains(expected, script.Error); // so nothing was changed before
+        Assert.DoesNotContain("Continue?", script.Error);
+        Assert.DoesNotContain("warning", (await RunAsync(command)).Error);
+    }
+
+    [Theory]
+    [InlineData("retention.ms=60d", "", false)]
+    [InlineData("retention.ms=20d", "", false)]
+    [InlineData("retention.ms=1d", "y\n", true)]
+    [InlineData("retention.ms=1d --yes", "", false)]
+    public async Task Change_HarmlessOrAgreed_IsApplied(string change, string typed, bool asks)
+    {
+        await CreateWithAgesAsync(72);
+
+        ToolRun run = await TypeAsync($"topics alter t -c {change}", typed);
+
+        Assert.Equal((0, asks), (run.Code, run.Error.Contains("Continue?", StringComparison.Ordinal)));
+        Assert.NotEqual("30 days", (await RunAsync("configs describe topic t")).Rows[0][^1]);
+    }
+
+    [Fact]
+    public async Task Alter_WithTooFewPartitions_LeavesTheConfigs()
+    {
+        await CreateWithAgesAsync();
+
+        Assert.Equal(1, (await RunAsync("topics alter t -p 1 -c retention.ms=60d")).Code);
+        Assert.Equal("30 days", (await RunAsync("configs describe topic t")).Rows[0][^1]);
+    }
+
+    [Theory]
+    [InlineData("topics delete _schemas")]
+    [InlineData("topics delete-records _schemas --all")]
+    [InlineData("topics alter _schemas -c cleanup.policy=delete")]
+    public async Task SchemasTopic_IsInternalAndGuarded(string command)
+    {
+        await RunAsync("topics create _schemas -c cleanup.policy=compact");
+        await _cluster.ProduceAsync("_schemas", "key", "value");
+
+        ToolRun declined = await TypeAsync(command, "no\n");
+
+        Assert.Equal(1, declined.Code);
+        Assert.Contains("All schemas are lost", declined.Error);
+        Assert.True((await RunAsync("topics list --output json")).Json[0].GetProperty("internal").GetBoolean());
+        Assert.Contains("All schemas are lost", (await RunAsync(command)).Error);
+    }
+
+    [Theory]
+    [InlineData("groups reset-offsets busy t --to-earliest", " --execute")]
+    [InlineData("dead-letters replay t --progress-group busy", "")]
+    public async Task DryRun_GroupWithAMember_FailsLikeTheRealRun(string command, string execute)
+    {
+        await CreateWithAgesAsync(0);
+        await using KafkaConsumer member =
+            _cluster.CreateConsumer(new ConsumerOptions { GroupId = "busy", OffsetReset = OffsetReset.Earliest });
+        member.Subscribe("t");
+        await member.ReadAsync().FirstAsync();
+
+        ToolRun dry = await RunAsync($"{command} --dry-run");
+
+        Assert.Contains("while it has members", dry.Error);
+        Assert.Equal((1, 1), (dry.Code, (await RunAsync(command + execute)).Code));
+        Assert.Equal("1", Assert.Single((await RunAsync("groups list")).Rows)[5]);
+    }
+
+    [Theory]
+    [InlineData("t", "9", "no such broker is registered")]
+    [InlineData("t", "1,1", "more than once")]
+    [InlineData("t", "", "an empty replica list")]
+    [InlineData("t ", "1", "topic 't '")]
+    public async Task DryRun_WrongPlan_FailsLikeTheRealRun(string topic, string replicas, string expected)
+    {
+        await CreateWithAgesAsync();
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(
+            file, $$"""{"partitions": [{"topic": "{{topic}}", "partition": 0, "replicas": [{{replicas}}]}]}""");
+
+        ToolRun[] runs = await Task.WhenAll(
+            RunAsync($"partitions reassign --plan {file} --dry-run"),
+            RunAsync($"partitions reassign --plan {file} --execute"));
+
+        File.Delete(file);
+        Assert.All(runs, run => Assert.Equal((1, true), (run.Code, run.Error.Contains(expected))));
+    }
+
+    private async Task CreateWithAgesAsync(params int[] hours)
+    {
+        await RunAsync("topics create t -c retention.ms=30d");
+        ToolRun sent = await ToolCluster.RunLineAsync("produce t -f json", _cluster.BootstrapServers, string.Concat(
+            hours.Select(age => DateTimeOffset.UtcNow.AddHours(-age).ToUnixTimeMilliseconds())
+                .Select(time => $$"""{"key": "k", "value": "v", "timestamp": {{time}}}""" + "\n")));
+        Assert.Equal(0, sent.Code);
+    }
+
+    private Task<ToolRun> RunAsync(string line) =>
+        ToolCluster.RunLineAsync($"{line} --timeout-ms 1m", _cluster.BootstrapServers);
+
+    private Task<ToolRun> TypeAsync(string line, string typed) =>
+        ToolCluster.RunLineAsync($"{line} --timeout-ms 1m", _cluster.BootstrapServers, typed, onTerminal: true);
+}

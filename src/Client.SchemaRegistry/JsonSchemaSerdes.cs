@@ -4,7 +4,6 @@ using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Protobuf;
-using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Client.SchemaRegistry;
 
@@ -27,7 +26,7 @@ public static class JsonSchemaSerdes
             .ResolveAsync(options.SubjectOf(parsed.Name), schema, options, cancellation).ConfigureAwait(false);
         int[] path = (parsed as ParsedProtobuf)?.PathOf(null) ?? [];
         return new(registered, options, path, (value, output) =>
-            parsed.Encode(JsonText.Parse(JsonSerializer.SerializeToUtf8Bytes(value!, type)), path, output));
+            parsed.Encode(JsonSerializer.SerializeToUtf8Bytes(value!, type), path, output));
     }
 
     public static SchemaDeserializer<T> Deserializer<T>(SchemaRegistryClient registry, JsonTypeInfo<T> type) =>

@@ -25,10 +25,11 @@ public static class JsonTextSerdes
         int[] path = protobuf?.PathOf(message) ?? [];
         string subject = options.SubjectOf(protobuf?.MessageAt(path).FullName[1..] ?? parsed.Name);
         registered ??= await registry.ResolveAsync(subject, schema, options, cancellation).ConfigureAwait(false);
-        return new(registered, options, path, (json, output) => parsed.Encode(JsonText.Parse(json!), path, output));
+        return new(registered, options, path, (json, output) =>
+            parsed.Encode(JsonInput.ToUtf8(json!), path, output));
     }
 
     /// <summary>Creates a deserializer for all three languages.</summary>
     public static SchemaDeserializer<string> Deserializer(SchemaRegistryClient registry) =>
-        new(registry, null, schema => (payload, path) => JsonText.Print(schema.Decode(payload.Span, path)));
+        new(registry, null, schema => (payload, path) => schema.Decode(payload.Span, path));
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas.Core;
-using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry;
 
@@ -40,7 +39,7 @@ public sealed class RecordDecoder
         try
         {
             int start = frame.PayloadStart(bytes, idHeader, version.Content.IsProtobuf, out int[] path);
-            byte[] json = Encoding.UTF8.GetBytes(JsonText.Print(SchemaOf(version).Decode(bytes[start..], path)));
+            byte[] json = Encoding.UTF8.GetBytes(SchemaOf(version).Decode(bytes[start..], path));
             return new DecodedRecord(version.Id, version.Content.Type, version.Subject, version.Version, json);
         }
         catch (FormatException)

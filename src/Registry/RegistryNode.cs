@@ -81,7 +81,7 @@ public sealed class RegistryNode(
         int[] path = version.Content.IsProtobuf ? [0] : [];
         ArrayBufferWriter<byte> output = new();
         output.Write<byte>(new SchemaFrame(id, null).ToBytes(path));
-        state.Parse(version.Subject, version.Content).Encode(JsonText.Parse(json), path, output);
+        state.Parse(version.Subject, version.Content).Encode(JsonInput.ToUtf8(json), path, output);
         return (output.WrittenSpan.ToArray(), version.Content.Type);
     }
 

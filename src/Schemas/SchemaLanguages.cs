@@ -23,18 +23,21 @@ internal static class SchemaLanguages
     /// <param name="type">The name of the language, as requests and records spell it.</param>
     /// <param name="imports">All direct and indirect references, each after those that it uses.</param>
     /// <param name="isStrict">False accepts invalid Avro names and defaults, as in old stored schemas.</param>
+    /// <param name="limit">It holds the memory of the result afterwards. Default: the steps of a request.</param>
     /// <exception cref="FormatException">The schema is invalid or beyond a limit.</exception>
-    public static ParsedSchema Parse(string type, string text, IReadOnlyList<SchemaImport> imports, bool isStrict)
+    public static ParsedSchema Parse(
+        string type, string text, IReadOnlyList<SchemaImport> imports, bool isStrict, WorkLimit? limit = null)
     {
         if (text.Length + imports.Sum(import => (long)import.Text.Length) > MaxLength)
         {
             throw new FormatException($"the schema and its references have more than {MaxLength} characters");
         }
 
+        limit ??= new WorkLimit(WorkLimit.RequestSteps);
         return EnumNames.FromUpper<SchemaLanguage>(type) switch
         {
-            SchemaLanguage.Avro => new ParsedAvro(text, imports, isStrict),
-            SchemaLanguage.Json => new ParsedJsonSchema(text, imports),
+            SchemaLanguage.Avro => new ParsedAvro(text, imports, isStrict, limit),
+            SchemaLanguage.Json => new ParsedJsonSchema(text, imports, limit),
             SchemaLanguage.Protobuf => new ParsedProtobuf(text, imports),
             _ => throw new FormatException($"Invalid schema type {type}"),
         };

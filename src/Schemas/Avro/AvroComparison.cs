@@ -4,7 +4,7 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Avro;
 
 /// <summary>Checks the rules of Avro's schema resolution.</summary>
-internal sealed class AvroComparison(ComparisonOptions options) : GraphComparison<AvroType>
+internal sealed class AvroComparison(ComparisonOptions options) : GraphComparison<AvroType>(options.Limit)
 {
     protected override void CompareTypes(AvroType reader, AvroType writer, string path)
     {

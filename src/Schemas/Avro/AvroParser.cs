@@ -5,7 +5,7 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Avro;
 
 /// <summary>Parses Avro schemas that share one set of names, by the rules of Apache Avro 1.12 for Java.</summary>
-internal sealed class AvroParser
+internal sealed class AvroParser(WorkLimit limit)
 {
     /// <summary>The other word for a record.</summary>
     public const string ErrorRecord = "error";
@@ -17,7 +17,6 @@ internal sealed class AvroParser
 
     private readonly OrderedDictionary<string, AvroType> _named = [];
     private readonly HashSet<AvroType> _complete = [];
-    private readonly WorkLimit _limit = new();
     private bool _isStrict;
     private bool _isImport;
 
@@ -74,7 +73,7 @@ internal sealed class AvroParser
 
     private AvroType Read(object? json, string space)
     {
-        _limit.Charge(space);
+        limit.Charge(space);
         return json switch
         {
             string name when PrimitiveOf(name) is { } kind => new AvroType { Kind = kind },
@@ -150,7 +149,7 @@ internal sealed class AvroParser
         type.IsError = json.Get("type") is ErrorRecord;
         type.Doc = json.Get("doc") as string;
         type.Aliases =
-            [.. json.Strings("aliases").Select(alias => AvroName.Of(alias, _limit.Charge(space))).Distinct()];
+            [.. json.Strings("aliases").Select(alias => AvroName.Of(alias, limit.Charge(space))).Distinct()];
         type.Properties = Others(json, TypeKeys);
         if (kind == AvroKind.Fixed)
         {
@@ -224,7 +223,7 @@ internal sealed class AvroParser
 
     private bool IsValidDefault(AvroType type, object? value)
     {
-        _limit.Step();
+        limit.Step();
         return (type.Kind, value) switch
         {
             (AvroKind.Null, null) or (AvroKind.Boolean, bool) => true,

@@ -1,17 +1,21 @@
 using System.Buffers;
-using System.Text;
+using System.Text.Json;
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Avro;
 
 /// <summary>An Avro schema.</summary>
 internal sealed class ParsedAvro : ParsedSchema
 {
-    private readonly AvroParser _parser = new();
+    private readonly AvroParser _parser;
     private readonly AvroType _root;
 
-    public ParsedAvro(string text, IReadOnlyList<SchemaImport> imports, bool isStrict) =>
+    public ParsedAvro(string text, IReadOnlyList<SchemaImport> imports, bool isStrict, WorkLimit limit)
+    {
+        _parser = new AvroParser(limit);
         _root = _parser.Parse(text, imports, isStrict);
+    }
 
     public override string? Name => _root.Name?.Full;
 
@@ -31,22 +35,28 @@ internal sealed class ParsedAvro : ParsedSchema
     public override IReadOnlyList<string> CheckReads(ParsedSchema writer, ComparisonOptions options) =>
         new AvroComparison(options).Run(_root, ((ParsedAvro)writer)._root);
 
-    public override object? Decode(ReadOnlySpan<byte> payload, int[] messagePath)
+    protected override void ReadPayload(
+        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit)
     {
         // Confluent's serializers write a top-level "bytes" value without its length.
         if (_root.Kind == AvroKind.Bytes)
         {
-            return Encoding.Latin1.GetString(payload);
+            output.Latin1(payload);
+            return;
         }
 
-        object? value = new AvroCodec(WorkLimit.ForPayload(payload.Length)).Read(_root, ref payload, 0);
-        return payload.IsEmpty ? value : throw new FormatException($"{payload.Length} bytes follow the Avro value");
+        output.Value(new AvroCodec(limit).Read(_root, ref payload, 0));
+        if (!payload.IsEmpty)
+        {
+            throw new FormatException($"{payload.Length} bytes follow the Avro value");
+        }
     }
 
-    public override void Encode(object? value, int[] messagePath, IBufferWriter<byte> output)
+    protected override void WritePayload(
+        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit)
     {
         ArrayBufferWriter<byte>? sized = _root.Kind == AvroKind.Bytes ? new() : null;
-        if (new AvroCodec(new WorkLimit()).Write(_root, value, sized ?? output) is { } error)
+        if (new AvroCodec(limit).Write(_root, JsonText.Parse(value.Raw()), sized ?? output) is { } error)
         {
             throw new FormatException(error);
         }

@@ -1,10 +1,11 @@
 namespace KRaftSharp.Schemas.Core;
 
 /// <summary>Compares two graphs of types that may have cycles, and collects the incompatibilities.</summary>
-internal abstract class GraphComparison<T>
+internal abstract class GraphComparison<T>(WorkLimit? limit)
     where T : class
 {
     private const int MaxMessages = 1000;
+    private const int BytesPerPair = 96;
 
     private readonly List<string> _messages = [];
     private readonly HashSet<(T, T)> _assumed = [];
@@ -12,14 +13,17 @@ internal abstract class GraphComparison<T>
     private readonly HashSet<(T, T)> _failed = [];
     private int _trials;
     private int _errors;
+    private int _mostPairs;
 
-    protected WorkLimit Limit { get; } = new();
+    protected WorkLimit Limit { get; } = limit ?? new();
 
     private bool IsSilent => _trials > 0 || _messages.Count >= MaxMessages;
 
     public IReadOnlyList<string> Run(T reader, T writer)
     {
+        long held = Limit.HeldBytes;
         Compare(reader, writer, "");
+        Limit.ReleaseTo(held);
         return _messages;
     }
 
@@ -39,6 +43,12 @@ internal abstract class GraphComparison<T>
         if (!_assumed.Add((reader, writer)))
         {
             return true;
+        }
+
+        if (_assumed.Count + _failed.Count > _mostPairs)
+        {
+            _mostPairs++;
+            Limit.Hold(BytesPerPair);
         }
 
         (int errors, int assumed) = (_errors, _assumedOrder.Count);
@@ -76,6 +86,7 @@ internal abstract class GraphComparison<T>
         Limit.Charge(message);
         if (!IsSilent)
         {
+            Limit.Hold(sizeof(char) * (long)message.Length);
             _messages.Add(message);
         }
     }

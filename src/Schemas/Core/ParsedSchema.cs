@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text.Json;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Core;
@@ -7,6 +8,9 @@ namespace KRaftSharp.Schemas.Core;
 /// <remarks>Only encoding and decoding are thread-safe.</remarks>
 internal abstract class ParsedSchema
 {
+    // The index grows by doubling.
+    private const int IndexBytesPerToken = 24;
+
     /// <summary>The full name of the record or first message, or the title of a JSON Schema.</summary>
     public abstract string? Name { get; }
 
@@ -27,12 +31,39 @@ internal abstract class ParsedSchema
     /// <summary>Lists the reasons why this schema cannot read data of a schema in the same language.</summary>
     public abstract IReadOnlyList<string> CheckReads(ParsedSchema writer, ComparisonOptions options);
 
-    /// <summary>Converts a payload to a JSON value.</summary>
+    /// <summary>Writes a payload as JSON.</summary>
     /// <param name="messagePath">The indexes of a Protobuf message. Other languages ignore them.</param>
-    public abstract object? Decode(ReadOnlySpan<byte> payload, int[] messagePath);
+    /// <param name="limit">Default: in proportion to the payload.</param>
+    public void Decode(ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit? limit = null) =>
+        ReadPayload(payload, messagePath, output, limit ?? new WorkLimit(WorkLimit.StepsFor(payload.Length)));
 
-    /// <summary>Validates a JSON value and converts it to a payload.</summary>
-    public abstract void Encode(object? value, int[] messagePath, IBufferWriter<byte> output);
+    /// <summary>Returns a payload as JSON text.</summary>
+    public string Decode(ReadOnlySpan<byte> payload, int[] messagePath)
+    {
+        JsonOutput output = new();
+        Decode(payload, messagePath, output);
+        return output.ToString();
+    }
+
+    /// <summary>Validates JSON in UTF-8 and converts it to a payload. After an error the output has a part.</summary>
+    /// <param name="limit">Default: in proportion to the text.</param>
+    public void Encode(
+        ReadOnlyMemory<byte> json, int[] messagePath, IBufferWriter<byte> output, WorkLimit? limit = null)
+    {
+        limit ??= new WorkLimit(WorkLimit.OperationSteps + WorkLimit.StepsFor(json.Length));
+        long held = limit.HeldBytes;
+        limit.Scan(json.Length);
+        limit.Hold(json.Length + (IndexBytesPerToken * JsonInput.MaxTokens(json.Span)));
+        using JsonDocument document = JsonInput.Open(json);
+        WritePayload(document.RootElement, messagePath, output, limit);
+        limit.ReleaseTo(held);
+    }
+
+    protected abstract void ReadPayload(
+        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit);
+
+    protected abstract void WritePayload(
+        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit);
 }
 
 /// <summary>The other forms in which a client can ask for a schema.</summary>
@@ -48,7 +79,8 @@ internal sealed record SchemaImport(string Name, string Text);
 
 /// <param name="IsForward">True when the old schema is the reader.</param>
 /// <param name="IsLenient">Allows adding and removing optional properties of a JSON Schema.</param>
-internal readonly record struct ComparisonOptions(bool IsForward, bool IsLenient)
+/// <param name="Limit">Default: a limit for this comparison alone.</param>
+internal readonly record struct ComparisonOptions(bool IsForward, bool IsLenient, WorkLimit? Limit = null)
 {
     public string Reader => IsForward ? "old" : "new";
 

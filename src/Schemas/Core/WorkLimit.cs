@@ -3,36 +3,63 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Core;
 
-/// <summary>Bounds the time and stack of one operation. References can make a small schema expensive.</summary>
-internal sealed class WorkLimit(int maxSteps = WorkLimit.MaxSteps)
+/// <summary>Bounds the time, memory and stack of one operation, or of all that one request starts. References can
+/// make a small schema expensive. Not thread-safe.</summary>
+/// <remarks>A step stands for about 200 ns. Steps are counted, so a busy machine gives the same verdict.</remarks>
+internal sealed class WorkLimit(
+    long maxSteps = WorkLimit.OperationSteps, long maxBytes = long.MaxValue, CancellationToken cancellation = default)
 {
-    private const int MaxSteps = 2_000_000;
+    public const long OperationSteps = 2_000_000;
+    public const long RequestSteps = 10_000_000;
     private const int CharactersPerStep = 32;
 
-    private long _used;
+    public long UsedSteps { get; private set; }
 
-    /// <summary>Creates a limit in proportion to a payload, whose values may take no bytes at all.</summary>
-    public static WorkLimit ForPayload(int bytes) => new((int)Math.Min(MaxSteps, 4096 + (64L * bytes)));
+    /// <summary>An estimate of the memory that parsed schemas and unfinished work hold.</summary>
+    public long HeldBytes { get; private set; }
+
+    /// <summary>Returns the steps for a payload or document. Avro's values may take no bytes at all.</summary>
+    public static long StepsFor(int bytes) => 65_536 + (64L * bytes);
 
     /// <exception cref="FormatException">The depth is beyond the limit.</exception>
     public static int Deeper(int depth) => depth < JsonText.MaxDepth
         ? depth + 1
         : throw new FormatException($"the nesting is deeper than {JsonText.MaxDepth} levels");
 
-    /// <exception cref="FormatException">The limit is exceeded.</exception>
-    public void Step(int count = 1)
+    /// <exception cref="LimitException">The limit is exceeded.</exception>
+    /// <exception cref="OperationCanceledException">The caller is gone.</exception>
+    public void Step(long count = 1)
     {
-        _used += count;
-        if (_used > maxSteps || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        cancellation.ThrowIfCancellationRequested();
+        UsedSteps += count;
+        if (UsedSteps > maxSteps || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
-            throw new FormatException($"too complex: more than {maxSteps} steps, or too long a chain of references");
+            throw new LimitException(
+                LimitKind.Steps, $"too complex: more than {maxSteps} steps, or too long a chain of references");
         }
     }
+
+    /// <summary>Charges for one pass over so many characters or bytes.</summary>
+    public void Scan(long length) => Step(1 + (length / CharactersPerStep));
 
     /// <summary>Charges for a text by its length, and returns it.</summary>
     public string Charge(string text)
     {
-        Step(1 + (text.Length / CharactersPerStep));
+        Scan(text.Length);
         return text;
     }
+
+    /// <summary>Counts memory before it is allocated.</summary>
+    /// <exception cref="LimitException">The allowance is exceeded.</exception>
+    public void Hold(long bytes)
+    {
+        HeldBytes += bytes;
+        if (HeldBytes > maxBytes)
+        {
+            throw new LimitException(LimitKind.Memory, $"too large: it needs more than {maxBytes} bytes of memory");
+        }
+    }
+
+    /// <summary>Gives back the memory that was counted since <see cref="HeldBytes"/> had this value.</summary>
+    public void ReleaseTo(long heldBytes) => HeldBytes = heldBytes;
 }

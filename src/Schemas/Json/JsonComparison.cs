@@ -4,7 +4,7 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Json;
 
 /// <summary>Checks that a JSON Schema accepts the documents of another one, keyword by keyword.</summary>
-internal sealed class JsonComparison(ComparisonOptions options) : GraphComparison<JsonShape>
+internal sealed class JsonComparison(ComparisonOptions options) : GraphComparison<JsonShape>(options.Limit)
 {
     private static readonly (JsonKind Kind, string Keyword, string Name)[] Bounds =
     [

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text.Json;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
@@ -10,9 +11,8 @@ internal sealed class ParsedJsonSchema : ParsedSchema
     private readonly object? _document;
     private readonly JsonShape _root;
 
-    public ParsedJsonSchema(string text, IReadOnlyList<SchemaImport> imports)
+    public ParsedJsonSchema(string text, IReadOnlyList<SchemaImport> imports, WorkLimit limit)
     {
-        WorkLimit limit = new();
         JsonResources resources = new(limit);
         foreach (SchemaImport import in imports)
         {
@@ -36,16 +36,19 @@ internal sealed class ParsedJsonSchema : ParsedSchema
     public override IReadOnlyList<string> CheckReads(ParsedSchema writer, ComparisonOptions options) =>
         new JsonComparison(options).Run(_root, ((ParsedJsonSchema)writer)._root);
 
-    public override object? Decode(ReadOnlySpan<byte> payload, int[] messagePath) => JsonText.Parse(payload);
+    protected override void ReadPayload(
+        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit) =>
+        output.Value(JsonText.Parse(payload));
 
-    public override void Encode(object? value, int[] messagePath, IBufferWriter<byte> output)
+    protected override void WritePayload(
+        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit)
     {
-        if (new JsonValidator().Check(_root, value) is { } error)
+        if (new JsonValidator().Check(_root, JsonText.Parse(value.Raw())) is { } error)
         {
             throw new FormatException(error);
         }
 
-        output.Write(JsonText.ToBytes(value));
+        output.Write(JsonText.ToBytes(JsonText.Parse(value.Raw())));
     }
 
     /// <summary>Lists objects and properties under paths such as <c>object.lines.array.object.price</c>.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Text.Json;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
@@ -46,12 +47,6 @@ internal sealed class ParsedProtobuf : ParsedSchema
     public override IReadOnlyList<string> CheckReads(ParsedSchema writer, ComparisonOptions options) =>
         new ProtoComparison(options).Run(_file.Root, ((ParsedProtobuf)writer)._file.Root);
 
-    public override object? Decode(ReadOnlySpan<byte> payload, int[] messagePath) =>
-        new ProtoDecoder(isForOptions: false).Read(MessageAt(messagePath), payload);
-
-    public override void Encode(object? value, int[] messagePath, IBufferWriter<byte> output) =>
-        new ProtoEncoder(isForOptions: false).Write(MessageAt(messagePath), value, output);
-
     /// <summary>Returns the indexes of a message, named with or without the package. Null means the first.</summary>
     public int[] PathOf(string? name) => Walk(_file.Root, [])
         .FirstOrDefault(one => name is null || name == one.Message.LocalName || name == one.Message.FullName[1..]).Path
@@ -60,6 +55,14 @@ internal sealed class ParsedProtobuf : ParsedSchema
     public ProtoBlock MessageAt(int[] path) => path.Aggregate(_file.Root, (scope, index) =>
         scope.Messages.ElementAtOrDefault(index)
         ?? throw new FormatException($"the schema has no message at index {string.Join('.', path)}"));
+
+    protected override void ReadPayload(
+        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit) =>
+        output.Value(new ProtoDecoder(isForOptions: false).Read(MessageAt(messagePath), payload));
+
+    protected override void WritePayload(
+        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit) =>
+        new ProtoEncoder(isForOptions: false).Write(MessageAt(messagePath), JsonText.Parse(value.Raw()), output);
 
     private static IEnumerable<(ProtoBlock Message, int[] Path)> Walk(ProtoBlock scope, int[] path) =>
         scope.Messages.SelectMany((message, index) =>

@@ -3,7 +3,7 @@ using KRaftSharp.Schemas.Core;
 namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>Compares two .proto files: messages by name, fields by number.</summary>
-internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparison<ProtoBlock>
+internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparison<ProtoBlock>(options.Limit)
 {
     private readonly string _reader = $"{options.Reader} schema";
     private readonly string _writer = $"{options.Writer} schema";

@@ -1,13 +1,21 @@
 using System.Globalization;
+using System.Text;
 
 namespace KRaftSharp.Schemas.Text;
 
 /// <summary>A JSON number as text. Its spelling is part of a schema's guid, so it follows Java's rules.</summary>
 internal sealed record JsonNumber(string Text)
 {
+    private const int MaxLength = 1000;
+
     public bool IsInteger => !Text.AsSpan().ContainsAny(".eE");
 
     public double Value => double.Parse(Text, CultureInfo.InvariantCulture);
+
+    /// <exception cref="FormatException">The number has too many digits.</exception>
+    public static JsonNumber Read(ReadOnlySpan<byte> token) => token.Length <= MaxLength
+        ? new JsonNumber(Encoding.UTF8.GetString(token))
+        : throw new FormatException($"a number has more than {MaxLength} digits");
 
     /// <summary>Spells a number as Java's Double.toString does. Infinities and NaN become strings.</summary>
     public static object Of(double value)

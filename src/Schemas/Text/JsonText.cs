@@ -9,7 +9,6 @@ namespace KRaftSharp.Schemas.Text;
 internal static class JsonText
 {
     public const int MaxDepth = 256;
-    private const int MaxNumberLength = 1000;
 
     public static object? Parse(string text, Func<JsonNumber, object>? fraction = null) =>
         Parse(Encoding.UTF8.GetBytes(text), fraction);
@@ -20,9 +19,7 @@ internal static class JsonText
     {
         try
         {
-            Utf8JsonReader reader = new(
-                utf8.StartsWith(Encoding.UTF8.Preamble) ? utf8[3..] : utf8,
-                new JsonReaderOptions { MaxDepth = MaxDepth, CommentHandling = JsonCommentHandling.Skip });
+            Utf8JsonReader reader = new(utf8[JsonInput.StartOf(utf8)..], JsonInput.Options);
             reader.Read();
             object? value = Read(ref reader, fraction);
             reader.Read(); // throws if more text follows
@@ -91,10 +88,8 @@ internal static class JsonText
                 }
 
                 return list;
-            case JsonTokenType.Number when reader.ValueSpan.Length > MaxNumberLength:
-                throw new FormatException($"a number has more than {MaxNumberLength} digits");
             case JsonTokenType.Number:
-                JsonNumber number = new(Encoding.UTF8.GetString(reader.ValueSpan));
+                JsonNumber number = JsonNumber.Read(reader.ValueSpan);
                 return fraction is null || number.IsInteger ? number : fraction(number);
             case JsonTokenType.True or JsonTokenType.False:
                 return reader.GetBoolean();

@@ -51,7 +51,7 @@ internal static class SampleSchemas
     public static byte[] Encode(ParsedSchema schema, string json)
     {
         ArrayBufferWriter<byte> output = new();
-        schema.Encode(JsonText.Parse(json), [0], output);
+        schema.Encode(JsonInput.ToUtf8(json), [0], output);
         return output.WrittenSpan.ToArray();
     }
 }

@@ -53,7 +53,7 @@ public sealed partial class SchemaFuzzTests
 
         Fuzz(() => Mutate(value), json => SampleSchemas.Encode(schema, json));
         Fuzz(() => Mutate(bytes), data =>
-            JsonDocument.Parse(JsonText.ToBytes(schema.Decode(Convert.FromBase64String(data), [0]))).Dispose());
+            JsonDocument.Parse(schema.Decode(Convert.FromBase64String(data), [0])).Dispose());
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class SchemaLanguageTests
         (string text, string value) = ByType[type];
         ParsedSchema schema = Parse(type, text);
 
-        Assert.Equal(value, JsonText.Print(schema.Decode(Encode(schema, value), [0])));
+        Assert.Equal(value, schema.Decode(Encode(schema, value), [0]));
     }
 
     [Theory]

@@ -12,6 +12,13 @@ internal sealed class WorkLimit(
     public const long OperationSteps = 2_000_000;
     public const long RequestSteps = 10_000_000;
     private const int CharactersPerStep = 32;
+    private const int StepsPerCheck = 256;
+    private const int TreeBytesPerToken = 100;
+
+    private long _checkedAt;
+
+    /// <summary>Runs every few hundred steps. It may pause the work, or end it with an exception of its own.</summary>
+    public Action? Check { get; init; }
 
     public long UsedSteps { get; private set; }
 
@@ -37,9 +44,15 @@ internal sealed class WorkLimit(
             throw new LimitException(
                 LimitKind.Steps, $"too complex: more than {maxSteps} steps, or too long a chain of references");
         }
+
+        if (UsedSteps - _checkedAt >= StepsPerCheck)
+        {
+            _checkedAt = UsedSteps;
+            Check?.Invoke();
+        }
     }
 
-    /// <summary>Charges for one pass over so many characters or bytes.</summary>
+    /// <summary>Charges for one pass over a number of characters or bytes.</summary>
     public void Scan(long length) => Step(1 + (length / CharactersPerStep));
 
     /// <summary>Charges for a text by its length, and returns it.</summary>
@@ -47,6 +60,19 @@ internal sealed class WorkLimit(
     {
         Scan(text.Length);
         return text;
+    }
+
+    /// <summary>Parses JSON, and charges for the time and the tree.</summary>
+    /// <param name="fraction">Converts each number that is not an integer.</param>
+    public object? ParseJson(ReadOnlySpan<byte> utf8, Func<JsonNumber, object>? fraction = null)
+    {
+        Scan(utf8.Length);
+        Hold(sizeof(char) * (long)utf8.Length);
+        return JsonText.Parse(utf8, fraction, () =>
+        {
+            Step();
+            Hold(TreeBytesPerToken);
+        });
     }
 
     /// <summary>Counts memory before it is allocated.</summary>

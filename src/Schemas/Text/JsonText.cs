@@ -14,14 +14,16 @@ internal static class JsonText
         Parse(Encoding.UTF8.GetBytes(text), fraction);
 
     /// <param name="fraction">Converts each number that is not an integer.</param>
+    /// <param name="charge">Runs before each value and each name is built.</param>
     /// <exception cref="FormatException">The text is not JSON, or is nested too deeply.</exception>
-    public static object? Parse(ReadOnlySpan<byte> utf8, Func<JsonNumber, object>? fraction = null)
+    public static object? Parse(
+        ReadOnlySpan<byte> utf8, Func<JsonNumber, object>? fraction = null, Action? charge = null)
     {
         try
         {
             Utf8JsonReader reader = new(utf8[JsonInput.StartOf(utf8)..], JsonInput.Options);
             reader.Read();
-            object? value = Read(ref reader, fraction);
+            object? value = Read(ref reader, fraction, charge);
             reader.Read(); // throws if more text follows
             return value;
         }
@@ -66,17 +68,19 @@ internal static class JsonText
         _ => Print(value),
     };
 
-    private static object? Read(ref Utf8JsonReader reader, Func<JsonNumber, object>? fraction)
+    private static object? Read(ref Utf8JsonReader reader, Func<JsonNumber, object>? fraction, Action? charge)
     {
+        charge?.Invoke();
         switch (reader.TokenType)
         {
             case JsonTokenType.StartObject:
                 JsonMap map = [];
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
                 {
+                    charge?.Invoke();
                     string key = reader.GetString()!;
                     reader.Read();
-                    map[key] = Read(ref reader, fraction);
+                    map[key] = Read(ref reader, fraction, charge);
                 }
 
                 return map;
@@ -84,7 +88,7 @@ internal static class JsonText
                 List<object?> list = [];
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
                 {
-                    list.Add(Read(ref reader, fraction));
+                    list.Add(Read(ref reader, fraction, charge));
                 }
 
                 return list;

@@ -8,7 +8,6 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
 {
     protected override void CompareTypes(AvroType reader, AvroType writer, string path)
     {
-        Limit.Step(reader.Fields.Count + reader.Symbols.Count + writer.Symbols.Count);
         if (writer.Kind == AvroKind.Union)
         {
             foreach ((int index, AvroType branch) in writer.Children.Index())
@@ -55,8 +54,15 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
         _ => false,
     };
 
-    private static bool NamesMatch(AvroType reader, AvroType writer) =>
-        reader.Name?.Simple == writer.Name?.Simple || reader.Aliases.Contains(writer.Name);
+    private bool NamesMatch(AvroType reader, AvroType writer)
+    {
+        if (reader.Aliases.Count > 0)
+        {
+            Limit.Step(reader.Aliases.Count);
+        }
+
+        return reader.Name?.Simple == writer.Name?.Simple || reader.Aliases.Contains(writer.Name);
+    }
 
     private void ComparePromotion(AvroType reader, AvroType writer, string path)
     {
@@ -88,7 +94,10 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
                 $"expected: {writer.Size}, found: {reader.Size}");
         }
 
-        string missing = string.Join(", ", writer.Symbols.Except(reader.Symbols).Order(StringComparer.Ordinal));
+        string missing = string.Join(
+            ", ",
+            writer.Symbols.Select(Limit.Charge).Except(reader.Symbols.Select(Limit.Charge))
+                .Order(StringComparer.Ordinal));
         if (missing.Length > 0 && reader.DefaultSymbol is null)
         {
             Report(
@@ -103,17 +112,20 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
     {
         foreach ((int index, AvroField field) in reader.Fields.Values.Index())
         {
-            string[] names = [.. field.Aliases.Prepend(field.Name).Where(writer.Fields.ContainsKey)];
+            string[] names =
+                [.. field.Aliases.Prepend(field.Name).Select(Limit.Charge).Where(writer.Fields.ContainsKey)];
             if (names is [var name])
             {
                 Compare(field.Type, writer.Fields[name].Type, $"{path}/fields/{index}/type");
             }
             else if (names.Length > 1)
             {
+                string printed = new AvroPrinter(normalize: false, embedsImports: true).Print(writer);
+                Limit.Step(printed.Length / 4);
                 Report(
                     $"Unexpected exception during compatibility check: Reader record field {field.Name} "
                     + $"type:{field.Type.Kind.Upper()} pos:{index} matches multiple fields in writer record schema "
-                    + new AvroPrinter(normalize: false, embedsImports: true).Print(writer));
+                    + printed);
             }
             else if (field is { HasDefault: false, Type.DefaultSymbol: not null })
             {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
@@ -9,6 +10,9 @@ internal sealed class AvroParser(WorkLimit limit)
 {
     /// <summary>The other word for a record.</summary>
     public const string ErrorRecord = "error";
+
+    private const int StepsPerType = 6;
+    private const int BytesPerType = 600;
 
     private static readonly string[] TypeKeys =
         ["type", "name", "namespace", "doc", "fields", "items", "values", "size", "symbols", "aliases"];
@@ -69,11 +73,21 @@ internal sealed class AvroParser(WorkLimit limit)
         }
     }
 
-    private AvroType ReadText(string text) => Read(JsonText.Parse(text, number => JsonNumber.Of(number.Value)), "");
+    private AvroType ReadText(string text) =>
+        Read(limit.ParseJson(Encoding.UTF8.GetBytes(text), number => JsonNumber.Of(number.Value)), "");
+
+    /// <summary>Charges for a full name, which repeats its namespace, and returns the namespace.</summary>
+    private string ChargeName(string space)
+    {
+        limit.Hold(sizeof(char) * (long)limit.Charge(space).Length);
+        return space;
+    }
 
     private AvroType Read(object? json, string space)
     {
-        limit.Charge(space);
+        limit.Step(StepsPerType);
+        limit.Hold(BytesPerType);
+        ChargeName(space);
         return json switch
         {
             string name when PrimitiveOf(name) is { } kind => new AvroType { Kind = kind },
@@ -149,7 +163,7 @@ internal sealed class AvroParser(WorkLimit limit)
         type.IsError = json.Get("type") is ErrorRecord;
         type.Doc = json.Get("doc") as string;
         type.Aliases =
-            [.. json.Strings("aliases").Select(alias => AvroName.Of(alias, limit.Charge(space))).Distinct()];
+            [.. json.Strings("aliases").Select(alias => AvroName.Of(alias, ChargeName(space))).Distinct()];
         type.Properties = Others(json, TypeKeys);
         if (kind == AvroKind.Fixed)
         {
@@ -191,7 +205,7 @@ internal sealed class AvroParser(WorkLimit limit)
         CheckName(name);
         AvroType type = Read(json.Get("type") ?? throw Missing("type"), record.Name!.Space);
         bool hasDefault = json.TryGetValue("default", out object? value);
-        if (value is string text && type.Kind is AvroKind.Float or AvroKind.Double)
+        if (value is string text && type.IsReal)
         {
             value = JsonNumber.Of(double.Parse(text, CultureInfo.InvariantCulture));
         }
@@ -235,7 +249,7 @@ internal sealed class AvroParser(WorkLimit limit)
             (AvroKind.Map, JsonMap map) => map.Values.All(item => IsValidDefault(type.Children[0], item)),
             (AvroKind.Union, _) => type.Children.Any(branch => IsValidDefault(branch, value)),
             (AvroKind.Record, JsonMap map) => type.Fields.Values.All(field =>
-                map.TryGetValue(field.Name, out object? given)
+                map.TryGetValue(limit.Charge(field.Name), out object? given)
                     ? IsValidDefault(field.Type, given)
                     : field.HasDefault && IsValidDefault(field.Type, field.Default)),
             _ => false,

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Avro;
@@ -66,6 +67,17 @@ internal sealed class AvroType
     /// <summary>The name that identifies this type within a union.</summary>
     public string BranchName => Name?.Full ?? Kind.Lower();
 
+    public bool IsReal => Kind is AvroKind.Float or AvroKind.Double;
+
+    // These two are built when the first value needs them. Threads that race build equal ones.
+    public AvroBranches Branches => field ??= new AvroBranches(Children);
+
+    public Dictionary<string, int> SymbolIndexes =>
+        field ??= Symbols.Index().ToDictionary(one => one.Item, one => one.Index);
+
+    /// <summary>True if an int or long has room for a value.</summary>
+    public bool Holds(long value) => Kind == AvroKind.Long || value == (int)value;
+
     /// <summary>Returns the key under which an array or map gives its element type.</summary>
     public static string ElementKeyOf(AvroKind kind) => kind == AvroKind.Map ? "values" : "items";
 
@@ -89,7 +101,13 @@ internal sealed class AvroType
 
 internal sealed record AvroField(
     string Name, AvroType Type, string? Doc, bool HasDefault, object? Default, FieldOrder Order, List<string> Aliases,
-    JsonMap Properties);
+    JsonMap Properties)
+{
+    private object? _defaultJson;
+
+    /// <summary>The default, or null. It is boxed, so that threads never see half of it.</summary>
+    public JsonElement DefaultJson => (JsonElement)(_defaultJson ??= JsonInput.Of(Default));
+}
 
 internal sealed record AvroName(string Space, string Simple)
 {

@@ -8,20 +8,21 @@ namespace KRaftSharp.Schemas.Avro;
 /// <summary>An Avro schema.</summary>
 internal sealed class ParsedAvro : ParsedSchema
 {
-    private readonly AvroParser _parser;
+    private readonly AvroType[] _ownTypes;
     private readonly AvroType _root;
 
     public ParsedAvro(string text, IReadOnlyList<SchemaImport> imports, bool isStrict, WorkLimit limit)
     {
-        _parser = new AvroParser(limit);
-        _root = _parser.Parse(text, imports, isStrict);
+        AvroParser parser = new(limit);
+        _root = parser.Parse(text, imports, isStrict);
+        _ownTypes = [.. parser.OwnTypes];
     }
 
     public override string? Name => _root.Name?.Full;
 
     public override IEnumerable<string> TopLevelFields => _root.Fields.Keys;
 
-    public override IEnumerable<TagTarget> TagTargets => _parser.OwnTypes.SelectMany(type => type.Fields.Values
+    public override IEnumerable<TagTarget> TagTargets => _ownTypes.SelectMany(type => type.Fields.Values
         .Select(member => TagTarget.Of($"{type.BranchName}.{member.Name}", true, member.Properties))
         .Prepend(TagTarget.Of(type.BranchName, false, type.Properties)));
 
@@ -36,36 +37,10 @@ internal sealed class ParsedAvro : ParsedSchema
         new AvroComparison(options).Run(_root, ((ParsedAvro)writer)._root);
 
     protected override void ReadPayload(
-        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit)
-    {
-        // Confluent's serializers write a top-level "bytes" value without its length.
-        if (_root.Kind == AvroKind.Bytes)
-        {
-            output.Latin1(payload);
-            return;
-        }
-
-        output.Value(new AvroCodec(limit).Read(_root, ref payload, 0));
-        if (!payload.IsEmpty)
-        {
-            throw new FormatException($"{payload.Length} bytes follow the Avro value");
-        }
-    }
+        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit) =>
+        new AvroDecoder(output, limit).Decode(_root, payload);
 
     protected override void WritePayload(
-        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit)
-    {
-        ArrayBufferWriter<byte>? sized = _root.Kind == AvroKind.Bytes ? new() : null;
-        if (new AvroCodec(limit).Write(_root, JsonText.Parse(value.Raw()), sized ?? output) is { } error)
-        {
-            throw new FormatException(error);
-        }
-
-        if (sized is not null)
-        {
-            ReadOnlySpan<byte> bytes = sized.WrittenSpan;
-            PayloadBytes.ReadVarint(ref bytes);
-            output.Write(bytes);
-        }
-    }
+        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit) =>
+        output.Write(new AvroEncoder(limit).Encode(_root, value));
 }

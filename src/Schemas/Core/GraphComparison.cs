@@ -53,7 +53,11 @@ internal abstract class GraphComparison<T>(WorkLimit? limit)
 
         (int errors, int assumed) = (_errors, _assumedOrder.Count);
         _assumedOrder.Push((reader, writer));
+
+        // Each level of a long chain of references keeps its own path.
+        Limit.Hold(sizeof(char) * (long)path.Length);
         CompareTypes(reader, writer, path);
+        Limit.Hold(-sizeof(char) * (long)path.Length);
         if (_errors == errors)
         {
             return true;

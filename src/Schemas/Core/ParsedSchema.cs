@@ -10,6 +10,7 @@ internal abstract class ParsedSchema
 {
     // The index grows by doubling.
     private const int IndexBytesPerToken = 24;
+    private const int MaxTextBytes = 256 * 1024 * 1024;
 
     /// <summary>The full name of the record or first message, or the title of a JSON Schema.</summary>
     public abstract string? Name { get; }
@@ -40,7 +41,7 @@ internal abstract class ParsedSchema
     /// <summary>Returns a payload as JSON text.</summary>
     public string Decode(ReadOnlySpan<byte> payload, int[] messagePath)
     {
-        JsonOutput output = new();
+        JsonOutput output = new(MaxTextBytes);
         Decode(payload, messagePath, output);
         return output.ToString();
     }

@@ -59,6 +59,10 @@ internal static class JsonInput
         }
     }
 
+    /// <summary>Converts a tree, such as a part of a schema.</summary>
+    public static JsonElement Of(object? tree) =>
+        JsonElement.Parse(JsonText.ToBytes(tree), new JsonDocumentOptions { MaxDepth = JsonText.MaxDepth });
+
     /// <summary>Returns the bytes of a value as the text has them.</summary>
     public static ReadOnlySpan<byte> Raw(this JsonElement value) => JsonMarshal.GetRawUtf8Value(value);
 
@@ -68,6 +72,8 @@ internal static class JsonInput
 
     /// <exception cref="FormatException">The number has too many digits.</exception>
     public static JsonNumber Number(this JsonElement number) => JsonNumber.Read(number.Raw());
+
+    public static ExactNumber Exact(this JsonElement number) => ExactNumber.Parse(number.GetRawText());
 
     /// <summary>Describes a value briefly, for an error message.</summary>
     public static string Describe(this JsonElement value) => value.ValueKind switch

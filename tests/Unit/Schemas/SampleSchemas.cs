@@ -18,7 +18,7 @@ internal static class SampleSchemas
             {"name":"m","type":{"type":"map","values":{"type":"array","items":["float","bytes","boolean","E"]}}},
             {"name":"r","type":["null","R"],"default":null,"order":"ignore"}]}
             """,
-            """{"n":-9007199254740993,"e":"B","d":-12.50,"m":{"é":[0.1,"ÿ",true]},"r":null}"""),
+            """{"n":-9007199254740993,"e":"B","d":-12.50,"m":{"é":[0.1,{"bytes":"ÿ"},true]},"r":null}"""),
         ["JSON"] = (
             """
             {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"urn:a","type":"object","required":["n"],

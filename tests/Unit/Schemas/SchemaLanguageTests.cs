@@ -220,6 +220,6 @@ public sealed class SchemaLanguageTests
     [Theory]
     [InlineData("{'type':'array','items':'null'}")]
     [InlineData("{'type':'record','name':'R','fields':[{'name':'r','type':'R'}]}")]
-    public void Decode_EndlessValueInFewBytes_IsRejected(string text) => Assert.Throws<FormatException>(() =>
+    public void Decode_EndlessValueInFewBytes_IsRejected(string text) => Assert.ThrowsAny<FormatException>(() =>
         Parse("AVRO", text).Decode([0xFE, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F], []));
 }

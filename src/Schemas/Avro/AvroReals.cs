@@ -1,0 +1,79 @@
+using System.Globalization;
+using KRaftSharp.Schemas.Text;
+
+namespace KRaftSharp.Schemas.Avro;
+
+/// <summary>Converts between JSON and the bits of a float or a double.</summary>
+internal sealed class AvroReals
+{
+    private static readonly AvroReals Float = new(sizeof(float), infinity: 0x7F80_0000);
+    private static readonly AvroReals Double = new(sizeof(double), infinity: 0x7FF0_0000_0000_0000);
+
+    private readonly ulong _sign;
+    private readonly ulong _infinity;
+    private readonly (string Word, ulong Bits)[] _words;
+
+    private AvroReals(int size, ulong infinity)
+    {
+        (Size, _sign, _infinity) = (size, 1UL << ((8 * size) - 1), infinity);
+
+        // Java's NaN has no sign. That of .NET has one.
+        ulong quiet = infinity | (infinity >> 1);
+        _words = [("NaN", quiet), ("-NaN", _sign | quiet), ("Infinity", infinity), ("-Infinity", _sign | infinity)];
+    }
+
+    public int Size { get; }
+
+    public static AvroReals Of(AvroKind kind) => kind == AvroKind.Float ? Float : Double;
+
+    public bool IsFinite(ulong bits) => (bits & _infinity) != _infinity;
+
+    /// <summary>Returns a number, or a word for the values that JSON lacks.</summary>
+    public object ToJson(ulong bits)
+    {
+        if (!IsFinite(bits))
+        {
+            return _words.FirstOrDefault(one => one.Bits == bits).Word ?? $"NaN(0x{bits:x})";
+        }
+
+        return this == Float
+            ? JsonNumber.Of(BitConverter.UInt32BitsToSingle((uint)bits))
+            : JsonNumber.Of(BitConverter.UInt64BitsToDouble(bits));
+    }
+
+    /// <summary>Returns null for a text that <see cref="ToJson"/> never gives.</summary>
+    public ulong? FromWord(string word)
+    {
+        ulong bits = _words.FirstOrDefault(one => one.Word == word).Bits;
+        if (word is ['N', 'a', 'N', '(', '0', 'x', .. var digits, ')']
+            && ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong given))
+        {
+            bits = given & (_sign | (_sign - 1));
+        }
+
+        return word.Equals(ToJson(bits)) ? bits : null;
+    }
+
+    /// <summary>Returns the nearest value, or null if the number would become infinite or zero.</summary>
+    public ulong? FromNumber(ReadOnlySpan<byte> number)
+    {
+        ulong bits = this == Float
+            ? BitConverter.SingleToUInt32Bits(float.Parse(number, CultureInfo.InvariantCulture))
+            : BitConverter.DoubleToUInt64Bits(double.Parse(number, CultureInfo.InvariantCulture));
+        ReadOnlySpan<byte> digits = number.IndexOfAny("eE"u8) is >= 0 and int end ? number[..end] : number;
+        bool isLost = (bits & ~_sign) == 0 && digits.ContainsAnyInRange((byte)'1', (byte)'9');
+        return IsFinite(bits) && !isLost ? bits : null;
+    }
+
+    /// <summary>True if finite bits read as the number, also after a reader widens them to a double.</summary>
+    public bool Holds(ulong bits, ExactNumber number)
+    {
+        double value = this == Float
+            ? BitConverter.UInt32BitsToSingle((uint)bits)
+            : BitConverter.UInt64BitsToDouble(bits);
+
+        // The shortest digits of a large integer end in zeros that the bits do not have.
+        string format = double.IsInteger(value) ? "F0" : "R";
+        return ExactNumber.Parse(value.ToString(format, CultureInfo.InvariantCulture)) == number;
+    }
+}

@@ -1,10 +1,13 @@
+using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
 
 /// <summary>Removes repeated branches from combinations. Visits each object once, at any depth.</summary>
-internal sealed class DistinctBranches
+internal sealed class DistinctBranches(WorkLimit limit)
 {
+    private const int BytesPerObject = 100;
+
     private readonly Dictionary<JsonMap, int> _numbers = [];
     private readonly Dictionary<string, int> _byText = [];
 
@@ -19,7 +22,9 @@ internal sealed class DistinctBranches
     {
         if (!_numbers.TryGetValue(map, out int number))
         {
-            string text = JsonShape.KeyOf(map.Convert((_, value) => Flat(value)));
+            string text = JsonText.Print(JsonText.Sorted(map.Convert((_, value) => Flat(value))));
+            limit.Step(4 + (text.Length / 8));
+            limit.Hold(BytesPerObject + (sizeof(char) * (long)text.Length));
             _byText.TryAdd(text, _byText.Count);
             _numbers[map] = number = _byText[text];
         }

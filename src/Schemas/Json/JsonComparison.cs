@@ -17,11 +17,11 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         (JsonKind.Object, "maxProperties", "MAX_PROPERTIES"), (JsonKind.Object, "minProperties", "MIN_PROPERTIES"),
     ];
 
-    private readonly DistinctBranches _branches = new();
+    private DistinctBranches Branches => field ??= new DistinctBranches(Limit);
 
     protected override void CompareTypes(JsonShape reader, JsonShape writer, string path)
     {
-        Limit.Step(SizeOf(reader) + SizeOf(writer));
+        Limit.Step(1 + SizeOf(reader) + SizeOf(writer));
         switch (reader, writer)
         {
             case (ReferenceShape, _) or (_, ReferenceShape):
@@ -34,6 +34,7 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
                 ReportIf(!ReadsOtherKind(reader, writer), "TYPE_CHANGED", path);
                 break;
             case (EnumShape read, EnumShape written):
+                ChargeAll(read.Keys.Concat(written.Keys));
                 string change = read.Keys.IsSubsetOf(written.Keys) ? "ENUM_ARRAY_NARROWED" : "ENUM_ARRAY_CHANGED";
                 ReportIf(!read.Keys.IsSupersetOf(written.Keys), change, $"{path}/{read.Kind.Lower()}");
                 break;
@@ -55,16 +56,19 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         }
     }
 
-    private static int SizeOf(JsonShape shape) => shape switch
-    {
-        ObjectShape type => type.Properties.Count + type.Required.Count,
-        EnumShape listed => listed.Keys.Count,
-        _ => 0,
-    };
+    private static int SizeOf(JsonShape shape) => (shape as ObjectShape)?.Properties.Count ?? 0;
 
     private static JsonShape Target(JsonShape shape) => (shape as ReferenceShape)?.Target ?? shape;
 
     private static bool HasDefault(JsonShape shape) => shape.Keywords.ContainsKey("default");
+
+    private void ChargeAll(IEnumerable<string> names)
+    {
+        foreach (string name in names)
+        {
+            Limit.Charge(name);
+        }
+    }
 
     private bool ReadsOtherKind(JsonShape reader, JsonShape writer) => (reader, writer) switch
     {
@@ -80,7 +84,7 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
     private void CompareCombinations(CombinationShape reader, CombinationShape writer, string path)
     {
         Limit.Step(reader.Branches.Count + writer.Branches.Count);
-        (List<JsonShape> readers, List<JsonShape> writers) = (_branches.Of(reader), _branches.Of(writer));
+        (List<JsonShape> readers, List<JsonShape> writers) = (Branches.Of(reader), Branches.Of(writer));
         (int read, int written) = (readers.Count, writers.Count);
         if (reader.Kind != writer.Kind && (reader.Kind, read, writer.Kind, written) is not
             ((JsonKind.AnyOf, _, _, _) or (_, 1, _, 1) or (JsonKind.OneOf, _, _, 1) or (_, 1, JsonKind.AllOf, _)))
@@ -114,18 +118,18 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         }
     }
 
-    private void CompareBounds(JsonShape reader, JsonShape writer, string path)
+    private void CompareBounds(TypeShape reader, TypeShape writer, string path)
     {
         foreach ((JsonKind kind, string keyword, string name) in Bounds)
         {
             if (kind == reader.Kind && reader.Bound(keyword) is { } bound)
             {
-                double? before = writer.Bound(keyword);
+                int? order = writer.Bound(keyword) is { } before ? bound.CompareTo(before) : null;
                 bool isUpper = name.Contains("MAX", StringComparison.Ordinal);
-                string at = $"{path}/{keyword}";
-                ReportIf(before is null, name + "_ADDED", at);
-                ReportIf(isUpper && bound < before, name + "_DECREASED", at);
-                ReportIf(!isUpper && bound > before, name + "_INCREASED", at);
+                string at = Limit.Charge($"{path}/{keyword}");
+                ReportIf(order is null, name + "_ADDED", at);
+                ReportIf(isUpper && order < 0, name + "_DECREASED", at);
+                ReportIf(!isUpper && order > 0, name + "_INCREASED", at);
             }
         }
     }
@@ -133,6 +137,7 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
     private void CompareStrings(StringShape reader, StringShape writer, string path)
     {
         CompareBounds(reader, writer, path);
+        Limit.Charge(reader.Keywords.String("pattern") ?? "");
         ReportIf(
             reader.Pattern is not null && reader.Keywords.String("pattern") != writer.Keywords.String("pattern"),
             writer.Pattern is null ? "PATTERN_ADDED" : "PATTERN_CHANGED", path + "/pattern");
@@ -141,16 +146,15 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
     private void CompareNumbers(NumberShape reader, NumberShape writer, string path)
     {
         CompareBounds(reader, writer, path);
-        if (reader.Keywords.Get("multipleOf") is JsonNumber factor)
+        if (reader.Factor is { } factor && !(writer.Factor is { } old && NumberShape.Divides(factor, old, Limit)))
         {
-            var before = writer.Keywords.Get("multipleOf") as JsonNumber;
-            string change = before switch
+            string change = writer.Factor switch
             {
                 null => "MULTIPLE_OF_ADDED",
-                _ when factor.IsMultipleOf(before) => "MULTIPLE_OF_EXPANDED",
+                { } before when NumberShape.Divides(before, factor, Limit) => "MULTIPLE_OF_EXPANDED",
                 _ => "MULTIPLE_OF_CHANGED",
             };
-            ReportIf(before?.IsMultipleOf(factor) != true, change, path + "/multipleOf");
+            ReportIf(true, change, path + "/multipleOf");
         }
 
         ReportIf(reader.IsInteger && !writer.IsInteger, "TYPE_NARROWED", path);
@@ -174,6 +178,7 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         foreach ((string name, HashSet<string> needed) in reader.DependentNames)
         {
             HashSet<string>? before = writer.DependentNames.GetValueOrDefault(name);
+            ChargeAll(needed.Concat(before ?? []));
             string change = before switch
             {
                 null => "DEPENDENCY_ARRAY_ADDED",
@@ -187,7 +192,7 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         {
             CompareOptional(
                 shape, writer.DependentShapes.GetValueOrDefault(name), "DEPENDENCY_SCHEMA_ADDED",
-                $"{path}/dependencies/{name}");
+                Limit.Charge($"{path}/dependencies/{name}"));
         }
 
         CompareUnlisted(reader, writer, "Properties", path);
@@ -228,11 +233,8 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
     }
 
     /// <summary>Returns the schema that an object applies to a property that it does not list.</summary>
-    private JsonShape? CoverOf(ObjectShape shape, string name)
-    {
-        Limit.Step(100 * shape.PatternProperties.Count);
-        return shape.ByPattern(name).FirstOrDefault() ?? shape.Cover;
-    }
+    private JsonShape? CoverOf(ObjectShape shape, string name) =>
+        shape.ByPattern(name, Limit).FirstOrDefault() ?? shape.Cover;
 
     private void CompareArrays(ArrayShape reader, ArrayShape writer, string path)
     {

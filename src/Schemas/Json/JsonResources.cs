@@ -7,6 +7,9 @@ namespace KRaftSharp.Schemas.Json;
 /// <summary>Resolves <c>$ref</c> among a schema and its imports. Never uses the network or a file.</summary>
 internal sealed class JsonResources(WorkLimit limit)
 {
+    // A Uri keeps its text in several forms.
+    private const int BytesPerAddressCharacter = 8;
+
     private static readonly Uri DefaultBase = new("schema://registry/a/b/c/d/e/f/");
 
     private readonly Dictionary<string, object?> _byAddress = [];
@@ -36,7 +39,8 @@ internal sealed class JsonResources(WorkLimit limit)
         {
             "" or ['/', ..] =>
                 Locate(resource, fragment) ?? (parts[0].Length == 0 ? Locate(_byName[""], fragment) : null),
-            _ when resource is JsonMap map => _byAddress.GetValueOrDefault($"{KeyOf(_scopes[map].Address)}#{fragment}"),
+            _ when resource is JsonMap map =>
+                _byAddress.GetValueOrDefault(limit.Charge($"{KeyOf(_scopes[map].Address)}#{fragment}")),
             _ => null,
         };
         return target ?? _byName.GetValueOrDefault(reference) ?? throw new FormatException(
@@ -61,7 +65,8 @@ internal sealed class JsonResources(WorkLimit limit)
 
     private Uri? Combine(Uri address, string relative)
     {
-        limit.Charge(address.OriginalString);
+        long length = (long)address.OriginalString.Length + relative.Length;
+        limit.Step(10 + (length / 8));
         return Uri.TryCreate(address, relative, out Uri? combined) ? combined : null;
     }
 
@@ -74,6 +79,12 @@ internal sealed class JsonResources(WorkLimit limit)
             ?? (address?.Host == "json-schema.org" ? true : null);
     }
 
+    private void Keep(string address, JsonMap schema)
+    {
+        limit.Hold(BytesPerAddressCharacter * (long)limit.Charge(address).Length);
+        _byAddress[address] = schema;
+    }
+
     private void Index(object? node, Scope scope)
     {
         if (node is JsonMap map)
@@ -82,12 +93,12 @@ internal sealed class JsonResources(WorkLimit limit)
             if (id is [not '#', ..] && Combine(scope.Address, id) is { } address)
             {
                 scope = scope with { Address = address, Resource = map };
-                _byAddress[KeyOf(address)] = map;
+                Keep(KeyOf(address), map);
             }
 
             if ((id is ['#', ..] ? id[1..] : map.Get("$anchor") ?? map.Get("$dynamicAnchor")) is string anchor)
             {
-                _byAddress[limit.Charge($"{KeyOf(scope.Address)}#{anchor}")] = map;
+                Keep($"{KeyOf(scope.Address)}#{anchor}", map);
             }
 
             _scopes[map] = scope;

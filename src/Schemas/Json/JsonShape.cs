@@ -1,4 +1,5 @@
-using System.Text.RegularExpressions;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Json.Patterns;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
@@ -29,12 +30,6 @@ internal abstract class JsonShape(JsonKind kind, JsonMap keywords)
     public JsonKind Kind => kind;
 
     public JsonMap Keywords => keywords;
-
-    /// <summary>Returns a text that is the same for equal JSON values.</summary>
-    public static string KeyOf(object? value) => JsonText.Print(
-        value is JsonNumber { IsInteger: false } number ? number.Value : JsonText.Sorted(value));
-
-    public double? Bound(string keyword) => (keywords.Get(keyword) as JsonNumber)?.Value;
 }
 
 /// <summary>A schema that accepts every value, or none.</summary>
@@ -67,26 +62,65 @@ internal sealed class ConditionShape(JsonMap keywords, JsonShape condition, Json
 }
 
 /// <summary>The keyword "enum" or "const".</summary>
-internal sealed class EnumShape(JsonKind kind, JsonMap keywords, List<object?> values) : JsonShape(kind, keywords)
+/// <param name="keys">The values, as <see cref="JsonKeys"/> spells them.</param>
+internal sealed class EnumShape(JsonKind kind, JsonMap keywords, HashSet<string> keys) : JsonShape(kind, keywords)
 {
-    public HashSet<string> Keys { get; } = [.. values.Select(KeyOf)];
+    public HashSet<string> Keys => keys;
 }
 
 /// <summary>A JSON type with its keywords. Null and boolean have none, and need no class of their own.</summary>
 internal class TypeShape(JsonKind kind, JsonMap keywords) : JsonShape(kind, keywords)
 {
+    private readonly (string Keyword, ExactNumber Value)[] _bounds =
+    [
+        .. from entry in keywords
+           where entry is { Value: JsonNumber } && Array.IndexOf(BoundKeywords, entry.Key) >= 0
+           select (entry.Key, ExactNumber.Parse(((JsonNumber)entry.Value!).Text)),
+    ];
+
+    private static string[] BoundKeywords { get; } =
+    [
+        "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf", "minLength", "maxLength",
+        "minItems", "maxItems", "minContains", "maxContains", "minProperties", "maxProperties",
+    ];
+
+    public bool HasBounds => _bounds.Length > 0;
+
     /// <summary>True when the type is implied by keywords, so that values of other types are valid.</summary>
     public bool IsImplied { get; set; }
+
+    /// <summary>Returns the number of a keyword such as "minimum".</summary>
+    public ExactNumber? Bound(string keyword)
+    {
+        foreach ((string name, ExactNumber value) in _bounds)
+        {
+            if (name == keyword)
+            {
+                return value;
+            }
+        }
+
+        return null;
+    }
 }
 
-internal sealed class StringShape(JsonMap keywords, Regex? pattern) : TypeShape(JsonKind.String, keywords)
+internal sealed class StringShape(JsonMap keywords, EcmaPattern? pattern) : TypeShape(JsonKind.String, keywords)
 {
-    public Regex? Pattern => pattern;
+    public EcmaPattern? Pattern => pattern;
 }
 
 internal sealed class NumberShape(JsonMap keywords, bool isInteger) : TypeShape(JsonKind.Number, keywords)
 {
     public bool IsInteger => isInteger;
+
+    public ExactNumber? Factor => Bound("multipleOf");
+
+    public static bool Divides(ExactNumber factor, ExactNumber number, WorkLimit limit)
+    {
+        long digits = factor.Digits.Length + number.Digits.Length;
+        limit.Step(4 + (digits * digits / 256));
+        return number.IsMultipleOf(factor);
+    }
 }
 
 /// <summary>An array or object, with the schemas of the members that it does not list, unless they are true.</summary>
@@ -122,7 +156,7 @@ internal sealed class ObjectShape(JsonMap keywords) : ContainerShape(JsonKind.Ob
 
     public Dictionary<string, JsonShape> Properties { get; } = [];
 
-    public List<(Regex Pattern, JsonShape Shape)> PatternProperties { get; } = [];
+    public List<(EcmaPattern Pattern, JsonShape Shape)> PatternProperties { get; } = [];
 
     public Dictionary<string, HashSet<string>> DependentNames { get; } = [];
 
@@ -131,6 +165,7 @@ internal sealed class ObjectShape(JsonMap keywords) : ContainerShape(JsonKind.Ob
     public override bool IsOpen => base.IsOpen && PatternProperties.Count == 0;
 
     /// <summary>Returns the schemas of the patterns that a name matches.</summary>
-    public IEnumerable<JsonShape> ByPattern(string name) =>
-        from entry in PatternProperties where JavaPatterns.Matches(entry.Pattern, name) select entry.Shape;
+    public IEnumerable<JsonShape> ByPattern(string name, WorkLimit limit) => PatternProperties.Count == 0
+        ? []
+        : from entry in PatternProperties where entry.Pattern.Matches(name, limit) select entry.Shape;
 }

@@ -1,5 +1,5 @@
-using System.Text.RegularExpressions;
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Json.Patterns;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
@@ -7,7 +7,8 @@ namespace KRaftSharp.Schemas.Json;
 /// <summary>Validates the keywords of a JSON Schema (drafts 4 to 2020-12) and builds its shapes.</summary>
 internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
 {
-    private static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(1);
+    private const int StepsPerSchema = 10;
+    private const int BytesPerShape = 300;
 
     private static readonly (JsonKind Type, string[] Numeric, string[] Others)[] TypeKeywords =
     [
@@ -49,7 +50,8 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
 
     private JsonShape Load(object? node)
     {
-        limit.Step(10);
+        limit.Step(StepsPerSchema);
+        limit.Hold(BytesPerShape);
         if (node is not JsonMap json)
         {
             return node is bool flag
@@ -93,12 +95,12 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
     {
         if (json.List("enum") is { } values)
         {
-            parts.Add(new EnumShape(JsonKind.Enum, json, values));
+            parts.Add(new EnumShape(JsonKind.Enum, json, KeysOf(values)));
         }
 
         if (json.TryGetValue("const", out object? constant))
         {
-            parts.Add(new EnumShape(JsonKind.Const, json, [constant]));
+            parts.Add(new EnumShape(JsonKind.Const, json, KeysOf([constant])));
         }
 
         foreach ((string keyword, JsonKind kind) in Combinations)
@@ -142,22 +144,27 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
         }
     }
 
-    private TypeShape LoadType(JsonMap json, object? type) => type switch
+    private TypeShape LoadType(JsonMap json, object? type)
     {
-        "null" => new TypeShape(JsonKind.Null, json),
-        "boolean" => new TypeShape(JsonKind.Boolean, json),
-        "number" => new NumberShape(json, isInteger: false),
-        "integer" => new NumberShape(json, isInteger: true),
-        "string" => LoadString(json),
-        "array" => LoadArray(json),
-        "object" => LoadObject(json),
-        _ => throw new FormatException($"{JsonText.Describe(type)} is not a type of JSON Schema"),
-    };
+        limit.Step(json.Count);
+        limit.Hold(BytesPerShape);
+        return type switch
+        {
+            "null" => new TypeShape(JsonKind.Null, json),
+            "boolean" => new TypeShape(JsonKind.Boolean, json),
+            "number" => new NumberShape(json, isInteger: false),
+            "integer" => new NumberShape(json, isInteger: true),
+            "string" => LoadString(json),
+            "array" => LoadArray(json),
+            "object" => LoadObject(json),
+            _ => throw new FormatException($"{JsonText.Describe(type)} is not a type of JSON Schema"),
+        };
+    }
 
     private StringShape LoadString(JsonMap json)
     {
         Expect<string>(json, "a string", "pattern", "format");
-        return new StringShape(json, json.String("pattern") is { } pattern ? Compile(pattern) : null);
+        return new StringShape(json, json.String("pattern") is { } pattern ? new(pattern, limit) : null);
     }
 
     private ArrayShape LoadArray(JsonMap json)
@@ -191,7 +198,7 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
 
         foreach ((string pattern, object? property) in json.Map("patternProperties") ?? [])
         {
-            shape.PatternProperties.Add((Compile(pattern), Load(property)));
+            shape.PatternProperties.Add((new EcmaPattern(pattern, limit), Load(property)));
         }
 
         string[] keywords = resources.IsModern(json) ? ["dependentRequired", "dependentSchemas"] : ["dependencies"];
@@ -216,16 +223,6 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
     private JsonShape? UnlessTrue(JsonMap json, string keyword) =>
         json.Get(keyword) is { } value and not true ? Load(value) : null;
 
-    private Regex Compile(string pattern)
-    {
-        limit.Step(50 + (10 * pattern.Length));
-        try
-        {
-            return new Regex(JavaPatterns.Translate(pattern), RegexOptions.CultureInvariant, MatchTimeout);
-        }
-        catch (ArgumentException error)
-        {
-            throw new FormatException(error.Message, error);
-        }
-    }
+    private HashSet<string> KeysOf(List<object?> values) =>
+        [.. values.Select(value => JsonKeys.Of(JsonInput.Of(value), limit))];
 }

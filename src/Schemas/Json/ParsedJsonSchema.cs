@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Json;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
@@ -8,6 +9,8 @@ namespace KRaftSharp.Schemas.Json;
 /// <summary>A JSON Schema.</summary>
 internal sealed class ParsedJsonSchema : ParsedSchema
 {
+    private const int MaxPathBytes = 32 * 1024 * 1024;
+
     private readonly object? _document;
     private readonly JsonShape _root;
 
@@ -16,10 +19,10 @@ internal sealed class ParsedJsonSchema : ParsedSchema
         JsonResources resources = new(limit);
         foreach (SchemaImport import in imports)
         {
-            resources.Add(import.Name, JsonText.Parse(import.Text));
+            resources.Add(import.Name, limit.ParseJson(Encoding.UTF8.GetBytes(import.Text)));
         }
 
-        _document = JsonText.Parse(text, number => number.AsDecimal());
+        _document = limit.ParseJson(Encoding.UTF8.GetBytes(text), number => number.AsDecimal());
         resources.Add("", _document);
         _root = new JsonShapeLoader(resources, limit).LoadRoot(_document);
     }
@@ -28,7 +31,8 @@ internal sealed class ParsedJsonSchema : ParsedSchema
 
     public override IEnumerable<string> TopLevelFields => (_root as ObjectShape)?.Properties.Keys.ToList() ?? [];
 
-    public override IEnumerable<TagTarget> TagTargets => TargetsOf(_document, "", new WorkLimit());
+    public override IEnumerable<TagTarget> TagTargets =>
+        TargetsOf(_document, "", new WorkLimit(maxBytes: MaxPathBytes));
 
     public override string Print(bool normalize = false) =>
         JsonText.Print(normalize ? JsonText.Sorted(_document) : _document);
@@ -38,23 +42,25 @@ internal sealed class ParsedJsonSchema : ParsedSchema
 
     protected override void ReadPayload(
         ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit) =>
-        output.Value(JsonText.Parse(payload));
+        CompactJson.Copy(payload, output, limit);
 
     protected override void WritePayload(
         JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit)
     {
-        if (new JsonValidator().Check(_root, JsonText.Parse(value.Raw())) is { } error)
+        if ((JsonKeys.FindRepeatedName(value, limit) ?? new JsonValidator(limit).Check(_root, value)) is { } error)
         {
             throw new FormatException(error);
         }
 
-        output.Write(JsonText.ToBytes(JsonText.Parse(value.Raw())));
+        JsonOutput compact = new(value.Raw().Length);
+        CompactJson.Copy(value.Raw(), compact, limit);
+        output.Write(compact.Written.Span);
     }
 
     /// <summary>Lists objects and properties under paths such as <c>object.lines.array.object.price</c>.</summary>
     private static List<TagTarget> TargetsOf(object? node, string prefix, WorkLimit limit)
     {
-        limit.Charge(prefix);
+        limit.Hold(sizeof(char) * (long)limit.Charge(prefix).Length);
         if (node is not JsonMap json)
         {
             return [];

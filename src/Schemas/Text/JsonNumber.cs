@@ -70,11 +70,4 @@ internal sealed record JsonNumber(string Text)
         return (Text[0] == '-' ? "-" : "", string.Concat(halves).TrimStart('0').PadLeft(1, '0'),
             (halves.Length > 1 ? halves[1].Length : 0) - exponent);
     }
-
-    public bool IsMultipleOf(JsonNumber divisor) =>
-        decimal.TryParse(Text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal left)
-        && decimal.TryParse(divisor.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal right)
-        && right != 0
-            ? left % right == 0
-            : Value == divisor.Value || Value % divisor.Value == 0;
 }

@@ -1,0 +1,59 @@
+namespace KRaftSharp.Schemas.Json.Patterns;
+
+internal enum Operation
+{
+    /// <summary>Takes Min to Max code points of the set, the longest run first.</summary>
+    Take,
+
+    /// <summary>Requires the end of the text, or a code point of the set, which it does not take.</summary>
+    Edge,
+    WordBoundary,
+
+    /// <summary>Continues with the next instruction, and after a failure at the offset.</summary>
+    Fork,
+    Jump,
+
+    /// <summary>Stores the position in the register, as one end of a group.</summary>
+    Capture,
+    BackReference,
+
+    /// <summary>Starts a loop. Its register counts the rounds, and the next one has the start of the round.</summary>
+    StartLoop,
+
+    /// <summary>Chooses between another round and the offset.</summary>
+    Loop,
+
+    /// <summary>Forgets the groups inside the loop, whose registers are those from Min up to its own.</summary>
+    StartRound,
+    EndRound,
+
+    /// <summary>Matches up to the next Accept without moving, and continues at the offset.</summary>
+    Look,
+
+    /// <summary>Matches up to the next Accept, never gives anything back, and continues at the offset.</summary>
+    Atomic,
+    Accept,
+}
+
+/// <summary>One step of a compiled pattern.</summary>
+/// <param name="Offset">The distance to another instruction.</param>
+internal sealed record Instruction(Operation Operation, int Offset = 0, int Register = 0)
+{
+    public CodePointSet Set { get; init; } = CodePointSet.None;
+
+    public int Min { get; init; } = 1;
+
+    public int Max { get; init; } = 1;
+
+    /// <summary>1, or -1 inside a lookbehind.</summary>
+    public int Direction { get; init; } = 1;
+
+    public bool IsNegated { get; init; }
+
+    public bool IsLazy { get; init; }
+
+    public bool IgnoresCase { get; init; }
+
+    /// <summary>The number or name of the group that a back reference repeats.</summary>
+    public string? Group { get; init; }
+}

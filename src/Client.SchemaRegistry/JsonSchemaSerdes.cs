@@ -1,6 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Protobuf;
@@ -11,15 +9,56 @@ namespace KRaftSharp.Client.SchemaRegistry;
 public static class JsonSchemaSerdes
 {
     /// <summary>Creates a serializer that throws <see cref="FormatException"/> for an invalid value.</summary>
-    /// <param name="schema">Default: derived from the type. Its objects are closed, so that a later version can add
-    /// optional properties.</param>
+    /// <param name="schema">Default: derived from the type, so that it accepts all that the type writes. Its objects
+    /// are closed, so that a later version can add optional properties.</param>
     public static async Task<SchemaSerializer<T?>> SerializerAsync<T>(
         SchemaRegistryClient registry, SchemaSerializerOptions options, JsonTypeInfo<T> type,
         SchemaDefinition? schema = null, CancellationToken cancellation = default)
     {
-        JsonSchemaExporterOptions exporter =
-            new() { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Close };
-        schema ??= new SchemaDefinition(SchemaType.Json, type.GetJsonSchemaAsNode(exporter).ToJsonString());
+        try
+        {
+            return await CreateAsync(registry, options, type, schema ?? DerivedJsonSchema.OfWritten(type), cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (SchemaRegistryException error) when (schema is null && IsRejection(error))
+        {
+            // The subject may have this type from an earlier version of the package, and take no wider schema.
+            if (await FindDeclaredAsync(registry, options, type, cancellation).ConfigureAwait(false) is { } declared)
+            {
+                return declared;
+            }
+
+            throw;
+        }
+    }
+
+    public static SchemaDeserializer<T> Deserializer<T>(SchemaRegistryClient registry, JsonTypeInfo<T> type) =>
+        new(registry, SchemaType.Json, _ => (payload, _) => JsonSerializer.Deserialize(payload.Span, type));
+
+    // The codes are an HTTP status, alone or with two more digits.
+    private static bool IsRejection(SchemaRegistryException error) =>
+        error.ErrorCode is (>= 400 and < 500) or (>= 40_000 and < 50_000);
+
+    private static async Task<SchemaSerializer<T?>?> FindDeclaredAsync<T>(
+        SchemaRegistryClient registry, SchemaSerializerOptions options, JsonTypeInfo<T> type,
+        CancellationToken cancellation)
+    {
+        try
+        {
+            return await CreateAsync(
+                registry, options with { AutoRegister = false }, type, DerivedJsonSchema.OfDeclared(type), cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (SchemaRegistryException error) when (IsRejection(error))
+        {
+            return null;
+        }
+    }
+
+    private static async Task<SchemaSerializer<T?>> CreateAsync<T>(
+        SchemaRegistryClient registry, SchemaSerializerOptions options, JsonTypeInfo<T> type, SchemaDefinition schema,
+        CancellationToken cancellation)
+    {
         ParsedSchema parsed = await registry.ParseAsync(schema, options.Subject ?? "", cancellation)
             .ConfigureAwait(false);
         RegisteredSchema registered = await registry
@@ -27,25 +66,5 @@ public static class JsonSchemaSerdes
         int[] path = (parsed as ParsedProtobuf)?.PathOf(null) ?? [];
         return new(registered, options, path, (value, output) =>
             parsed.Encode(JsonSerializer.SerializeToUtf8Bytes(value!, type), path, output));
-    }
-
-    public static SchemaDeserializer<T> Deserializer<T>(SchemaRegistryClient registry, JsonTypeInfo<T> type) =>
-        new(registry, SchemaType.Json, _ => (payload, _) => JsonSerializer.Deserialize(payload.Span, type));
-
-    private static JsonNode Close(JsonSchemaExporterContext context, JsonNode node)
-    {
-        if (node is JsonObject root && context.Path.IsEmpty)
-        {
-            root["title"] ??= context.TypeInfo.Type.Name;
-        }
-
-        if (node is JsonObject json && json.ContainsKey("properties")
-            && context.TypeInfo.Kind == JsonTypeInfoKind.Object
-            && !context.TypeInfo.Properties.Any(property => property.IsExtensionData))
-        {
-            json["additionalProperties"] ??= false;
-        }
-
-        return node;
     }
 }

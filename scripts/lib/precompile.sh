@@ -32,6 +32,8 @@ cat >"$work/precompile.csproj" <<'PROJECT'
   <ItemGroup>
     <FrameworkReference Include="Microsoft.AspNetCore.App" />
     <Reference Include="tool/*.dll" />
+    <!-- Large, and only logins with EdDSA use a little of it. -->
+    <PublishReadyToRunExclude Include="BouncyCastle.Cryptography.dll" />
   </ItemGroup>
 </Project>
 PROJECT

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
+using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace KRaftSharp.Broker.Security.Authentication;
 
@@ -55,7 +56,7 @@ internal sealed class SigningKeys
         {
             byte[] content = Encoding.UTF8.GetBytes($"{token.EncodedHeader}.{token.EncodedPayload}");
             byte[] signature = Base64Url.DecodeFromChars(token.EncodedSignature);
-            return Array.Exists(keys, key => key.Curve!.Verifies(key.Point, content, signature));
+            return Array.Exists(keys, key => VerifiesEdDsa(key.Point, content, signature));
         }
 
         TokenValidationParameters signatureOnly = new()
@@ -86,14 +87,14 @@ internal sealed class SigningKeys
                 return null;
             }
 
-            if (key is { Kty: Edwards, X: { } text } && EdwardsCurve.Named(key.Crv) is { } curve)
+            if (key is { Kty: Edwards, X: { } text })
             {
                 byte[] point = Base64Url.DecodeFromChars(text);
-                return curve.IsPublicKey(point) ? new Key(key, curve, point) : null;
+                return IsEdDsaKey(key.Crv, point) ? new Key(key, point) : null;
             }
 
             return key.Kty is "RSA" or "EC" && new JsonWebKeySet { Keys = { key } }.GetSigningKeys().Count > 0
-                ? new Key(key, null, [])
+                ? new Key(key, [])
                 : null;
         }
         catch (Exception error) when (
@@ -103,6 +104,18 @@ internal sealed class SigningKeys
         }
     }
 
-    /// <param name="Curve">Set for EdDSA, where the point is the public key.</param>
-    private sealed record Key(JsonWebKey Json, EdwardsCurve? Curve, byte[] Point);
+    private static bool IsEdDsaKey(string curve, byte[] point) => curve switch
+    {
+        "Ed25519" => point.Length == Ed25519.PublicKeySize && Ed25519.ValidatePublicKeyFull(point, 0),
+        "Ed448" => point.Length == Ed448.PublicKeySize && Ed448.ValidatePublicKeyFull(point, 0),
+        _ => false,
+    };
+
+    private static bool VerifiesEdDsa(byte[] point, byte[] content, byte[] signature) =>
+        signature.Length == 2 * point.Length && (point.Length == Ed25519.PublicKeySize
+            ? Ed25519.Verify(signature, 0, point, 0, content, 0, content.Length)
+            : Ed448.Verify(signature, 0, point, 0, [], content, 0, content.Length));
+
+    /// <param name="Point">The public key of EdDSA. Empty for other keys.</param>
+    private sealed record Key(JsonWebKey Json, byte[] Point);
 }

@@ -32,11 +32,6 @@ public sealed class SigningKeysTests
     public async Task Verify_EdDsa_AcceptsOnlyTheSignedContent(string curve, string key, string signature)
     {
         SigningKeys? keys = SetOf($"{{'kty':'OKP','crv':'{curve}','x':'{key}'}}");
-        if (curve == "Ed448" && !Shake256.IsSupported)
-        {
-            Assert.Null(keys);
-            return;
-        }
 
         Assert.True(await keys!.VerifyAsync(new JsonWebToken($"{Content}.{signature}")));
         string other = $"{Content.Split('.')[0]}.{Encode("{'sub':'bob'}")}";

@@ -139,7 +139,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
     [ChromiumFact]
     public async Task Export_CsvReadWithAnotherSeparator_HasNoFormula()
     {
-        const string Value = "a;=1+1;\"+2*2\t@SUM(1)| -3+3\n=4\r-5*5 =6+6 x = -7";
+        const string Value = "a;=1+1;\"+2*2\t@SUM(1)| -3+3\n=4\r-5*5 =6+6 x a:=8#@A1~ +9^-1&A1\u00a6=2 [-1,-2] A==";
         await console.CreateAsync("console-csv", Record("k;=1+1", Value, "h=x;-1+1"));
         await using ConsolePage page = await console.OpenAsync("topics/console-csv");
         await page.BeginAsync("Export", "Format", "csv");
@@ -148,7 +148,8 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
 
         string text = await File.ReadAllTextAsync(await file.PathAsync());
         Assert.DoesNotMatch("""[;|\t\r\n][\s"]*[=+@-]| =6""", text);
-        Assert.Contains(" x = -7", text);
+        Assert.DoesNotMatch("""[:#~^\u00a6] *[=+@-]""", text);
+        Assert.Contains(" [-1,-2] A==", text);
         Assert.Contains(Value.Replace("\"", "\"\""), text.Replace("'", ""));
     }
 

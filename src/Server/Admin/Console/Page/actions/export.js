@@ -13,9 +13,13 @@ const NOT_TEXT = /^([^\p{L}{["_]|(true|false)\s*$|(jan|feb|ma[ry]|apr|ju[nl]|aug
 const FORMULA_AFTER_SEPARATOR = /[=+\-@＝＋－＠](?<=[;|\t\r\n][\s"]*.)/gu;
 // After a space, a lone sign or a plain number is harmless, and too common to be changed.
 const FORMULA_AFTER_SPACE = /[=+\-@＝＋－＠](?<= "*.)(?![\d.]*[,}\]]*(?: |$))/gu;
+// An import can take any other sign as its separator. Negative numbers of JSON and doubled signs stay as they are.
+const FORMULA_AFTER_SIGN =
+  /([=+\-@＝＋－＠])(?<=[^\p{L}\p{M}\p{N}' ][\s"]*.)(?<!\1\1)(?!(?<=-)\d[-\d.,eE]{0,400}(?:[}\]]|,"|$))/gu;
 
 const asText = text => (NOT_TEXT.test(text) ? "'" : '')
-  + text.replace(FORMULA_AFTER_SEPARATOR, "'$&").replace(FORMULA_AFTER_SPACE, "'$&");
+  + text.replace(FORMULA_AFTER_SEPARATOR, "'$&").replace(FORMULA_AFTER_SPACE, "'$&")
+    .replace(FORMULA_AFTER_SIGN, "'$&");
 const textCell = data => data ? `"${asText(data.text).replaceAll('"', '""')}"` : '';
 const numberCell = number => number < 1e15 ? number : `'${number}`;
 

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Security.Authentication;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
@@ -86,6 +87,47 @@ public sealed class ProviderFailureTests : IDisposable
             count += records.ToRecords().Count;
             return isDone();
         });
+    }
+
+    [Fact]
+    public async Task Service_LeaderDiesWhileTheEndpointIsDown_GoesOnWhenItIsBack()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Nodes = 3,
+            Secure = true,
+            Properties = new Dictionary<string, string>
+            {
+                ["sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER",
+                ["listener.name.sasl_ssl.oauthbearer.sasl.jaas.config"] = Module,
+                ["listener.name.sasl_ssl.oauthbearer.connections.max.reauth.ms"] = "1500",
+                [JwksCache.UrlKey] = _provider.Url,
+                [JwtValidator.Audience] = "kafka",
+                [JwtValidator.Issuer] = "idp",
+            },
+        });
+        await cluster.CreateTopicAsync("orders");
+        (_client["sasl.login.retry.backoff.max.ms"], _provider.ExpiresIn) = ("0", 1);
+        _client["bootstrap.servers"] = cluster.BootstrapServers;
+        _client["security.protocol"] = "SASL_SSL";
+        _client["group.id"] = "shop";
+        _client["auto.offset.reset"] = "earliest";
+        using Counter service = new(cluster.CreateConsumer(ConsumerOptions.FromProperties(_client)));
+        await service.StartAsync(default);
+        await cluster.ProduceAsync("orders", null, "before");
+        await Wait.UntilAsync(() => service.NextOffset == 1);
+
+        Enumerable.Repeat((503, Busy), 1000).ToList().ForEach(_provider.TokenResponses.Enqueue);
+        await using KafkaAdmin admin = cluster.CreateAdmin();
+        int leader = (await admin.Topics.DescribeAsync("orders")).Partitions[0].LeaderId;
+        await cluster.Nodes[leader - 1].KillAsync();
+        long offset = (await cluster.ProduceAsync("orders", null, "after")).Offset;
+        await Wait.UntilAsync(() => _provider.TokenResponses.Count < 995);
+        _provider.TokenResponses.Clear();
+
+        await Wait.UntilAsync(() => service.NextOffset > offset);
+        Assert.False(service.ExecuteTask!.IsCompleted);
+        await service.StopAsync(default);
     }
 
     [Theory]
@@ -206,5 +248,24 @@ public sealed class ProviderFailureTests : IDisposable
             ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("listener.name.out.oauthbearer.sasl.jaas.config", Module),
             (JwksCache.UrlKey, _provider.Url), (JwtValidator.Audience, "kafka"), (JwtValidator.Issuer, "idp"), .. more,
         ]);
+    }
+
+    private sealed class Counter(KafkaConsumer owned) : KafkaConsumerService(owned, NullLogger.Instance)
+    {
+        private long _nextOffset;
+
+        public long NextOffset => Volatile.Read(ref _nextOffset);
+
+        protected override ValueTask BeginAsync(KafkaConsumer consumer, CancellationToken stopping)
+        {
+            consumer.Subscribe("orders");
+            return default;
+        }
+
+        protected override ValueTask HandleAsync(FetchedRecords records, CancellationToken stopping)
+        {
+            Volatile.Write(ref _nextOffset, records.Partitions[^1].NextOffset);
+            return default;
+        }
     }
 }

@@ -3,7 +3,9 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Security;
@@ -88,6 +90,62 @@ public sealed class TlsListenerTests : IDisposable
             };
             var result = (await admin.CallAsync<IncrementalAlterConfigsResponse>(request, 1)).Responses[0];
             return result.ErrorCode == ErrorCode.None ? null : result.ErrorMessage;
+        }
+    }
+
+    [Fact]
+    public async Task ThreeNodes_AuthorityAndKeysReplacedWhileTheyRun_AcceptABrokerThatKnowsOnlyTheNewOnes()
+    {
+        (LocalAuthority old, LocalAuthority next) = (LocalAuthority.Create(), LocalAuthority.Create());
+        (string trust, string keys) = (Path.Combine(_files.FullName, "trust"), Path.Combine(_files.FullName, "keys"));
+        string lines = $"""
+            ssl.client.auth=required
+            listener.name.controller.ssl.client.auth=required
+            ssl.truststore.location={trust}
+            ssl.keystore.location={keys}
+            broker.session.timeout.ms=60000
+            """;
+        Trust(old);
+        UseKeyOf(old);
+        int[] ports = [TestServer.FreePort(), TestServer.FreePort(), TestServer.FreePort()];
+        SecureNode[] nodes = await Task.WhenAll(ports.Select((_, i) => SecureNode.StartAsync(lines, i + 1, ports)));
+        using RawConnection admin = await nodes[0].LogInAsync();
+
+        foreach (Action step in (Action[])[() => Trust(old, next), () => UseKeyOf(next), () => Trust(next)])
+        {
+            Array.ForEach(nodes, node => node.Lines.Clear());
+            step();
+            await Wait.UntilAsync(() => nodes.All(node => node.Lines.Count(line => line.Contains("reloaded")) >= 3));
+        }
+
+        SecureNode added = await SecureNode.StartAsync(
+            $"{lines}\nprocess.roles=broker\nlisteners=SASL_SSL://127.0.0.1:0", 4, ports);
+        CreateTopicsRequest.CreatableTopic topic = new() { Name = "t", NumPartitions = -1, ReplicationFactor = -1 };
+        topic.Assignments.Add(new() { BrokerIds = [1, 2, 3, 4] });
+        topic.Configs.Add(new() { Name = "min.insync.replicas", Value = "4" });
+        await admin.CallAsync<CreateTopicsResponse>(
+            new CreateTopicsRequest { TimeoutMs = 20_000, Topics = [topic] }, 7);
+        using RecordBatchBuilder builder = new();
+        builder.Append(0, null, "renewed"u8.ToArray());
+        ProduceRequest produce = RawTopics.ProduceOf("t", builder.Build().ToArray());
+        await Wait.UntilAsync(async () => ErrorCode.None
+            == (await admin.CallAsync<ProduceResponse>(produce, 9)).Responses[0].PartitionResponses[0].ErrorCode);
+        await added.DisposeAsync();
+        await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
+
+        void Trust(params LocalAuthority[] authorities) =>
+            Replace(trust, string.Join('\n', authorities.Select(one => one.CertificatePem)));
+
+        void UseKeyOf(LocalAuthority authority)
+        {
+            (string certificate, string key) = authority.Issue("node", ["127.0.0.1"], 1);
+            Replace(keys, $"{key}\n{certificate}");
+        }
+
+        static void Replace(string path, string text)
+        {
+            File.WriteAllText($"{path}.new", text);
+            File.Move($"{path}.new", path, overwrite: true);
         }
     }
 

@@ -5,6 +5,7 @@ using System.Text.Json;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Security;
+using KRaftSharp.Protocol;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 
@@ -92,6 +93,27 @@ public sealed class UserRemovalTests : IAsyncLifetime
         Assert.StartsWith("User eve is not fully cut off. Ended 1 SCRAM credential,", first.Output);
         ToolRun second = await SecureClusterTests.RunAsync(_cluster, "users remove eve");
         Assert.True(second.Code == 0, second.Error);
+    }
+
+    [Fact]
+    public async Task Remove_DuringTheControllersFailover_CutsTheUserOffOnAllNodes()
+    {
+        SaslOptions eve = await _cluster.Security.CreateUserAsync("eve");
+        await using KafkaAdmin own = await ConnectToAllAsync(eve);
+        await own.Tokens.CreateAsync();
+        TestNode controller = _cluster.Controller!;
+        using HttpClient admin =
+            await LogInAsync(_cluster.Nodes.First(node => node != controller), _cluster.Security.Admin);
+        await controller.KillAsync();
+
+        using HttpResponseMessage removal = await admin.PostAsync("/v1/users/eve:remove", null);
+
+        Assert.Contains($"Broker {controller.Id} was not reached", await removal.Content.ReadAsStringAsync());
+        await controller.StartAsync();
+        await Wait.UntilAsync(() => _cluster.Nodes.All(node => node.Node!.Image is var image
+            && image.DelegationTokens.Tokens.IsEmpty && image.Scram.Credentials.Keys.All(key => key.Item2 != "eve")));
+        KafkaException refused = await Assert.ThrowsAsync<KafkaException>(() => own.Tokens.CreateAsync());
+        Assert.Equal(ErrorCode.SaslAuthenticationFailed, refused.Code);
     }
 
     [Fact]

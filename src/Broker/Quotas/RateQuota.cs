@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
 
@@ -9,14 +10,16 @@ namespace KRaftSharp.Broker.Quotas;
 /// <param name="maxThrottleMs">The maximum throttle time. The remainder applies to the next request.</param>
 internal sealed class RateQuota(string key, QuotaWindows windows, long maxThrottleMs = int.MaxValue)
 {
-    private const int MaxBuckets = 100_000;
-
     private readonly Lock _lock = new();
     private readonly Dictionary<QuotaBucket, Usage> _usages = [];
     private volatile QuotaTable _table = QuotaTable.Empty;
     private long _pruneAtMs;
+    private long _bytes;
 
     public string Key => key;
+
+    /// <summary>The memory limit of the buckets.</summary>
+    public long MaxBytes { get; init; } = Math.Min(64 * 1024 * 1024, BytePool.HeapLimitBytes / 32);
 
     /// <summary>True when any client has this quota. Otherwise nothing is measured.</summary>
     public bool IsActive => !_table.IsEmpty;
@@ -81,14 +84,15 @@ internal sealed class RateQuota(string key, QuotaWindows windows, long maxThrott
         }
 
         Prune(nowMs);
-        if (_usages.Count >= MaxBuckets)
+        if (_bytes + bucket.Bytes > MaxBytes)
         {
-            bucket = default; // Clients beyond the limit share one bucket.
+            bucket = QuotaBucket.Shared;
         }
 
         if (!_usages.TryGetValue(bucket, out usage))
         {
             _usages[bucket] = usage = new Usage(windows);
+            _bytes += bucket.Bytes;
         }
 
         return usage;
@@ -108,6 +112,7 @@ internal sealed class RateQuota(string key, QuotaWindows windows, long maxThrott
             if (nowMs - usage.LastMs > measuredMs)
             {
                 _usages.Remove(bucket); // Dictionary allows removal during enumeration.
+                _bytes -= bucket.Bytes;
             }
         }
     }

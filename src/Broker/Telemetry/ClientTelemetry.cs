@@ -13,8 +13,8 @@ namespace KRaftSharp.Broker.Telemetry;
 
 /// <summary>Implements KIP-714: matches clients to subscriptions, enforces push intervals, and passes pushed metrics to
 /// the receivers.</summary>
-/// <remarks>Thread-safe. Keeps at most <see cref="MaxInstances"/> clients and evicts the least recently
-/// used.</remarks>
+/// <remarks>Thread-safe. Keeps at most <see cref="MaxInstances"/> clients within <see cref="MaxBytes"/>, and evicts the
+/// least recently used.</remarks>
 internal sealed class ClientTelemetry(
     IReadOnlyList<ITelemetryReceiver> receivers, int maxPayloadBytes, TimeProvider time, Prng random)
     : IMetadataSubscriber
@@ -41,6 +41,9 @@ internal sealed class ClientTelemetry(
     private long _unknownSubscriptions;
     private long _receiverErrors;
     private long _pushes;
+    private long _bytes;
+
+    public long MaxBytes { get; init; } = Math.Min(16 * 1024 * 1024, BytePool.HeapLimitBytes / 64);
 
     /// <summary>True when a receiver is configured. Otherwise the APIs are not advertised, as in Kafka.</summary>
     public bool HasReceiver => receivers.Count > 0;
@@ -206,7 +209,9 @@ internal sealed class ClientTelemetry(
 
         instance ??= NewInstance(attributesOf(id));
         instance.ExpiresAtMs = nowMs + Math.Max(MinExpiryMs, (long)IntervalsToExpiry * instance.PushIntervalMs);
-        while (_byUse.First is { } oldest && (oldest.Value.ExpiresAtMs <= nowMs || _byUse.Count >= MaxInstances))
+        _bytes += instance.Attributes.Bytes;
+        while (_byUse.First is { } oldest
+            && (oldest.Value.ExpiresAtMs <= nowMs || _byUse.Count >= MaxInstances || _bytes > MaxBytes))
         {
             TryRemove(oldest.Value.Attributes.InstanceId, out _);
         }
@@ -225,6 +230,7 @@ internal sealed class ClientTelemetry(
 
         _byUse.Remove(node);
         instance = node.Value;
+        _bytes -= instance.Attributes.Bytes;
         return true;
     }
 

@@ -1,26 +1,31 @@
 using System.Text;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Telemetry;
 
 /// <summary>Stores each client's latest values for the metrics endpoint. Gauges are replaced and deltas are
 /// summed.</summary>
-/// <remarks>Thread-safe. A client expires after three push intervals. New series beyond <see cref="MaxSeries"/> are
-/// dropped.</remarks>
+/// <remarks>Thread-safe. A client expires after three push intervals. New series beyond <see cref="MaxSeries"/> or
+/// <see cref="MaxBytes"/> are dropped.</remarks>
 internal sealed class PushedMetrics : ITelemetryReceiver
 {
     public const int MaxSeries = 50_000;
 
     private const int MaxDecompressedBytes = 16 * 1024 * 1024;
     private const int IntervalsToExpiry = 3;
+    private const int SeriesBytes = 256;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Uuid, ClientSeries> _clients = [];
     private int _seriesCount;
     private long _dropped;
+    private long _bytes;
 
-    /// <summary>The number of data points dropped at the series limit.</summary>
+    public long MaxBytes { get; init; } = Math.Min(64 * 1024 * 1024, BytePool.HeapLimitBytes / 32);
+
+    /// <summary>The number of data points dropped at the limits.</summary>
     public long DroppedCount => Interlocked.Read(ref _dropped);
 
     public bool TryReceive(in TelemetryPush push)
@@ -39,7 +44,14 @@ internal sealed class PushedMetrics : ITelemetryReceiver
             RemoveExpired(push.NowMs);
             if (!_clients.TryGetValue(push.Client.InstanceId, out ClientSeries? series))
             {
-                _clients[push.Client.InstanceId] = series = new ClientSeries(push.Client);
+                series = new ClientSeries(push.Client);
+                if (!TryCharge(series, push.Client.Bytes))
+                {
+                    Interlocked.Add(ref _dropped, points.Count);
+                    return true;
+                }
+
+                _clients[push.Client.InstanceId] = series;
             }
 
             series.ExpiresAtMs = push.NowMs + ((long)IntervalsToExpiry * push.PushIntervalMs);
@@ -77,7 +89,7 @@ internal sealed class PushedMetrics : ITelemetryReceiver
         {
             series.Points[key] = point.IsDelta ? point with { Value = before.Value + point.Value } : point;
         }
-        else if (_seriesCount < MaxSeries)
+        else if (_seriesCount < MaxSeries && TryCharge(series, SeriesBytes + (2 * sizeof(char) * key.Length)))
         {
             series.Points[key] = point;
             _seriesCount++;
@@ -88,6 +100,18 @@ internal sealed class PushedMetrics : ITelemetryReceiver
         }
     }
 
+    private bool TryCharge(ClientSeries series, int bytes)
+    {
+        if (_bytes + bytes > MaxBytes)
+        {
+            return false;
+        }
+
+        _bytes += bytes;
+        series.Bytes += bytes;
+        return true;
+    }
+
     private void RemoveExpired(long nowMs)
     {
         foreach ((Uuid id, ClientSeries series) in _clients)
@@ -95,6 +119,7 @@ internal sealed class PushedMetrics : ITelemetryReceiver
             if (series.ExpiresAtMs <= nowMs)
             {
                 _seriesCount -= series.Points.Count;
+                _bytes -= series.Bytes;
                 _clients.Remove(id); // Dictionary allows removal during enumeration.
             }
         }
@@ -116,6 +141,8 @@ internal sealed class PushedMetrics : ITelemetryReceiver
         public ClientAttributes Client => client;
 
         public long ExpiresAtMs { get; set; }
+
+        public long Bytes { get; set; }
 
         public Dictionary<string, ClientPoint> Points { get; } = new(StringComparer.Ordinal);
     }

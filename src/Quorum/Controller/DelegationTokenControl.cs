@@ -33,31 +33,39 @@ internal sealed class DelegationTokenControl(ControllerState state, UserRemovalC
             error = ErrorCode.DelegationTokenAuthorizationFailed;
         }
 
+        long nowMs = state.WallClockMs();
+        long maxMs = After(nowMs, Limited(request.MaxLifetimeMs, _options.MaxLifetimeMs), long.MaxValue);
+        DelegationToken token = new(
+            TokenId: "", TokenResponses.OwnerOf(request, requester), requester,
+            [.. request.Renewers.Select(static renewer => $"{renewer.PrincipalType}:{renewer.PrincipalName}")],
+            nowMs, maxMs, After(nowMs, _options.ExpiryTimeMs, maxMs));
+        if (error == ErrorCode.None && !TokenLimits.HasRoom(token, Tokens.Where(other => !other.IsExpired(nowMs))))
+        {
+            error = ErrorCode.PolicyViolation;
+        }
+
         CreateDelegationTokenResponse response = TokenResponses.Create(request, requester, error, version);
         if (error != ErrorCode.None)
         {
             return ControllerDecision.ResponseOnly(response);
         }
 
-        string id;
         do
         {
-            id = state.Prng.NextUuid().ToString();
+            token = token with { TokenId = state.Prng.NextUuid().ToString() };
         }
-        while (state.Image.DelegationTokens.Tokens.ContainsKey(id));
+        while (state.Image.DelegationTokens.Tokens.ContainsKey(token.TokenId));
 
-        long nowMs = state.WallClockMs();
-        long maxMs = After(nowMs, Limited(request.MaxLifetimeMs, _options.MaxLifetimeMs), long.MaxValue);
-        DelegationToken token = new(
-            id, TokenResponses.OwnerOf(request, requester), requester,
-            [.. request.Renewers.Select(static renewer => $"{renewer.PrincipalType}:{renewer.PrincipalName}")],
-            nowMs, maxMs, After(nowMs, _options.ExpiryTimeMs, maxMs));
-        response.TokenId = id;
+        response.TokenId = token.TokenId;
         response.Hmac = token.Hmac(_options.SecretKey);
         response.IssueTimestampMs = nowMs;
         response.ExpiryTimestampMs = token.ExpirationTimestampMs;
         response.MaxTimestampMs = maxMs;
-        return new ControllerDecision([new VersionedRecord(token.ToRecord(), 0)], response);
+
+        // Expired tokens take memory until they are removed.
+        IReadOnlyList<VersionedRecord> removed = TokenLimits.HasRoom(token, Tokens) ? [] : RemoveExpired();
+        return new ControllerDecision(
+            [.. removed, new VersionedRecord(token.ToRecord(), 0)], response, IsAtomic: removed.Count == 0);
     }
 
     public ControllerDecision Renew(RenewDelegationTokenRequest request, string principal)

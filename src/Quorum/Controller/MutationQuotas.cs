@@ -8,11 +8,12 @@ namespace KRaftSharp.Quorum.Controller;
 internal sealed class MutationQuotas(ControllerState state)
 {
     private const string Key = "controller_mutation_rate";
-    private const int MaxBuckets = 10_000;
+    private const int MaxBytes = 6 * 1024 * 1024;
 
     private readonly Dictionary<QuotaBucket, TokenBucket> _buckets = [];
     private ClientQuotasImage? _known;
     private QuotaTable _table = QuotaTable.Empty;
+    private long _bytes;
 
     /// <summary>Returns the quota of the requesting client.</summary>
     /// <param name="strictFrom">The first API version that is rejected above the quota. Older versions are only
@@ -38,7 +39,7 @@ internal sealed class MutationQuotas(ControllerState state)
             return bucket;
         }
 
-        if (_buckets.Count >= MaxBuckets)
+        if (_bytes + match.Bucket.Bytes > MaxBytes)
         {
             // A bucket without debt refills within the quota window, so evicting it only refills it early.
             foreach ((QuotaBucket other, TokenBucket tokens) in _buckets)
@@ -46,10 +47,18 @@ internal sealed class MutationQuotas(ControllerState state)
                 if (tokens.Tokens(match.Bound, nowMs) >= 0)
                 {
                     _buckets.Remove(other);
+                    _bytes -= other.Bytes;
                 }
             }
         }
 
-        return _buckets[match.Bucket] = new TokenBucket(state.Options.MutationWindows);
+        QuotaBucket key = _bytes + match.Bucket.Bytes > MaxBytes ? QuotaBucket.Shared : match.Bucket;
+        if (!_buckets.TryGetValue(key, out bucket))
+        {
+            _buckets[key] = bucket = new TokenBucket(state.Options.MutationWindows);
+            _bytes += key.Bytes;
+        }
+
+        return bucket;
     }
 }

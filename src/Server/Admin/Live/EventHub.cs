@@ -1,24 +1,21 @@
 using System.Text.Json;
-using System.Threading.Channels;
-using KRaftSharp.Quorum.Metadata;
+using System.Text.Json.Serialization.Metadata;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Live;
 
-/// <summary>Broadcasts metadata changes, and a cluster overview once a second. Idle without subscribers. A slow
-/// subscriber loses its oldest events.</summary>
+/// <summary>Broadcasts metadata changes, and a cluster overview once a second. Idle without subscribers.
+/// </summary>
 internal sealed class EventHub : IAsyncDisposable
 {
-    private const int Backlog = 512;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly AdminServices _services;
     private readonly Overview _overview;
     private readonly Lock _lock = new();
-    private readonly List<Channel<ServerEvent>> _listeners = [];
+    private readonly List<EventBacklog> _listeners = [];
     private readonly CancellationTokenSource _stopped = new();
     private Task _sampling = Task.CompletedTask;
 
@@ -41,29 +38,28 @@ internal sealed class EventHub : IAsyncDisposable
         }
     }
 
-    /// <summary>Subscribes to future events. The caller must release the channel with
+    /// <summary>Subscribes to future events. The caller must release the backlog with
     /// <see cref="Unsubscribe"/>.</summary>
-    public Channel<ServerEvent> Subscribe()
+    public EventBacklog Subscribe()
     {
-        Channel<ServerEvent> channel = Channel.CreateBounded<ServerEvent>(
-            new BoundedChannelOptions(Backlog) { FullMode = BoundedChannelFullMode.DropOldest });
+        EventBacklog backlog = new(MetadataTail.MaxBytes);
         lock (_lock)
         {
-            _listeners.Add(channel);
+            _listeners.Add(backlog);
             if (_sampling.IsCompleted)
             {
                 _sampling = Task.Run(SampleAsync);
             }
         }
 
-        return channel;
+        return backlog;
     }
 
-    public void Unsubscribe(Channel<ServerEvent> channel)
+    public void Unsubscribe(EventBacklog backlog)
     {
         lock (_lock)
         {
-            _listeners.Remove(channel);
+            _listeners.Remove(backlog);
         }
     }
 
@@ -75,9 +71,9 @@ internal sealed class EventHub : IAsyncDisposable
         await _stopped.CancelAsync();
         lock (_lock)
         {
-            foreach (Channel<ServerEvent> listener in _listeners)
+            foreach (EventBacklog listener in _listeners)
             {
-                listener.Writer.TryComplete();
+                listener.Complete();
             }
         }
 
@@ -90,8 +86,7 @@ internal sealed class EventHub : IAsyncDisposable
         using PeriodicTimer timer = new(Period, _services.Time);
         while (ListenerCount > 0 && !_stopped.IsCancellationRequested)
         {
-            OverviewData sample = await TakeAsync();
-            Broadcast(new ServerEvent("sample", JsonSerializer.Serialize(sample, AdminJson.Default.OverviewData)));
+            Broadcast("sample", await TakeAsync(), AdminJson.Default.OverviewData);
             if (!await timer.WaitForNextTickAsync(_stopped.Token))
             {
                 return;
@@ -101,46 +96,26 @@ internal sealed class EventHub : IAsyncDisposable
 
     private void OnCommitted(IReadOnlyList<MetadataEntry> entries)
     {
-        if (ListenerCount == 0)
+        foreach (ServerEvent message in ListenerCount > 0 ? ServerEvent.Of(entries) : [])
         {
-            return;
+            Broadcast(message);
         }
-
-        // JSON serialization is too slow for the quorum's strand.
-        ThreadPool.UnsafeQueueUserWorkItem(
-            state => state.hub.Broadcast(ServerEvent.Of(state.entries)),
-            (hub: this, entries), preferLocal: false);
     }
 
-    private void OnLeaderChanged(LeaderAndEpoch leader) => Broadcast(new ServerEvent("leader", JsonSerializer.Serialize(
-        new LeaderData(leader.LeaderId, leader.Epoch), AdminJson.Default.LeaderData)));
+    private void OnLeaderChanged(LeaderAndEpoch leader) =>
+        Broadcast("leader", new LeaderData(leader.LeaderId, leader.Epoch), AdminJson.Default.LeaderData);
+
+    private void Broadcast<T>(string name, T data, JsonTypeInfo<T> type) =>
+        Broadcast(new ServerEvent(name, JsonSerializer.SerializeToUtf8Bytes(data, type)));
 
     private void Broadcast(ServerEvent message)
     {
         lock (_lock)
         {
-            foreach (Channel<ServerEvent> listener in _listeners)
+            foreach (EventBacklog listener in _listeners)
             {
-                listener.Writer.TryWrite(message);
+                listener.Add(message);
             }
         }
     }
-}
-
-/// <summary>One event of the stream.</summary>
-/// <param name="Data">JSON on one line.</param>
-internal readonly record struct ServerEvent(string Name, string Data, IReadOnlyList<MetadataEntry>? Entries = null)
-{
-    public static ServerEvent Of(IReadOnlyList<MetadataEntry> entries)
-    {
-        IReadOnlyList<MetadataRecordData> views = [.. entries.Select(entry => entry.View())];
-        string json = JsonSerializer.Serialize(views, AdminJson.Default.IReadOnlyListMetadataRecordData);
-        return new ServerEvent("metadata", json, entries);
-    }
-
-    /// <summary>Returns the data without the records that a caller may not see.</summary>
-    public string DataFor(AdminCaller caller, TopicsImage topics) =>
-        Entries is null || Entries.All(entry => entry.IsVisibleTo(caller, topics))
-            ? Data
-            : Of([.. Entries.Where(entry => entry.IsVisibleTo(caller, topics))]).Data;
 }

@@ -15,6 +15,9 @@ internal readonly record struct MetadataEntry(long Offset, int Epoch, long Times
     /// <summary>The record's name in Kafka's schemas.</summary>
     public string Type => Record.GetType().Name;
 
+    /// <summary>An estimate of the entry's memory. Objects are larger than their encoded form.</summary>
+    public long Bytes { get; } = 128 + (4L * MessageCodec.SizeOf(Record, Record.HighestVersion));
+
     /// <summary>Returns false for a record that needs more than DESCRIBE on the cluster, if the caller lacks
     /// that.</summary>
     public bool IsVisibleTo(AdminCaller caller, TopicsImage topics) => Record switch

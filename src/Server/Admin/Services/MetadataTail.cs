@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 
@@ -9,11 +10,17 @@ namespace KRaftSharp.Server.Admin.Services;
 /// <remarks>Written on the quorum's strand, read on any thread.</remarks>
 internal sealed class MetadataTail : IQuorumListener
 {
-    private readonly Lock _lock = new();
-    private readonly MetadataRing _decisions = new(20_000);
+    /// <summary>A larger entry is left out, so that it does not push out all others.</summary>
+    public const long MaxEntryBytes = 256 * 1024;
 
-    // NoOp records arrive twice a second. Their own ring keeps them from evicting real changes.
-    private readonly MetadataRing _idle = new(1000);
+    private readonly Lock _lock = new();
+    private readonly NewestItems<MetadataEntry> _decisions = new(20_000, MaxBytes);
+
+    // NoOp records arrive twice a second. Their own queue keeps them from evicting real changes.
+    private readonly NewestItems<MetadataEntry> _idle = new(1000, MaxBytes);
+
+    /// <summary>The memory limit of the history.</summary>
+    public static long MaxBytes { get; } = Math.Min(16 * 1024 * 1024, BytePool.HeapLimitBytes / 32);
 
     /// <summary>Called with committed entries once they are readable. Runs on the quorum's strand and must not
     /// block.</summary>
@@ -34,11 +41,12 @@ internal sealed class MetadataTail : IQuorumListener
             }
         }
 
+        entries.RemoveAll(static entry => entry.Bytes > MaxEntryBytes);
         lock (_lock)
         {
             foreach (MetadataEntry entry in entries)
             {
-                (entry.Record is NoOpRecord ? _idle : _decisions).Add(entry);
+                (entry.Record is NoOpRecord ? _idle : _decisions).Add(entry, entry.Bytes);
             }
         }
 
@@ -92,10 +100,10 @@ internal sealed class MetadataTail : IQuorumListener
     {
         lock (_lock)
         {
-            List<MetadataEntry> found = [.. _decisions.Entries];
+            List<MetadataEntry> found = [.. _decisions.Items];
             if (!onlyDecisions)
             {
-                found.AddRange(_idle.Entries);
+                found.AddRange(_idle.Items);
                 found.Sort((one, other) => one.Offset.CompareTo(other.Offset));
             }
 

@@ -36,6 +36,26 @@ public sealed class DelegationTokenTests
     }
 
     [Fact]
+    public void Create_TooManyRenewers_IsRefused() =>
+        Assert.Equal(ErrorCode.PolicyViolation, CreateLarge(SecuredCluster.Alice, renewers: 1000));
+
+    [Fact]
+    public void Create_BeyondTheShareOfOneUser_IsRefusedUntilItsTokensExpire()
+    {
+        SecuredCluster secured = new("delegation.token.expiry.time.ms=600000");
+        int created = Enumerable.Range(0, 400)
+            .TakeWhile(_ => CreateLarge(SecuredCluster.Alice, 200, secured) == ErrorCode.None).Count();
+
+        Assert.InRange(created, 200, 399);
+        Assert.Equal(ErrorCode.PolicyViolation, CreateLarge(SecuredCluster.Alice, 200, secured));
+        Assert.Equal(ErrorCode.None, CreateLarge("User:bob", 200, secured));
+        secured.Cluster.Advance(601_000);
+        Assert.Equal(ErrorCode.None, CreateLarge(SecuredCluster.Alice, 200, secured));
+        secured.Cluster.Advance(1000);
+        Assert.All(secured.Cluster.Nodes, node => Assert.Single(node.Image.DelegationTokens.Tokens));
+    }
+
+    [Fact]
     public void Describe_OtherUser_SeesTheTokenOnlyWithAnAcl()
     {
         CreateDelegationTokenResponse token = Create();
@@ -72,6 +92,17 @@ public sealed class DelegationTokenTests
             MaxLifetimeMs = 3000,
             Renewers = [new() { PrincipalType = "User", PrincipalName = "bob" }],
         });
+
+    private ErrorCode CreateLarge(string principal, int renewers, SecuredCluster? secured = null)
+    {
+        CreateDelegationTokenRequest request = new();
+        for (int i = 0; i < renewers; i++)
+        {
+            request.Renewers.Add(new() { PrincipalType = "User", PrincipalName = $"renewer-{i}" });
+        }
+
+        return (secured ?? _secured).Call<CreateDelegationTokenResponse>(request, principal).ErrorCode;
+    }
 
     private RenewDelegationTokenResponse Renew(CreateDelegationTokenResponse token, string principal) =>
         _secured.Call<RenewDelegationTokenResponse>(

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Threading.Channels;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
@@ -12,6 +11,7 @@ namespace KRaftSharp.Server.Admin.Routes.Cluster;
 /// <summary>Routes for the live cluster state, as server-sent events or as a snapshot.</summary>
 internal sealed class EventRoutes(AdminServices services, EventHub hub)
 {
+    private const int SliceBytes = 16 * 1024;
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
 
     private readonly FairLimit _streams = new(128, "event streams");
@@ -36,18 +36,17 @@ internal sealed class EventRoutes(AdminServices services, EventHub hub)
         call.Http.Response.ContentType = "text/event-stream";
         call.Http.Response.Headers.CacheControl = "no-store";
         call.Http.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
-        Channel<ServerEvent> events = hub.Subscribe();
+        EventBacklog events = hub.Subscribe();
         try
         {
             await call.Http.Response.Body.WriteAsync("retry: 1000\n\n"u8.ToArray(), call.Aborted);
             // The stream ends when its user logs out, gets a new password or loses the right.
-            while (await WaitAsync(call, events.Reader)
+            while (await WaitAsync(call, events)
                 && await services.Guard.IsLoggedInAsync(call) && call.Caller.Allows(AclOperation.Describe))
             {
-                while (events.Reader.TryRead(out ServerEvent next))
+                while (events.TryTake(out ServerEvent? next))
                 {
-                    string text = $"event: {next.Name}\ndata: {next.DataFor(call.Caller, services.Image.Topics)}\n\n";
-                    await call.Http.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(text), call.Aborted);
+                    await WriteAsync(call, next);
                 }
 
                 await call.Http.Response.Body.FlushAsync(call.Aborted);
@@ -61,11 +60,25 @@ internal sealed class EventRoutes(AdminServices services, EventHub hub)
         return AdminResponse.Written;
     }
 
+    // The web server copies what it is given. Small slices keep those copies small for a reader that stalls.
+    private async Task WriteAsync(AdminCall call, ServerEvent message)
+    {
+        Stream body = call.Http.Response.Body;
+        byte[] data = message.DataFor(call.Caller, services.Image.Topics);
+        await body.WriteAsync(Encoding.UTF8.GetBytes($"event: {message.Name}\ndata: "), call.Aborted);
+        for (int start = 0; start < data.Length; start += SliceBytes)
+        {
+            await body.WriteAsync(data.AsMemory(start, Math.Min(SliceBytes, data.Length - start)), call.Aborted);
+        }
+
+        await body.WriteAsync("\n\n"u8.ToArray(), call.Aborted);
+    }
+
     /// <summary>Waits for an event and sends keep-alive comments meanwhile. Returns false when the stream
     /// ends.</summary>
-    private async Task<bool> WaitAsync(AdminCall call, ChannelReader<ServerEvent> events)
+    private async Task<bool> WaitAsync(AdminCall call, EventBacklog events)
     {
-        Task<bool> waiting = events.WaitToReadAsync(call.Aborted).AsTask();
+        Task<bool> waiting = events.WaitAsync(call.Aborted);
         while (await Task.WhenAny(waiting, Task.Delay(KeepAlive, services.Time, call.Aborted)) != waiting)
         {
             call.Aborted.ThrowIfCancellationRequested();

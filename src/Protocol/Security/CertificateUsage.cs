@@ -17,6 +17,13 @@ public static class CertificateUsage
     {
         try
         {
+            // As in Java: a login is a signature, which the authority may have excluded.
+            if (usage == Client && certificate.Extensions.OfType<X509KeyUsageExtension>()
+                .Any(extension => !extension.KeyUsages.HasFlag(X509KeyUsageFlags.DigitalSignature)))
+            {
+                return $"the certificate of {certificate.Subject} lacks the usage digitalSignature; replace it";
+            }
+
             bool allows = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().All(extension =>
                 extension.EnhancedKeyUsages.Cast<Oid>().Any(oid => oid.Value == usage || oid.Value == AnyUsage));
             string name = usage == Server ? "serverAuth" : "clientAuth";

@@ -67,6 +67,16 @@ public sealed class CertificateTrustTests
         Assert.Equal(error, Check([new TestCertificate("CN=a", middle) { Usage = usage }.Create(), middle], _root));
     }
 
+    [Theory]
+    [InlineData(X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, null)]
+    [InlineData(X509KeyUsageFlags.KeyEncipherment,
+        "the certificate of CN=a lacks the usage digitalSignature; replace it")]
+    public void Check_KeyUsageOfAClient_MustAllowSignatures(X509KeyUsageFlags usages, string? error)
+    {
+        TestCertificate client = new("CN=a", _root) { Extension = new X509KeyUsageExtension(usages, critical: false) };
+        Assert.Equal(error, Check([client.Create()], _root));
+    }
+
     [Fact]
     public void Check_SignedByAUser_IsRejected()
     {

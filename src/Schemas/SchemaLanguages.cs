@@ -38,7 +38,7 @@ internal static class SchemaLanguages
         {
             SchemaLanguage.Avro => new ParsedAvro(text, imports, isStrict, limit),
             SchemaLanguage.Json => new ParsedJsonSchema(text, imports, limit),
-            SchemaLanguage.Protobuf => new ParsedProtobuf(text, imports),
+            SchemaLanguage.Protobuf => new ParsedProtobuf(text, imports, limit),
             _ => throw new FormatException($"Invalid schema type {type}"),
         };
     }

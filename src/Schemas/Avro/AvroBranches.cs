@@ -63,7 +63,7 @@ internal sealed class AvroBranches
             return Fit.Decimal;
         }
 
-        AvroReals reals = AvroReals.Of(type.Kind);
+        RealBits reals = type.Reals;
         if (reals.FromNumber(value.Raw()) is { } bits && reals.Holds(bits, number))
         {
             return Fit.Real;

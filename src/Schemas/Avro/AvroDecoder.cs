@@ -49,7 +49,7 @@ internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit)
         long index => throw new FormatException($"the union or enum has no index {index}"),
     };
 
-    private static ulong ReadBits(ref ReadOnlySpan<byte> input, AvroReals reals) => reals.Size == sizeof(float)
+    private static ulong ReadBits(ref ReadOnlySpan<byte> input, RealBits reals) => reals.Size == sizeof(float)
         ? BinaryPrimitives.ReadUInt32LittleEndian(Take(ref input, reals.Size))
         : BinaryPrimitives.ReadUInt64LittleEndian(Take(ref input, reals.Size));
 
@@ -71,7 +71,7 @@ internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit)
         switch (type.Kind)
         {
             case AvroKind.Float or AvroKind.Double:
-                AvroReals reals = AvroReals.Of(type.Kind);
+                RealBits reals = type.Reals;
                 return branches.HasText && !reals.IsFinite(ReadBits(ref input, reals));
             case AvroKind.Record:
                 return type.Fields.Count == 1 && branches.IndexOf(type.Fields.GetAt(0).Key) is not null;
@@ -103,7 +103,7 @@ internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit)
                 break;
             case AvroKind.Float or AvroKind.Double:
                 limit.Step(StepsPerNumber);
-                AvroReals reals = AvroReals.Of(type.Kind);
+                RealBits reals = type.Reals;
                 output.Value(reals.ToJson(ReadBits(ref input, reals)));
                 break;
             case AvroKind.String:

@@ -95,7 +95,7 @@ internal sealed class AvroEncoder(WorkLimit limit)
 
     private string? WriteReal(AvroType type, JsonElement value)
     {
-        AvroReals reals = AvroReals.Of(type.Kind);
+        RealBits reals = type.Reals;
         bool isNumber = value.ValueKind == JsonValueKind.Number;
         if ((isNumber ? reals.FromNumber(value.Raw()) : reals.FromWord(value.GetString()!)) is not { } bits)
         {

@@ -51,6 +51,8 @@ internal sealed class AvroType
 
     public IReadOnlyList<AvroName> Aliases { get; set; } = [];
 
+    public RealBits Reals => Kind == AvroKind.Float ? RealBits.Float : RealBits.Double;
+
     public OrderedDictionary<string, AvroField> Fields { get; } = [];
 
     public List<string> Symbols { get; set; } = [];

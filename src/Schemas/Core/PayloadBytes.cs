@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Core;
 
@@ -18,10 +17,6 @@ internal static class PayloadBytes
         input = input[(int)count..];
         return taken;
     }
-
-    /// <summary>Reads bytes after their length, as Protobuf writes them.</summary>
-    public static ReadOnlySpan<byte> TakeSized(scoped ref ReadOnlySpan<byte> input) =>
-        Take(ref input, (long)ReadVarint(ref input));
 
     public static ulong ReadVarint(ref ReadOnlySpan<byte> input)
     {
@@ -44,12 +39,6 @@ internal static class PayloadBytes
         ulong value = ReadVarint(ref input);
         return (long)(value >> 1) ^ -(long)(value & 1);
     }
-
-    public static object ReadFloat(ref ReadOnlySpan<byte> input) =>
-        JsonNumber.Of(BinaryPrimitives.ReadSingleLittleEndian(Take(ref input, 4)));
-
-    public static object ReadDouble(ref ReadOnlySpan<byte> input) =>
-        JsonNumber.Of(BinaryPrimitives.ReadDoubleLittleEndian(Take(ref input, 8)));
 
     public static void WriteVarint(IBufferWriter<byte> output, ulong value)
     {

@@ -31,13 +31,15 @@ internal readonly record struct SchemaFrame(int Id, Guid? Guid)
         long count = hasPath ? PayloadBytes.ReadZigZag(ref rest) : 0;
         if (count is < 0 or > JsonText.MaxDepth)
         {
-            throw new FormatException("the path to the Protobuf message is invalid");
+            throw InvalidPath();
         }
 
         messagePath = count == 0 ? FirstMessage : new int[count];
         for (int i = 0; i < count; i++)
         {
-            messagePath[i] = (int)PayloadBytes.ReadZigZag(ref rest);
+            messagePath[i] = PayloadBytes.ReadZigZag(ref rest) is >= 0 and <= int.MaxValue and long index
+                ? (int)index
+                : throw InvalidPath();
         }
 
         return header.IsEmpty ? data.Length - rest.Length : 0;
@@ -57,4 +59,7 @@ internal readonly record struct SchemaFrame(int Id, Guid? Guid)
 
         return output.WrittenSpan.ToArray();
     }
+
+    private static FormatException InvalidPath() =>
+        new("the indexes of the Protobuf message behind the schema id are missing or invalid");
 }

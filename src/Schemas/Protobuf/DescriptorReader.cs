@@ -8,17 +8,28 @@ internal sealed class DescriptorReader
 {
     private readonly ProtoFile _file = new();
 
-    public static string ToText(byte[] descriptor, IReadOnlyList<SchemaImport> imports)
+    public static string ToText(string base64, IReadOnlyList<SchemaImport> imports, WorkLimit limit)
     {
-        ProtoPool pool = new(imports);
+        long start = limit.HeldBytes;
+        limit.Hold(base64.Length);
+        byte[] descriptor = Convert.FromBase64String(base64);
+        ProtoPool pool = new(imports, limit);
         pool.Import(ProtoPool.MetaFile);
 
         // Custom options can be read only after the first pass has linked the extensions that define them.
-        pool.Add(new ProtoParser(Pass()).Parse());
-        return Pass();
+        pool.Add(new ProtoParser(Pass(), limit).Parse());
+        string text = Pass();
+        limit.ReleaseTo(start);
+        return text;
 
-        string Pass() => new ProtoPrinter().Print(new DescriptorReader().Read(
-            new ProtoDecoder(isForOptions: true).Read(pool.Type(DescriptorWriter.FileType, ""), descriptor)));
+        string Pass()
+        {
+            long held = limit.HeldBytes;
+            JsonMap json = new DescriptorDecoder(limit).Read(pool.Type(DescriptorWriter.FileType, ""), [descriptor]);
+            string printed = limit.Charge(new ProtoPrinter().Print(new DescriptorReader().Read(json)));
+            limit.ReleaseTo(held);
+            return printed;
+        }
     }
 
     private static string NameOf(JsonMap json) => json.String("name") ?? "";
@@ -44,7 +55,8 @@ internal sealed class DescriptorReader
             foreach (JsonMap range in json.Maps(key))
             {
                 (int first, int end) = (range.Int("start") ?? 0, range.Int("end") ?? 0);
-                block.Ranges.Add((rangeKind, [new ProtoRange(first, end - DescriptorWriter.EndOffset(block))]));
+                int last = end - DescriptorWriter.EndOffset(block);
+                block.Ranges.Add((rangeKind, [new ProtoRange(first, last) { Options = OptionsOf(range) }]));
             }
         }
     }
@@ -112,10 +124,16 @@ internal sealed class DescriptorReader
         List<ProtoOption> options = OptionsOf(json);
         if (json.String("default_value") is { } value)
         {
-            options.Add(new ProtoOption("default", type is "string" or "bytes" ? value : new BareWord(value)));
+            options.Add(new ProtoOption("default", type switch
+            {
+                "string" => value,
+                "bytes" => ProtoStrings.Unescape(value),
+                _ => new BareWord(value),
+            }));
         }
 
-        if (json.String("json_name") is { } name)
+        // The canonical text of a group has a JSON name only where it says something.
+        if (json.String("json_name") is { } name && !(kind == FieldKind.Group && name == NameOf(json)))
         {
             options.Add(new ProtoOption("json_name", name));
         }

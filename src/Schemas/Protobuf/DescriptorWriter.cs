@@ -1,4 +1,3 @@
-using System.Buffers;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Protobuf;
@@ -25,27 +24,32 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
             .Set("edition", file.Edition is null ? null : ProtoLexer.IntegerOf(file.Edition) - EditionOffset)
             .SetList("public_dependency", IndexesOf(ImportKind.Public))
             .SetList("weak_dependency", IndexesOf(ImportKind.Weak));
-        ArrayBufferWriter<byte> output = new();
-        new ProtoEncoder(isForOptions: true).Write(pool.Type(FileType, ""), json, output);
-        return Convert.ToBase64String(output.WrittenSpan);
+        TagWriter output = new(pool.Limit);
+        new DescriptorEncoder(output, pool.Limit).Write(pool.Type(FileType, ""), json);
+        return Convert.ToBase64String(output.Written);
     }
 
-    private static IEnumerable<JsonMap> Ranges(ProtoBlock block, RangeKind kind) =>
+    private static string? DefaultOf(ProtoField field) => field.Option("default") switch
+    {
+        { } bytes when field.Kind == FieldKind.Bytes => ProtoStrings.EscapeDefault(bytes),
+        { } word when field.Kind != FieldKind.String && word != "-0" && ProtoLexer.IntegerOf(word) is { } integer =>
+            JsonText.ScalarText(integer),
+        var other => other,
+    };
+
+    private IEnumerable<JsonMap> Ranges(ProtoBlock block, RangeKind kind) =>
         from range in block.RangesOf(kind)
         where range.Name is null
-        select new JsonMap { ["start"] = range.First, ["end"] = range.Last + EndOffset(block) };
+        select Named(null, range.Options, block).Set("start", range.First).Set("end", range.Last + EndOffset(block));
 
     private IEnumerable<object> IndexesOf(ImportKind kind) =>
         from import in file.Imports.Index() where import.Item.Kind == kind select (object)import.Index;
 
-    private JsonMap Named(string name, IEnumerable<ProtoOption> options, ProtoBlock scope)
+    private JsonMap Named(string? name, IEnumerable<ProtoOption> options, ProtoBlock scope)
     {
-        JsonMap values = [];
-        foreach ((string key, object? value) in ProtoOptionValues.Merge(options))
-        {
-            values[key is ['(', .. var custom, ')'] ? pool.Extension(custom, scope.FullName)?.Key ?? key : key] = value;
-        }
-
+        JsonMap values = new(ProtoOptionValues
+            .Merge(options.Select(option => pool.Resolve(option, scope.FullName) ?? option))
+            .Select(one => KeyValuePair.Create(one.Key is ['(', .. var key, ')'] ? $"[{key}]" : one.Key, one.Value)));
         values.Set("default", null).Set("json_name", null);
         return new JsonMap().Set("name", name).Set("options", values.Count > 0 ? values : null);
     }
@@ -93,10 +97,9 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
             { Oneof: not null } => FieldLabel.Optional,
             _ => field.Label,
         };
-        FieldKind? kind = field is { Kind: FieldKind.Group, Group: null } ? FieldKind.Message : field.Kind;
         return Named(field.Name, field.Options, scope).Set("number", field.Number)
-            .Set("label", (int?)label).Set("type", (int?)kind)
-            .Set("type_name", field.Target?.FullName).Set("default_value", field.Option("default"))
+            .Set("label", (int?)label).Set("type", (int?)field.Kind)
+            .Set("type_name", field.Target?.FullName).Set("default_value", DefaultOf(field))
             .Set("json_name", field.Option("json_name"));
     }
 

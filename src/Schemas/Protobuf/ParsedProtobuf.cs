@@ -12,13 +12,14 @@ internal sealed class ParsedProtobuf : ParsedSchema
     private readonly ProtoFile _file;
     private readonly ProtoPool _pool;
 
-    public ParsedProtobuf(string text, IReadOnlyList<SchemaImport> imports)
+    public ParsedProtobuf(string text, IReadOnlyList<SchemaImport> imports, WorkLimit limit)
     {
         bool isDescriptor = !text.Contains(' ') && Base64.IsValid(text);
-        _file = new ProtoParser(isDescriptor ? DescriptorReader.ToText(Convert.FromBase64String(text), imports) : text)
-            .Parse();
-        _pool = new ProtoPool(imports);
+        _file = new ProtoParser(isDescriptor ? DescriptorReader.ToText(text, imports, limit) : text, limit).Parse();
+        _pool = new ProtoPool(imports, limit);
         _pool.Add(_file);
+        limit.Hold(ProtoLexer.BytesPerCharacter * Math.Min(_file.NameUses, int.MaxValue) * _pool.MaxNameLength);
+        _pool.Limit = new WorkLimit();
         if (_file is { Syntax: null, Edition: null, Package: null, Imports: [], Root: { Blocks: [], Options: [] } })
         {
             throw new FormatException("the file declares nothing");
@@ -35,11 +36,11 @@ internal sealed class ParsedProtobuf : ParsedSchema
             .Select(member => Target($"{entry.Message.LocalName}.{member.Name}", true, member.Options))
             .Prepend(Target(entry.Message.LocalName, false, entry.Message.Options)));
 
-    public override string Print(bool normalize = false) => new ProtoPrinter(normalize ? _pool : null).Print(_file);
+    public override string Print(bool normalize = false) => new ProtoPrinter(normalize ? Pool() : null).Print(_file);
 
     public override string? Format(SchemaFormat? format) => format switch
     {
-        SchemaFormat.Serialized => new DescriptorWriter(_file, _pool).ToBase64(),
+        SchemaFormat.Serialized => new DescriptorWriter(_file, Pool()).ToBase64(),
         SchemaFormat.IgnoreExtensions => new ProtoPrinter(omitsExtensions: true).Print(_file),
         _ => null,
     };
@@ -48,21 +49,53 @@ internal sealed class ParsedProtobuf : ParsedSchema
         new ProtoComparison(options).Run(_file.Root, ((ParsedProtobuf)writer)._file.Root);
 
     /// <summary>Returns the indexes of a message, named with or without the package. Null means the first.</summary>
-    public int[] PathOf(string? name) => Walk(_file.Root, [])
-        .FirstOrDefault(one => name is null || name == one.Message.LocalName || name == one.Message.FullName[1..]).Path
+    public int[] PathOf(string? name) => FindPath(message => name is null || message.FullName == "." + name)
+        ?? FindPath(message => message.LocalName == name)
         ?? throw new FormatException($"the schema has no message {name}");
 
-    public ProtoBlock MessageAt(int[] path) => path.Aggregate(_file.Root, (scope, index) =>
-        scope.Messages.ElementAtOrDefault(index)
-        ?? throw new FormatException($"the schema has no message at index {string.Join('.', path)}"));
+    /// <summary>Returns all indexes with which a record can name a message. Empty if the schema lacks it.</summary>
+    /// <remarks>Some serializers reverse the indexes, or take them from the generated class, which also counts the
+    /// entries of maps. Those are accepted where they cannot mean another message.</remarks>
+    /// <param name="ownPath">The indexes in the file of the generated class.</param>
+    public int[][] PathsOf(string fullName, int[] ownPath)
+    {
+        if (FindPath(message => message.FullName == "." + fullName) is not { } stored)
+        {
+            return [];
+        }
+
+        int[][] others = [Reversed(stored), ownPath, Reversed(ownPath)];
+        return [stored, .. others.Where(path => !IsOther(path) && !IsOther(Reversed(path)))];
+
+        static int[] Reversed(int[] path) => [.. Enumerable.Reverse(path)];
+
+        bool IsOther(int[] path) =>
+            !path.SequenceEqual(stored) && Find(path) is { Kind: BlockKind.Message, IsMapEntry: false };
+    }
+
+    public ProtoBlock MessageAt(int[] path) =>
+        Find(path) ?? throw new FormatException($"the schema has no message at index {string.Join('.', path)}");
 
     protected override void ReadPayload(
         ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit) =>
-        output.Value(new ProtoDecoder(isForOptions: false).Read(MessageAt(messagePath), payload));
+        new ProtoDecoder(output, limit).Read(MessageAt(messagePath), payload);
 
     protected override void WritePayload(
         JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit) =>
-        new ProtoEncoder(isForOptions: false).Write(MessageAt(messagePath), JsonText.Parse(value.Raw()), output);
+        new ProtoEncoder(_pool, limit).Write(MessageAt(messagePath), value, output);
+
+    /// <summary>Returns the pool with the limit for a new operation.</summary>
+    private ProtoPool Pool()
+    {
+        _pool.Limit = new WorkLimit(WorkLimit.RequestSteps);
+        return _pool;
+    }
+
+    private ProtoBlock? Find(int[] path) =>
+        path.Aggregate((ProtoBlock?)_file.Root, (scope, index) => scope?.Messages.ElementAtOrDefault(index));
+
+    private int[]? FindPath(Func<ProtoBlock, bool> isWanted) =>
+        Walk(_file.Root, []).FirstOrDefault(one => isWanted(one.Message)).Path;
 
     private static IEnumerable<(ProtoBlock Message, int[] Path)> Walk(ProtoBlock scope, int[] path) =>
         scope.Messages.SelectMany((message, index) =>

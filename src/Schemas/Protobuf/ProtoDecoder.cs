@@ -1,128 +1,186 @@
-using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
-using static KRaftSharp.Schemas.Core.PayloadBytes;
 
 namespace KRaftSharp.Schemas.Protobuf;
 
-/// <summary>Converts one Protobuf message to JSON with the declared field names. Skips unknown fields.</summary>
-/// <param name="isForOptions">Keeps maps as lists of entries and bytes as text, as option values have them.</param>
-internal sealed class ProtoDecoder(bool isForOptions)
+/// <summary>Writes one Protobuf message as JSON with the declared field names.</summary>
+internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit)
 {
-    private static readonly ProtoBlock UnknownGroup = new(BlockKind.Group, "");
+    /// <summary>The key for the bytes of all fields that the schema lacks.</summary>
+    public const string UnknownKey = "@unknown";
 
-    private readonly WorkLimit _limit = new();
+    /// <summary>The memory for one key of a map in a set, without its characters.</summary>
+    public const int BytesPerKey = 96;
 
-    public JsonMap Read(ProtoBlock type, ReadOnlySpan<byte> input, int depth = 0) =>
-        ReadFields(type, ref input, depth);
+    private const int StepsPerReal = 4;
 
-    private static object DefaultOf(ProtoField field) => field.Kind switch
+    private readonly FieldPath _path = new();
+
+    public void Read(ProtoBlock type, ReadOnlySpan<byte> payload)
     {
-        FieldKind.Message or FieldKind.Group => new JsonMap(),
-        FieldKind.String or FieldKind.Bytes => "",
-        FieldKind.Bool => false,
-        _ => 0,
-    };
-
-    private static BareWord Word(object number) => new(JsonText.ScalarText(number)!);
-
-    private JsonMap ReadFields(ProtoBlock type, ref ReadOnlySpan<byte> input, int depth)
-    {
-        depth = WorkLimit.Deeper(depth + 1); // a repeated field adds a level in JSON
-        JsonMap message = [];
-        while (!input.IsEmpty)
+        long held = limit.HeldBytes;
+        limit.Hold(payload.Length);
+        limit.Scan(payload.Length);
+        try
         {
-            ulong tag = ReadVarint(ref input);
-            WireType? wire = tag is < 8 or > uint.MaxValue ? null : (WireType)(tag & 7);
-            if (wire == WireType.GroupEnd && type.Kind == BlockKind.Group)
-            {
-                break;
-            }
-
-            ProtoField? field = type.ByNumber.GetValueOrDefault((int)(tag >> 3));
-            if (field is not null && wire == field.Wire)
-            {
-                Store(message, field, ReadValue(field, ref input, depth));
-            }
-            else if (field is { IsRepeated: true } && wire == WireType.Sized)
-            {
-                ReadOnlySpan<byte> packed = TakeSized(ref input);
-                while (!packed.IsEmpty)
-                {
-                    Store(message, field, ReadValue(field, ref packed, depth));
-                }
-            }
-            else
-            {
-                Skip(wire, ref input, depth);
-            }
+            ReadMessage(type, [payload.ToArray()]);
+        }
+        catch (FormatException error) when (_path.IsCauseOf(error))
+        {
+            throw _path.Explain(error);
         }
 
-        // The canonical text has the standard options in the order of their declaration, and then the custom ones.
-        return isForOptions && type.Name is "FileOptions" or "FieldOptions"
-            ? new JsonMap(message.OrderBy(entry => (uint)type.Fields.FindIndex(field => field.Key == entry.Key)))
-            : message;
+        limit.ReleaseTo(held);
     }
 
-    private void Skip(WireType? wire, ref ReadOnlySpan<byte> input, int depth) => _ = wire switch
+    private static string KeyOf(ProtoField key, ReadOnlySpan<byte> bytes) => key.Kind switch
     {
-        WireType.Varint => (int)ReadVarint(ref input),
-        WireType.Fixed64 => Take(ref input, 8).Length,
-        WireType.Fixed32 => Take(ref input, 4).Length,
-        WireType.Sized => TakeSized(ref input).Length,
-        WireType.GroupStart => ReadFields(UnknownGroup, ref input, depth).Count,
-        _ => throw new FormatException("the data has an invalid Protobuf tag"),
+        FieldKind.String when Utf8.IsValid(bytes) => Encoding.UTF8.GetString(bytes),
+        FieldKind.String => throw new FormatException("a key is not valid UTF-8"),
+        FieldKind.Bool => ProtoScalars.ReadBits(key, bytes) == 0 ? "false" : "true",
+        _ => ProtoScalars.IntegerOf(key.Kind, ProtoScalars.ReadBits(key, bytes)).ToString(CultureInfo.InvariantCulture),
     };
 
-    private void Store(JsonMap message, ProtoField field, object value)
+    private void ReadMessage(ProtoBlock type, IEnumerable<ArraySegment<byte>> parts)
     {
-        _limit.Charge(field.Key);
-        if (!isForOptions && field.Target is { IsMapEntry: true, Fields: [var key, var content] })
+        long held = limit.HeldBytes;
+        WireMessage message = new(type, parts, limit);
+        output.StartObject();
+        int start = output.Length;
+        foreach ((ProtoField field, IEnumerable<ArraySegment<byte>> values, _) in message.Fields())
         {
-            var entry = (JsonMap)value;
-            string name = JsonText.ScalarText(entry.Get(key.Key) ?? DefaultOf(key)) ?? "";
-            message[field.Key] = (message.Map(field.Key) ?? []).Set(name, entry.Get(content.Key) ?? DefaultOf(content));
+            _path.Enter(field.Key);
+            output.Name(limit.Charge(field.Key));
+            ReadField(field, values);
+            _path.Leave();
+        }
+
+        // For a Value, {} stands for an empty Struct, so one without a kind needs another form.
+        if (message.Unknown.Any() || (output.Length == start && type.FullName == WellKnownTypes.Value))
+        {
+            ReadUnknown(message.Unknown);
+        }
+
+        output.EndObject();
+        limit.ReleaseTo(held);
+    }
+
+    private void ReadUnknown(IEnumerable<ArraySegment<byte>> parts)
+    {
+        TagWriter all = new(limit);
+        foreach (ArraySegment<byte> part in parts)
+        {
+            all.Raw(part);
+        }
+
+        output.Name(UnknownKey);
+        output.Base64(all.Written);
+    }
+
+    private void ReadField(ProtoField field, IEnumerable<ArraySegment<byte>> values)
+    {
+        if (field.IsMap)
+        {
+            ReadMap(field.Target!, values);
         }
         else if (field.IsRepeated)
         {
-            List<object?> items = message.List(field.Key) ?? [];
-            items.Add(value);
-            message[field.Key] = items;
+            output.StartArray();
+            foreach (ArraySegment<byte> value in values)
+            {
+                ReadItem(field, value);
+            }
+
+            output.EndArray();
         }
         else
         {
-            message[field.Key] = value;
+            ReadSingular(field, values);
         }
     }
 
-    private object ReadValue(ProtoField field, ref ReadOnlySpan<byte> input, int depth) =>
-        field.Kind switch
+    /// <summary>Writes the last entry of each key.</summary>
+    private void ReadMap(ProtoBlock type, IEnumerable<ArraySegment<byte>> values)
+    {
+        (ProtoField key, ProtoField content) = (type.Fields[0], type.Fields[1]);
+        long start = limit.HeldBytes;
+        OrderedDictionary<string, ArraySegment<byte>> entries = [];
+        foreach (ArraySegment<byte> entry in values)
         {
-            FieldKind.Message => Read(field.Target!, TakeSized(ref input), depth),
-            FieldKind.Group => ReadFields(field.Target!, ref input, depth),
-            FieldKind.Enum => EnumValue(field.Target!, (int)ReadVarint(ref input)),
-            FieldKind.Bytes when !isForOptions => Convert.ToBase64String(TakeSized(ref input)),
-            FieldKind.String or FieldKind.Bytes => Encoding.UTF8.GetString(TakeSized(ref input)),
-            FieldKind.Bool => ReadVarint(ref input) != 0,
-            FieldKind.Float => ReadFloat(ref input),
-            FieldKind.Double => ReadDouble(ref input),
-            FieldKind.Int32 => (int)ReadVarint(ref input),
-            FieldKind.Uint32 => (uint)ReadVarint(ref input),
-            FieldKind.Sint32 => (int)ReadZigZag(ref input),
-            FieldKind.Fixed32 => BinaryPrimitives.ReadUInt32LittleEndian(Take(ref input, 4)),
-            FieldKind.Sfixed32 => BinaryPrimitives.ReadInt32LittleEndian(Take(ref input, 4)),
-            FieldKind.Int64 => Word((long)ReadVarint(ref input)),
-            FieldKind.Uint64 => Word(ReadVarint(ref input)),
-            FieldKind.Sint64 => Word(ReadZigZag(ref input)),
-            FieldKind.Fixed64 => Word(BinaryPrimitives.ReadUInt64LittleEndian(Take(ref input, 8))),
-            _ => Word(BinaryPrimitives.ReadInt64LittleEndian(Take(ref input, 8))),
-        };
+            long held = limit.HeldBytes;
+            ArraySegment<byte> name = new WireMessage(type, [entry], limit).ValuesOf(key).LastOrDefault();
+            limit.ReleaseTo(held);
+            limit.Hold(BytesPerKey + (2L * name.Count));
+            entries[KeyOf(key, name)] = entry;
+        }
 
-    // A client may register descriptor.proto itself. The descriptor reader needs these of its enums as numbers.
-    private object EnumValue(ProtoBlock type, int number) => type.ByNumber.TryGetValue(number, out ProtoField? value)
-        && !(isForOptions && type.FullName is ".google.protobuf.Edition"
-            or ".google.protobuf.FieldDescriptorProto.Type" or ".google.protobuf.FieldDescriptorProto.Label")
-            ? new BareWord(_limit.Charge(value.Name))
-            : number;
+        output.StartObject();
+        foreach ((string name, ArraySegment<byte> entry) in entries)
+        {
+            long held = limit.HeldBytes;
+            output.Name(name);
+            ReadSingular(content, new WireMessage(type, [entry], limit).ValuesOf(content));
+            limit.ReleaseTo(held);
+        }
+
+        output.EndObject();
+        limit.ReleaseTo(start);
+    }
+
+    private void ReadSingular(ProtoField field, IEnumerable<ArraySegment<byte>> values)
+    {
+        if (field.IsMessage)
+        {
+            ReadMessage(field.Target!, values);
+        }
+        else
+        {
+            ReadItem(field, values.LastOrDefault());
+        }
+    }
+
+    private void ReadItem(ProtoField field, ArraySegment<byte> value)
+    {
+        switch (field.Kind)
+        {
+            case FieldKind.Message or FieldKind.Group:
+                ReadMessage(field.Target!, [value]);
+                break;
+            case FieldKind.String:
+                output.String(value.AsSpan());
+                break;
+            case FieldKind.Bytes:
+                output.Base64(value);
+                break;
+            default:
+                ReadScalar(field, ProtoScalars.ReadBits(field, value));
+                break;
+        }
+    }
+
+    private void ReadScalar(ProtoField field, ulong bits)
+    {
+        switch (field.Kind)
+        {
+            case FieldKind.Bool:
+                output.Bool(bits != 0);
+                break;
+            case FieldKind.Float or FieldKind.Double:
+                limit.Step(StepsPerReal);
+                output.Value(ProtoScalars.RealOf(field.Kind, bits));
+                break;
+            case FieldKind.Enum when field.Target!.ByNumber.TryGetValue((int)bits, out ProtoField? value):
+                output.String(limit.Charge(value.Name));
+                break;
+            case var kind when ProtoScalars.Has64Bits(kind):
+                output.String(ProtoScalars.IntegerOf(kind, bits).ToString(CultureInfo.InvariantCulture));
+                break;
+            default:
+                output.Integer((long)ProtoScalars.IntegerOf(field.Kind, bits));
+                break;
+        }
+    }
 }

@@ -1,162 +1,288 @@
 using System.Buffers;
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
+using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
-using static KRaftSharp.Schemas.Core.PayloadBytes;
 
 namespace KRaftSharp.Schemas.Protobuf;
 
-/// <summary>Converts JSON to a Protobuf message. Accepts declared and camel-case field names.</summary>
-/// <param name="isForOptions">Ignores unknown fields, and takes bytes as text instead of base64.</param>
-internal sealed class ProtoEncoder(bool isForOptions)
+/// <summary>Converts JSON to one Protobuf message, by Protobuf's JSON mapping.</summary>
+/// <param name="pool">The types that an Any can hold.</param>
+internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit)
 {
-    private readonly Dictionary<ProtoBlock, ILookup<string, ProtoField>> _names = [];
+    private const string TypeKey = "@type";
 
-    public void Write(ProtoBlock type, object? value, IBufferWriter<byte> output)
+    private readonly FieldPath _path = new();
+    private readonly TagWriter _output = new(limit);
+    private bool _isShort;
+
+    public void Write(ProtoBlock type, JsonElement json, IBufferWriter<byte> output)
     {
-        JsonMap message = value as JsonMap
-            ?? throw new FormatException($"{JsonText.Describe(value)} is not of type {type.Name}");
-        SortedDictionary<int, (ProtoField Field, object Value)> given = [];
-        HashSet<ProtoBlock> oneofs = [];
-        foreach ((string name, object? content) in message)
+        try
         {
-            ProtoField? field = Find(type, name);
-            if (field is null && !isForOptions)
+            WriteMessage(type, json);
+        }
+        catch (FormatException error) when (_path.IsCauseOf(error))
+        {
+            throw _path.Explain(error);
+        }
+
+        output.Write(_output.Written);
+    }
+
+    private static FormatException Mismatch(JsonElement json, string type) =>
+        new($"{json.Describe()} is not of type {JsonInput.Brief(type)}");
+
+    private static FormatException Twice(string what, string name) =>
+        new($"{what} {JsonInput.Brief(name)} is given twice");
+
+    /// <summary>Reads base64 in either alphabet, with or without padding.</summary>
+    private static byte[] BytesOf(JsonElement json)
+    {
+        byte[] text = json.ValueKind == JsonValueKind.String ? [.. json.Utf8Text()] : throw Mismatch(json, "bytes");
+        text.AsSpan().Replace((byte)'+', (byte)'-');
+        text.AsSpan().Replace((byte)'/', (byte)'_');
+
+        // Base64Url takes % for padding.
+        return !text.Contains((byte)'%') && Base64Url.IsValid(text)
+            ? Base64Url.DecodeFromUtf8(text)
+            : throw new FormatException($"{json.Describe()} is not base64");
+    }
+
+    private static ulong BitsOf(ProtoField field, JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.String => ProtoScalars.FromJson(field, json.GetString()!),
+        JsonValueKind.Null when field.Target?.FullName == WellKnownTypes.NullValue => 0UL,
+        JsonValueKind.Null or JsonValueKind.Object or JsonValueKind.Array => null,
+        _ => ProtoScalars.FromJson(field, json.GetRawText()),
+    }
+        ?? throw Mismatch(json, field.Type);
+
+    private static bool IsUnset(ProtoField field, JsonElement json) => json.ValueKind == JsonValueKind.Null
+        && (field.IsRepeated || field.Target?.FullName is not (WellKnownTypes.Value or WellKnownTypes.NullValue));
+
+    private void WriteMessage(ProtoBlock type, JsonElement json)
+    {
+        if (WellKnownTypes.FieldFor(type, json, _isShort) is { } only)
+        {
+            bool wasShort = _isShort;
+            _isShort = true;
+            WriteField(only, json);
+            _isShort = wasShort;
+        }
+        else if (json.ValueKind != JsonValueKind.Object)
+        {
+            if (json.ValueKind != JsonValueKind.String || !WellKnownTypes.TryWrite(type, TextOf(json), _output))
             {
-                throw new FormatException($"{type.Name} has no field {name}");
+                throw Mismatch(json, type.Name);
+            }
+        }
+        else if (type.FullName == WellKnownTypes.Any && json.TryGetProperty(TypeKey, out JsonElement url))
+        {
+            WriteAny(url.ValueKind == JsonValueKind.String ? TextOf(url) : throw Mismatch(url, "string"), json);
+        }
+        else
+        {
+            WriteFields(type, json.EnumerateObject());
+        }
+    }
+
+    private string TextOf(JsonElement json) => limit.Charge(json.GetString()!);
+
+    private void WriteAny(string url, JsonElement json)
+    {
+        ProtoBlock type = pool.Message("." + url[(url.LastIndexOf('/') + 1)..])
+            ?? throw new FormatException($"{JsonInput.Brief(url)} is no message of the schema or its imports");
+        IEnumerable<JsonProperty> content = json.EnumerateObject().Where(member => !member.NameEquals(TypeKey));
+        if (content.Count() != json.GetPropertyCount() - 1)
+        {
+            throw Twice("key", TypeKey);
+        }
+
+        _output.Sized(1, Encoding.UTF8.GetBytes(url));
+        _path.Enter("value");
+        int start = _output.Open(2);
+        if (WellKnownTypes.HasShortForm(type) && content.Take(2).ToArray() is [{ Name: "value" } only])
+        {
+            WriteMessage(type, only.Value);
+        }
+        else
+        {
+            WriteFields(type, content);
+        }
+
+        _output.Close(start, 2);
+        _path.Leave();
+    }
+
+    private void WriteFields(ProtoBlock type, IEnumerable<JsonProperty> members)
+    {
+        SortedDictionary<int, (ProtoField Field, JsonElement Json)> given = [];
+        HashSet<ProtoBlock>? oneofs = null;
+        JsonElement? unknown = null;
+        foreach (JsonProperty member in members)
+        {
+            string name = limit.Charge(member.Name);
+            if (name == ProtoDecoder.UnknownKey)
+            {
+                unknown = unknown is null ? member.Value : throw Twice("key", name);
+                continue;
             }
 
-            if (field is not null && content is not null)
+            ProtoField field = type.FieldNamed(name)
+                ?? throw new FormatException($"{JsonInput.Brief(type.Name)} has no field {JsonInput.Brief(name)}");
+            if (IsUnset(field, member.Value))
             {
-                given[field.Number] = field.Oneof is null || oneofs.Add(field.Oneof)
-                    ? (field, content)
-                    : throw new FormatException($"only one field of oneof {field.Oneof.Name} may be set");
+                continue;
+            }
+
+            // Confluent's registry stores such schemas.
+            if (field.Number is < 1 or > ProtoField.MaxNumber || type.ByNumber[field.Number] != field)
+            {
+                throw new FormatException($"field {JsonInput.Brief(name)} cannot be written: it needs a number of "
+                    + $"its own from 1 to {ProtoField.MaxNumber}");
+            }
+
+            if (!given.TryAdd(field.Number, (field, member.Value)))
+            {
+                throw Twice("field", field.Key);
+            }
+
+            if (field.Oneof is { } oneof && !(oneofs ??= []).Add(oneof))
+            {
+                throw new FormatException($"only one field of oneof {JsonInput.Brief(oneof.Name)} may be set");
             }
         }
 
-        if (!isForOptions && type.Fields.Find(IsMissing) is { } missing)
+        foreach (ProtoField required in type.RequiredFields)
         {
-            throw new FormatException($"field {missing.Name} is missing");
-        }
-
-        foreach ((ProtoField field, object content) in given.Values)
-        {
-            WriteField(field, content, output);
-        }
-
-        bool IsMissing(ProtoField field) => field.Label == FieldLabel.Required && !given.ContainsKey(field.Number);
-    }
-
-    private static void WriteTag(ProtoField field, WireType wire, IBufferWriter<byte> output) =>
-        WriteVarint(output, ((uint)field.Number << 3) | (uint)wire);
-
-    private static void WriteSized(ReadOnlySpan<byte> bytes, IBufferWriter<byte> output)
-    {
-        WriteVarint(output, (ulong)bytes.Length);
-        output.Write(bytes);
-    }
-
-    private static FormatException Mismatch(ProtoField field, object? value) =>
-        new($"field {field.Name}: {JsonText.Describe(value)} is not of type {field.Type}");
-
-    private static ulong? IntegerBits(FieldKind? kind, string text)
-    {
-        (Int128 min, Int128 max) = kind switch
-        {
-            FieldKind.Int64 or FieldKind.Sint64 or FieldKind.Sfixed64 => ((Int128)long.MinValue, (Int128)long.MaxValue),
-            FieldKind.Uint64 or FieldKind.Fixed64 => (0, ulong.MaxValue),
-            FieldKind.Uint32 or FieldKind.Fixed32 => (0, uint.MaxValue),
-            _ => (int.MinValue, int.MaxValue),
-        };
-        if (ProtoLexer.IntegerOf(text) is not { } number || number < min || number > max)
-        {
-            return null;
-        }
-
-        return (ulong)(kind is FieldKind.Sint32 or FieldKind.Sint64 ? (number << 1) ^ (number >> 127) : number);
-    }
-
-    private static double? RealOf(string text) => double.TryParse(
-        text is "inf" or "-inf" ? text + "inity" : text, CultureInfo.InvariantCulture, out double real) ? real : null;
-
-    private ProtoField? Find(ProtoBlock type, string name)
-    {
-        if (!_names.TryGetValue(type, out ILookup<string, ProtoField>? names))
-        {
-            _names[type] = names = type.Fields.Union(type.ByNumber.Values).Select(field => (field.Key, field))
-                .Concat(type.Fields.Select(field => (Key: field.Option("json_name") ?? field.CamelName, field)))
-                .ToLookup(entry => entry.Key, entry => entry.field);
-        }
-
-        return names[name].FirstOrDefault();
-    }
-
-    private void WriteField(ProtoField field, object value, IBufferWriter<byte> output)
-    {
-        IEnumerable<object?> items = value switch
-        {
-            JsonMap map when !isForOptions && field.Target is { IsMapEntry: true } =>
-                map.Select(entry => new JsonMap { ["key"] = entry.Key, ["value"] = entry.Value }),
-            List<object?> list when field.IsRepeated => list,
-            _ => [value],
-        };
-        bool packs = field is { IsRepeated: true, IsPacked: true, Wire: not (WireType.Sized or WireType.GroupStart) };
-        ArrayBufferWriter<byte>? packed = packs ? new() : null;
-        foreach (object? item in items)
-        {
-            if (packed is null)
+            if (!given.ContainsKey(required.Number))
             {
-                WriteTag(field, field.Wire, output);
+                throw new FormatException($"field {JsonInput.Brief(required.Name)} is missing");
+            }
+        }
+
+        foreach ((ProtoField field, JsonElement json) in given.Values)
+        {
+            WriteField(field, json);
+        }
+
+        if (unknown is { } bytes)
+        {
+            WriteUnknown(type, bytes);
+        }
+    }
+
+    private void WriteUnknown(ProtoBlock type, JsonElement json)
+    {
+        _path.Enter(ProtoDecoder.UnknownKey);
+        byte[] bytes = BytesOf(json);
+        if (new WireMessage(type, [bytes], limit).Fields().FirstOrDefault().Field is { } known)
+        {
+            throw new FormatException($"the bytes have the number of field {JsonInput.Brief(known.Key)}");
+        }
+
+        _output.Raw(bytes);
+        _path.Leave();
+    }
+
+    private void WriteField(ProtoField field, JsonElement json)
+    {
+        _path.Enter(field.Key);
+        if (field.IsMap)
+        {
+            WriteMap(field, json.ValueKind == JsonValueKind.Object ? json : throw Mismatch(json, "map"));
+        }
+        else if (!field.IsRepeated)
+        {
+            WriteValue(field, json);
+        }
+        else
+        {
+            WriteList(field, json.ValueKind == JsonValueKind.Array ? json : throw Mismatch(json, "array"));
+        }
+
+        _path.Leave();
+    }
+
+    private void WriteList(ProtoField field, JsonElement json)
+    {
+        if (field.IsPacked && json.GetArrayLength() > 0)
+        {
+            int start = _output.Open(field.Number);
+            foreach (JsonElement item in json.EnumerateArray())
+            {
+                limit.Scan(item.Raw().Length);
+                _output.Bits(field.Wire, BitsOf(field, item));
             }
 
-            WriteValue(field, item, packed ?? output);
+            _output.Close(start, field.Number);
+            return;
         }
 
-        if (packed is { WrittenCount: > 0 })
+        foreach (JsonElement item in json.EnumerateArray())
         {
-            WriteTag(field, WireType.Sized, output);
-            WriteSized(packed.WrittenSpan, output);
+            WriteValue(field, item);
         }
     }
 
-    private void WriteValue(ProtoField field, object? value, IBufferWriter<byte> output)
+    private void WriteMap(ProtoField field, JsonElement json)
     {
-        switch (field.Wire)
+        (ProtoField key, ProtoField content) = (field.Target!.Fields[0], field.Target.Fields[1]);
+        HashSet<string> keys = [];
+        foreach (JsonProperty entry in json.EnumerateObject())
         {
-            case WireType.GroupStart:
-                Write(field.Target!, value, output);
-                WriteTag(field, WireType.GroupEnd, output);
+            string name = limit.Charge(entry.Name);
+            limit.Hold(ProtoDecoder.BytesPerKey + (2L * name.Length));
+            int start = _output.Open(field.Number);
+            if (!keys.Add(WriteKey(key, name)))
+            {
+                throw Twice("key", name);
+            }
+
+            WriteValue(content, entry.Value);
+            _output.Close(start, field.Number);
+        }
+    }
+
+    /// <summary>Writes the key of a map, and returns a text that all its spellings share.</summary>
+    private string WriteKey(ProtoField key, string name)
+    {
+        if (key.Kind == FieldKind.String)
+        {
+            _output.Sized(key.Number, Encoding.UTF8.GetBytes(name));
+            return name;
+        }
+
+        ulong bits = ProtoScalars.FromJson(key, name)
+            ?? throw new FormatException($"key {JsonInput.Brief(name)} is not of type {key.Type}");
+        _output.Scalar(key.Number, key.Wire, bits);
+        return bits.ToString(CultureInfo.InvariantCulture);
+    }
+
+    private void WriteValue(ProtoField field, JsonElement json)
+    {
+        limit.Scan(field.IsMessage ? 0 : json.Raw().Length);
+        switch (field.Kind)
+        {
+            case FieldKind.Message or FieldKind.Group:
+                int start = _output.Open(field.Number, field.Wire);
+                WriteMessage(field.Target!, json);
+                _output.Close(start, field.Number, field.Wire);
                 break;
-            case WireType.Sized when field.Target is { } type:
-                ArrayBufferWriter<byte> nested = new();
-                Write(type, value, nested);
-                WriteSized(nested.WrittenSpan, output);
+            case FieldKind.String:
+                _output.Sized(
+                    field.Number,
+                    json.ValueKind == JsonValueKind.String ? json.Utf8Text() : throw Mismatch(json, field.Type));
                 break;
-            case WireType.Sized:
-                string text = value as string ?? throw Mismatch(field, value);
-                bool isBase64 = field.Kind == FieldKind.Bytes && !isForOptions;
-                WriteSized(isBase64 ? Convert.FromBase64String(text) : Encoding.UTF8.GetBytes(text), output);
-                break;
-            case WireType.Varint:
-                WriteVarint(output, BitsOf(field, value));
+            case FieldKind.Bytes:
+                _output.Sized(field.Number, BytesOf(json));
                 break;
             default:
-                WriteFixed(output, BitsOf(field, value), field.Wire == WireType.Fixed32 ? 4 : 8);
+                _output.Scalar(field.Number, field.Wire, BitsOf(field, json));
                 break;
         }
-    }
-
-    private ulong BitsOf(ProtoField field, object? value)
-    {
-        string text = JsonText.ScalarText(value) ?? "";
-        ulong? bits = field.Kind switch
-        {
-            FieldKind.Enum when Find(field.Target!, text) is { } named => (ulong)named.Number,
-            FieldKind.Bool => text switch { "true" => 1, "false" => 0, _ => null },
-            FieldKind.Float => RealOf(text) is { } real ? BitConverter.SingleToUInt32Bits((float)real) : null,
-            FieldKind.Double => RealOf(text) is { } real ? BitConverter.DoubleToUInt64Bits(real) : null,
-            _ => IntegerBits(field.Kind, text),
-        };
-        return bits ?? throw Mismatch(field, value);
     }
 }

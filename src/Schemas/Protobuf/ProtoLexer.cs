@@ -1,10 +1,16 @@
 using System.Text;
+using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>Reads the words, strings and punctuation of a .proto file.</summary>
-internal sealed class ProtoLexer(string text)
+internal sealed class ProtoLexer(string text, WorkLimit limit)
 {
+    /// <summary>The memory for a character of a schema: its own, and that of the copies which printing makes.</summary>
+    public const int BytesPerCharacter = 8;
+
+    private const int BytesPerWord = 32;
+
     private int _at;
 
     public bool IsAtEnd => Peek() == '\0' && _at >= text.Length;
@@ -29,6 +35,14 @@ internal sealed class ProtoLexer(string text)
         return word[0] == '-' ? -value : value;
     }
 
+    public static int DigitOf(char letter) => letter switch
+    {
+        >= '0' and <= '9' => letter - '0',
+        >= 'a' and <= 'f' => letter - 'a' + 10,
+        >= 'A' and <= 'F' => letter - 'A' + 10,
+        _ => 16,
+    };
+
     /// <summary>Skips spaces and comments, and returns the next character.</summary>
     public char Peek()
     {
@@ -41,7 +55,7 @@ internal sealed class ProtoLexer(string text)
             }
             else if (rest is ['/', '/', ..])
             {
-                _at += rest.IndexOf('\n') is >= 0 and int end ? end : rest.Length;
+                _at += rest.IndexOfAny('\n', '\r') is >= 0 and int end ? end : rest.Length;
             }
             else if (rest is ['/', '*', ..])
             {
@@ -81,8 +95,7 @@ internal sealed class ProtoLexer(string text)
     /// <summary>Reads a number, or a name that may have dots.</summary>
     public string Word()
     {
-        string word = PeekWord().ToString();
-        _at += word.Length;
+        string word = Take(PeekWord().Length).ToString();
         return word.Length > 0 ? word : throw Error("expected a name or a number");
     }
 
@@ -100,25 +113,33 @@ internal sealed class ProtoLexer(string text)
         StringBuilder value = IsAtString ? new() : throw Error("expected a string");
         while (IsAtString)
         {
-            char quote = Next();
-            for (char letter = Next(); letter != quote; letter = Next())
+            int end = _at + 1;
+            while (end < text.Length && text[end] != text[_at])
             {
-                value.Append(letter == '\\' ? Escape() : letter);
+                end += text[end] == '\\' ? 2 : 1;
             }
+
+            int length = end < text.Length ? end + 1 - _at : throw Error("the string does not end");
+            value.Append(ProtoStrings.Unescape(Take(length)[1..^1]));
         }
 
-        return value.ToString();
+        // The bytes of one character may be in two literals.
+        return ProtoStrings.FromBytes(ProtoStrings.ToBytes(value.ToString()));
     }
 
-    public FormatException Error(string message) => new($"line {text.AsSpan(0, _at).Count('\n') + 1}: {message}");
-
-    private static int DigitOf(char letter) => letter switch
+    public FormatException Error(string message)
     {
-        >= '0' and <= '9' => letter - '0',
-        >= 'a' and <= 'f' => letter - 'a' + 10,
-        >= 'A' and <= 'F' => letter - 'A' + 10,
-        _ => 16,
-    };
+        ReadOnlySpan<char> before = text.AsSpan(0, _at);
+        return new($"line {1 + before.Count('\n') + before.Count('\r') - before.Count("\r\n")}: {message}");
+    }
+
+    private ReadOnlySpan<char> Take(int length)
+    {
+        limit.Scan(length);
+        limit.Hold(BytesPerWord + ((long)BytesPerCharacter * length));
+        _at += length;
+        return text.AsSpan(_at - length, length);
+    }
 
     private ReadOnlySpan<char> PeekWord()
     {
@@ -130,24 +151,5 @@ internal sealed class ProtoLexer(string text)
         }
 
         return text.AsSpan(_at, end - _at);
-    }
-
-    private char Next() => _at < text.Length ? text[_at++] : throw Error("the string does not end");
-
-    private char Escape()
-    {
-        char letter = Next();
-        (int radix, int digits, int value) = letter switch
-        {
-            'x' or 'X' => (16, 2, 0),
-            >= '0' and <= '7' => (8, 2, letter - '0'),
-            _ => (0, 0, "abfnrtv".IndexOf(letter) is >= 0 and int index ? "\a\b\f\n\r\t\v"[index] : letter),
-        };
-        for (; digits > 0 && _at < text.Length && DigitOf(text[_at]) < radix; digits--)
-        {
-            value = (value * radix) + DigitOf(Next());
-        }
-
-        return (char)value;
     }
 }

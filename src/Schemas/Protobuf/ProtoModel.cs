@@ -17,12 +17,18 @@ internal sealed class ProtoFile
 
     public List<(ImportKind Kind, string Path)> Imports { get; } = [];
 
+    /// <summary>The number of type and option names that the normal form writes in full.</summary>
+    public long NameUses { get; set; }
+
     public ProtoBlock Root { get; } = new(BlockKind.File, "");
 }
 
 /// <summary>A declaration with a body in braces.</summary>
 internal sealed class ProtoBlock(BlockKind kind, string name)
 {
+    private Dictionary<string, ProtoField>? _byName;
+    private ProtoField[]? _required;
+
     public BlockKind Kind => kind;
 
     public string Name => name;
@@ -45,11 +51,16 @@ internal sealed class ProtoBlock(BlockKind kind, string name)
     /// <summary>The ranges, statement by statement.</summary>
     public List<(RangeKind Kind, List<ProtoRange> Ranges)> Ranges { get; } = [];
 
-    /// <summary>The fields and known extensions by number. Filled by linking.</summary>
+    /// <summary>The fields and known extensions by number; of an enum's aliases the first. Filled by linking.</summary>
     public Dictionary<int, ProtoField> ByNumber { get; } = [];
 
     /// <summary>True for the message that represents an entry of a map. Set by linking.</summary>
     public bool IsMapEntry { get; set; }
+
+    /// <summary>True for an enum that has only its declared numbers. Set by linking.</summary>
+    public bool IsClosed { get; set; }
+
+    public ProtoField[] RequiredFields => _required ??= [.. Fields.Where(one => one.IsRequired)];
 
     public int MaxNumber => kind == BlockKind.Enum ? int.MaxValue : ProtoField.MaxNumber;
 
@@ -59,6 +70,22 @@ internal sealed class ProtoBlock(BlockKind kind, string name)
 
     public IEnumerable<ProtoRange> RangesOf(RangeKind wanted) =>
         Ranges.Where(statement => statement.Kind == wanted).SelectMany(statement => statement.Ranges);
+
+    /// <summary>Finds a linked field by its key, or else by its name in Protobuf's JSON.</summary>
+    public ProtoField? FieldNamed(string key) => (_byName ??= Fields.Union(ByNumber.Values)
+        .Select(field => (field.Key, Field: field))
+        .Concat(from field in Fields where kind != BlockKind.Enum select (Key: field.JsonName, Field: field))
+        .DistinctBy(entry => entry.Key).ToDictionary()).GetValueOrDefault(key);
+
+    /// <summary>Adds a linked field, extension or enum value.</summary>
+    public void Attach(ProtoField field)
+    {
+        _byName = null;
+        if (!ByNumber.TryAdd(field.Number, field) && kind != BlockKind.Enum)
+        {
+            ByNumber[field.Number] = field;
+        }
+    }
 }
 
 /// <summary>A field, or an enum value (with an empty type).</summary>
@@ -94,14 +121,14 @@ internal sealed class ProtoField(FieldLabel? label, string type, string name, in
     {
         null => _scalar,
         BlockKind.Enum => FieldKind.Enum,
-        BlockKind.Group => FieldKind.Group,
-        _ => FieldKind.Message,
+        _ => Group is null ? FieldKind.Message : FieldKind.Group,
     };
 
     public WireType Wire => Kind switch
     {
         FieldKind.Double or FieldKind.Fixed64 or FieldKind.Sfixed64 => WireType.Fixed64,
         FieldKind.Float or FieldKind.Fixed32 or FieldKind.Sfixed32 => WireType.Fixed32,
+        FieldKind.Message when Features.IsDelimited => WireType.GroupStart,
         FieldKind.String or FieldKind.Bytes or FieldKind.Message => WireType.Sized,
         FieldKind.Group => WireType.GroupStart,
         _ => WireType.Varint,
@@ -110,14 +137,32 @@ internal sealed class ProtoField(FieldLabel? label, string type, string name, in
     /// <summary>The key in JSON: the name, or the full name in brackets for an extension.</summary>
     public string Key { get; set; } = "";
 
-    public bool IsPacked { get; set; }
+    /// <summary>The rules in force. Set by linking.</summary>
+    public ProtoFeatures Features { get; set; }
+
+    public bool IsMessage => Kind is FieldKind.Message or FieldKind.Group;
 
     public bool IsRepeated => label == FieldLabel.Repeated || MapKey is not null;
+
+    public bool IsRequired => label == FieldLabel.Required || (Features.IsRequired && !IsRepeated && Oneof is null);
+
+    public bool IsMap => IsRepeated
+        && Target is { IsMapEntry: true, Fields: [{ IsRepeated: false } key, { IsRepeated: false }] }
+        && IsMapKey(key._scalar);
+
+    public bool CanPack => IsRepeated && Wire is not (WireType.Sized or WireType.GroupStart);
+
+    public bool IsPacked => Features.IsPacked && CanPack;
+
+    public string JsonName => Option("json_name") ?? CamelName;
 
     public string CamelName => string.Concat(name.Split('_').Select((part, index) => index > 0 ? Capital(part) : part));
 
     public static bool IsScalar(FieldKind kind) =>
         Enum.IsDefined(kind) && kind is not (FieldKind.Group or FieldKind.Message or FieldKind.Enum);
+
+    public static bool IsMapKey(FieldKind? kind) =>
+        kind is not (null or FieldKind.Float or FieldKind.Double or FieldKind.Bytes);
 
     public static FieldKind? ScalarOf(string type) =>
         EnumNames.FromLower<FieldKind>(type) is { } kind && IsScalar(kind) ? kind : null;

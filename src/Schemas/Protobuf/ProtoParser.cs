@@ -1,18 +1,26 @@
 using System.Text;
+using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>Parses the text of one .proto file: proto2, proto3 or an edition.</summary>
-internal sealed class ProtoParser(string text)
+internal sealed class ProtoParser(string text, WorkLimit limit)
 {
     public const int MaxDepth = 32;
 
-    private readonly ProtoLexer _input = new(text);
+    // The memory of the parts of a file, without their words.
+    public const int BytesPerBlock = 512;
+    public const int BytesPerField = 256;
+    private const int BytesPerValue = 96;
+
+    private readonly ProtoLexer _input = new(text, limit);
     private readonly ProtoFile _file = new();
+    private int _depth;
 
     public ProtoFile Parse()
     {
+        limit.Scan(text.Length);
         if (_input.Accept("syntax"))
         {
             _file.Syntax = Assigned() is ("proto2" or "proto3") and var syntax
@@ -45,8 +53,16 @@ internal sealed class ProtoParser(string text)
     private int Deeper(int depth) =>
         depth < MaxDepth ? depth + 1 : throw _input.Error($"the nesting is deeper than {MaxDepth} levels");
 
+    /// <summary>Counts a part that is printed on a line of its own, with its indentation.</summary>
+    private void Hold(int bytes, int depth)
+    {
+        limit.Step();
+        limit.Hold(bytes + (2L * depth * ProtoLexer.BytesPerCharacter));
+    }
+
     private ProtoBlock Body(ProtoBlock block, ProtoBlock? parent, int depth)
     {
+        Hold(BytesPerBlock, depth);
         parent?.Blocks.Add(block);
         depth = Deeper(depth);
         _input.Expect('{');
@@ -65,6 +81,8 @@ internal sealed class ProtoParser(string text)
             return;
         }
 
+        _depth = depth;
+        Hold(BytesPerField, depth);
         string word = _input.Word();
         switch (block.Kind == BlockKind.Group ? BlockKind.Message : block.Kind, word)
         {
@@ -140,9 +158,9 @@ internal sealed class ProtoParser(string text)
 
         string name = _input.Identifier();
         _input.Expect('=');
-        int number = _input.Integer() is >= 1 and <= ProtoField.MaxNumber and int valid
-            ? valid
-            : throw _input.Error($"the number of field {name} must be from 1 to {ProtoField.MaxNumber}");
+
+        // Confluent's registry stores any number, also those that no tag can hold.
+        int number = _input.Integer();
         List<ProtoOption> options = FieldOptions();
         ProtoBlock? group = null;
         if (type == "group" && key is null && _input.Peek() == '{')
@@ -159,6 +177,7 @@ internal sealed class ProtoParser(string text)
         ProtoField field =
             new(label, type, name, number) { MapKey = key, Group = group, Oneof = oneof, Options = options };
         block.Fields.Add(field);
+        _file.NameUses += field.Kind is null ? 1 : 0;
         if (oneof is not null)
         {
             parent.Fields.Add(field);
@@ -170,6 +189,7 @@ internal sealed class ProtoParser(string text)
         List<ProtoRange> ranges = [];
         do
         {
+            Hold(2 * BytesPerValue, _depth);
             if (_input.IsAtString
                 || (_file.Edition is not null && (char.IsAsciiLetter(_input.Peek()) || _input.Peek() == '_')))
             {
@@ -183,7 +203,12 @@ internal sealed class ProtoParser(string text)
             ranges.Add(new ProtoRange(first, last) { HasEnd = hasEnd });
         }
         while (_input.Accept(','));
+
+        // A descriptor and the normal form repeat the options for each range.
+        (long held, long uses) = (limit.HeldBytes, _file.NameUses);
         List<ProtoOption> options = FieldOptions();
+        limit.Hold((limit.HeldBytes - held) * (ranges.Count - 1));
+        _file.NameUses += (_file.NameUses - uses) * (ranges.Count - 1);
         return ranges.ConvertAll(range => range with { Options = options });
 
         int End() => _input.Accept("max") ? max : _input.Integer();
@@ -202,6 +227,7 @@ internal sealed class ProtoParser(string text)
     private (bool IsStream, string Type) Argument()
     {
         _input.Expect('(');
+        _file.NameUses++;
         (bool, string) argument = (_input.Accept("stream"), _input.Word());
         _input.Expect(')');
         return argument;
@@ -233,8 +259,12 @@ internal sealed class ProtoParser(string text)
         }
         while (_input.Peek() is '.' or '(');
         _input.Expect('=');
-        Deeper(name.ToString().Count(letter => letter == '.'));
-        return new ProtoOption(name.ToString(), Value(0));
+        string path = name.ToString();
+
+        // The normal form has a level of braces for each part of the name.
+        int parts = Deeper(path.Count(letter => letter == '.'));
+        Hold(BytesPerField * parts, _depth * parts);
+        return new ProtoOption(path, Value(0, path));
     }
 
     private string Enclosed(char open, char close)
@@ -244,12 +274,16 @@ internal sealed class ProtoParser(string text)
         return open + word + close;
     }
 
-    private object? Value(int depth)
+    /// <param name="option">The name of the statement. The normal form repeats it for each item of a list.</param>
+    private object? Value(int depth, string option = "")
     {
         depth = Deeper(depth);
+        _file.NameUses += option is ['(', ..] ? 1 : 0;
+        limit.Hold((long)ProtoLexer.BytesPerCharacter * option.Length);
+        Hold(_input.Peek() is '{' or '[' ? BytesPerField : BytesPerValue, _depth + depth);
         if (_input.Accept('['))
         {
-            return Items(() => Value(depth));
+            return Items(() => Value(depth, option));
         }
 
         if (!_input.Accept('{'))

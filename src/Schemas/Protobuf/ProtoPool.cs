@@ -15,15 +15,21 @@ internal sealed class ProtoPool
     private readonly Dictionary<string, ProtoField> _extensions = [];
     private readonly Dictionary<string, string> _sources = [];
     private readonly HashSet<string> _imported = [];
-    private readonly WorkLimit _limit = new();
 
-    public ProtoPool(IEnumerable<SchemaImport> imports)
+    public ProtoPool(IEnumerable<SchemaImport> imports, WorkLimit limit)
     {
+        Limit = limit;
         foreach (SchemaImport import in imports)
         {
             _sources[import.Name] = import.Text;
         }
     }
+
+    /// <summary>The limit of the operation that uses the pool now.</summary>
+    public WorkLimit Limit { get; set; }
+
+    /// <summary>The length of the longest full name.</summary>
+    public int MaxNameLength { get; private set; }
 
     /// <summary>True for a file that a schema can import without a reference.</summary>
     public static bool IsBuiltIn(string path) => BuiltIn.Value.ContainsKey(path);
@@ -34,23 +40,38 @@ internal sealed class ProtoPool
         if (_imported.Add(path)
             && (_sources.GetValueOrDefault(path) ?? BuiltIn.Value.GetValueOrDefault(path)) is { } text)
         {
-            Add(new ProtoParser(text).Parse());
+            Add(new ProtoParser(text, Limit).Parse());
         }
     }
 
     public void Add(ProtoFile file)
     {
-        _limit.Step();
+        Limit.Step();
         file.Imports.ForEach(import => Import(import.Path));
         file.Root.FullName = file.Package is null ? "" : "." + file.Package;
         Declare(file.Root);
-        Link(file.Root, packs: !file.IsProto2);
+        Link(file.Root, ProtoFeatures.Of(file));
     }
 
     public ProtoBlock Type(string name, string scope) => Find(_types, name, scope)
         ?? throw new FormatException($"the type {name} is not defined, or its file is not among the references");
 
-    public ProtoField? Extension(string name, string scope) => Find(_extensions, name, scope);
+    /// <summary>Returns the message with a full name, or null. Thread-safe.</summary>
+    public ProtoBlock? Message(string fullName) =>
+        _types.GetValueOrDefault(fullName) is { Kind: not BlockKind.Enum } message ? message : null;
+
+    /// <summary>Gives a custom option the full name of its extension. Returns null if there is none.</summary>
+    public ProtoOption? Resolve(ProtoOption option, string scope)
+    {
+        if (option.Name is not ['(', .. var rest] || rest.Split(')', 2) is not [var name, var path])
+        {
+            return option;
+        }
+
+        return Find(_extensions, name, scope) is { } extension
+            ? option with { Name = $"({extension.Key[1..^1]}){path}" }
+            : null;
+    }
 
     private static Dictionary<string, string> ReadBuiltInFiles()
     {
@@ -67,7 +88,7 @@ internal sealed class ProtoPool
     {
         while (!name.StartsWith('.'))
         {
-            if (symbols.TryGetValue(_limit.Charge($"{scope}.{name}"), out T? found) || scope.Length == 0)
+            if (symbols.TryGetValue(Limit.Charge($"{scope}.{name}"), out T? found) || scope.Length == 0)
             {
                 return found;
             }
@@ -78,13 +99,22 @@ internal sealed class ProtoPool
         return symbols.GetValueOrDefault(name);
     }
 
+    private string Join(string scope, string name)
+    {
+        int length = scope.Length + 1 + name.Length;
+        MaxNameLength = Math.Max(MaxNameLength, length);
+        Limit.Scan(length);
+        Limit.Hold(2L * length);
+        return $"{scope}.{name}";
+    }
+
     private void Declare(ProtoBlock scope)
     {
         HashSet<string> names = [];
         foreach (ProtoBlock block in scope.Blocks.Where(block => block.Kind != BlockKind.Extend))
         {
-            block.FullName = _limit.Charge($"{scope.FullName}.{block.Name}");
-            block.LocalName = scope.Kind == BlockKind.File ? block.Name : $"{scope.LocalName}.{block.Name}";
+            block.FullName = Join(scope.FullName, block.Name);
+            block.LocalName = scope.Kind == BlockKind.File ? block.Name : Join(scope.LocalName, block.Name);
             if (!names.Add(block.Name))
             {
                 throw new FormatException($"{block.FullName[1..]} is defined twice");
@@ -100,12 +130,14 @@ internal sealed class ProtoPool
         }
     }
 
-    private void Link(ProtoBlock scope, bool packs)
+    private void Link(ProtoBlock scope, ProtoFeatures features)
     {
-        scope.Fields.ForEach(field => Link(field, scope, scope.FullName, packs));
+        features = features.With(scope.Options);
+        scope.IsClosed = scope.Kind == BlockKind.Enum && features.IsClosed;
+        scope.Fields.ForEach(field => Link(field, scope, scope.FullName, features));
         foreach (ProtoBlock block in scope.Blocks.Where(one => one.Kind is not (BlockKind.Extend or BlockKind.Oneof)))
         {
-            Link(block, packs);
+            Link(block, features);
         }
 
         foreach (ProtoBlock extend in scope.All(BlockKind.Extend))
@@ -114,8 +146,9 @@ internal sealed class ProtoPool
             extend.FullName = extended.FullName;
             foreach (ProtoField field in extend.Fields)
             {
-                Link(field, extended, scope.FullName, packs);
-                string name = _limit.Charge($"{scope.FullName}.{field.Name}");
+                Link(field, extended, scope.FullName, features);
+                string name = Join(scope.FullName, field.Name);
+                Limit.Hold(2L * name.Length);
                 (field.Key, _extensions[name]) = ($"[{name[1..]}]", field);
             }
         }
@@ -127,32 +160,40 @@ internal sealed class ProtoPool
         }
     }
 
-    private void Link(ProtoField field, ProtoBlock owner, string scope, bool packs)
+    private void Link(ProtoField field, ProtoBlock owner, string scope, ProtoFeatures features)
     {
         field.Key = field.Name;
-        owner.ByNumber[field.Number] = field;
-        field.IsPacked = field.Option("packed") is { } packed ? packed == "true" : packs;
-        if (field.MapKey is not { } key)
+        owner.Attach(field);
+        if (field.MapKey is { } key)
         {
-            field.Target = field.Type.Length == 0 || ProtoField.ScalarOf(field.Type) is not null
-                ? null
-                : Type(field.Type, scope);
-            return;
+            field.Target = Entry(field, key, scope);
+            Link(field.Target, features);
+        }
+        else if (field.Type.Length > 0 && ProtoField.ScalarOf(field.Type) is null)
+        {
+            field.Target = Type(field.Type, scope);
         }
 
-        if (ProtoField.ScalarOf(key) is null or FieldKind.Float or FieldKind.Double or FieldKind.Bytes)
+        features = features.With(field.Options);
+        bool isOfMap = owner.IsMapEntry || field.Target is { IsMapEntry: true };
+        field.Features = isOfMap ? features with { IsDelimited = false } : features;
+    }
+
+    private ProtoBlock Entry(ProtoField field, string key, string scope)
+    {
+        if (!ProtoField.IsMapKey(ProtoField.ScalarOf(key)))
         {
             throw new FormatException($"the key of map {field.Name} must be an integer, bool or string");
         }
 
+        Limit.Hold(ProtoParser.BytesPerBlock + (2 * ProtoParser.BytesPerField));
         string name = ProtoField.Capital(field.CamelName) + "Entry";
-        field.Target = new ProtoBlock(BlockKind.Message, name)
+        return new ProtoBlock(BlockKind.Message, name)
         {
-            FullName = _limit.Charge($"{scope}.{name}"),
+            FullName = Join(scope, name),
             IsMapEntry = true,
             Options = [new ProtoOption("map_entry", new BareWord("true"))],
             Fields = { new ProtoField(null, key, "key", 1), new ProtoField(null, field.Type, "value", 2) },
         };
-        Link(field.Target, packs);
     }
 }

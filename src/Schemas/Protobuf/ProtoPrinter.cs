@@ -1,6 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
+using static KRaftSharp.Schemas.Protobuf.ProtoStrings;
 
 namespace KRaftSharp.Schemas.Protobuf;
 
@@ -35,9 +36,6 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
     private static string Prefix(string? word) => string.IsNullOrEmpty(word) ? "" : word + " ";
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
-
-    private static string Quote(string text) => '"' + string.Concat(text.Select(letter =>
-        "\a\b\f\n\r\t\v\\'\"".IndexOf(letter) is >= 0 and int at ? "\\" + "abfnrtv\\'\""[at] : $"{letter}")) + '"';
 
     /// <summary>Joins groups of lines, with a line break before each group that is not empty.</summary>
     private static string Sections(params IEnumerable<string>[] groups) =>
@@ -132,9 +130,12 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
 
     private string Field(ProtoField field, ProtoBlock scope)
     {
+        string suffix =
+            Suffix(field.Options.OrderBy(one => one.Name switch { "default" => 1, "json_name" => 2, _ => 0 }), scope);
         if (field.Group is { } group)
         {
-            return Message($"{Prefix(field.Label?.Lower())}group {group.Name} = {field.Number}", group);
+            string head = $"{Prefix(field.Label?.Lower())}group {group.Name} = {Number(field.Number)}";
+            return Message(head + suffix, group);
         }
 
         string type = field switch
@@ -144,8 +145,6 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
             { MapKey: { } key } => $"map<{key}, {field.Type}>",
             _ => Prefix(field.Label?.Lower()) + (Normalizes ? field.Target?.FullName ?? field.Type : field.Type),
         };
-        string suffix =
-            Suffix(field.Options.OrderBy(one => one.Name switch { "default" => 1, "json_name" => 2, _ => 0 }), scope);
         return $"{Prefix(type)}{field.Name} = {Number(field.Number)}{suffix};\n";
     }
 
@@ -173,14 +172,11 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
         if (normalizer is not null)
         {
             // A custom option whose definition is missing stays as it was written.
-            ILookup<bool, ProtoOption> byKnown = options.ToLookup(option =>
-                option.Name[0] != '(' || normalizer.Extension(RootOf(option), scope.FullName) is not null);
-            options = ProtoOptionValues.Split(ProtoOptionValues.Merge(byKnown[true]))
-                .Select(option => option.Name is ['(', .. var name, ')']
-                    && normalizer.Extension(name, scope.FullName) is { } extension
-                        ? option with { Name = $"({extension.Key[1..^1]})" }
-                        : option)
-                .Concat(byKnown[false]).OrderBy(RootOf, StringComparer.Ordinal);
+            (ProtoOption Given, ProtoOption? Known)[] all =
+                [.. options.Select(option => (option, normalizer.Resolve(option, scope.FullName)))];
+            JsonMap known = ProtoOptionValues.Merge(all.Select(one => one.Known).OfType<ProtoOption>());
+            options = ProtoOptionValues.Split(known).Concat(from one in all where one.Known is null select one.Given)
+                .OrderBy(RootOf, StringComparer.Ordinal);
         }
 
         return options

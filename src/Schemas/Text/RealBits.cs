@@ -1,19 +1,18 @@
 using System.Globalization;
-using KRaftSharp.Schemas.Text;
 
-namespace KRaftSharp.Schemas.Avro;
+namespace KRaftSharp.Schemas.Text;
 
 /// <summary>Converts between JSON and the bits of a float or a double.</summary>
-internal sealed class AvroReals
+internal sealed class RealBits
 {
-    private static readonly AvroReals Float = new(sizeof(float), infinity: 0x7F80_0000);
-    private static readonly AvroReals Double = new(sizeof(double), infinity: 0x7FF0_0000_0000_0000);
+    public static readonly RealBits Float = new(sizeof(float), infinity: 0x7F80_0000);
+    public static readonly RealBits Double = new(sizeof(double), infinity: 0x7FF0_0000_0000_0000);
 
     private readonly ulong _sign;
     private readonly ulong _infinity;
     private readonly (string Word, ulong Bits)[] _words;
 
-    private AvroReals(int size, ulong infinity)
+    private RealBits(int size, ulong infinity)
     {
         (Size, _sign, _infinity) = (size, 1UL << ((8 * size) - 1), infinity);
 
@@ -23,8 +22,6 @@ internal sealed class AvroReals
     }
 
     public int Size { get; }
-
-    public static AvroReals Of(AvroKind kind) => kind == AvroKind.Float ? Float : Double;
 
     public bool IsFinite(ulong bits) => (bits & _infinity) != _infinity;
 

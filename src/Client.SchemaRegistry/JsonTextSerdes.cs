@@ -21,10 +21,18 @@ public static class JsonTextSerdes
         ParsedSchema parsed =
             await registry.ParseAsync(schema, registered?.Subject ?? options.Subject ?? "", cancellation)
             .ConfigureAwait(false);
-        var protobuf = parsed as ParsedProtobuf;
-        int[] path = protobuf?.PathOf(message) ?? [];
-        string subject = options.SubjectOf(protobuf?.MessageAt(path).FullName[1..] ?? parsed.Name);
-        registered ??= await registry.ResolveAsync(subject, schema, options, cancellation).ConfigureAwait(false);
+        string? name = parsed is ParsedProtobuf file ? file.MessageAt(file.PathOf(message)).FullName[1..] : parsed.Name;
+        registered ??=
+            await registry.ResolveAsync(options.SubjectOf(name), schema, options, cancellation).ConfigureAwait(false);
+
+        // The stored text decides the indexes: it has groups before the other nested messages.
+        if (parsed is ParsedProtobuf)
+        {
+            parsed = await registry.ParseAsync(registered.Schema, registered.Subject, cancellation)
+                .ConfigureAwait(false);
+        }
+
+        int[] path = (parsed as ParsedProtobuf)?.PathOf(name) ?? [];
         return new(registered, options, path, (json, output) =>
             parsed.Encode(JsonInput.ToUtf8(json!), path, output));
     }

@@ -41,7 +41,32 @@ public static class ProtobufSerdes
         }
     }
 
+    /// <summary>Creates a deserializer. A record of another message throws <see cref="FormatException"/>.</summary>
     public static SchemaDeserializer<T> Deserializer<T>(SchemaRegistryClient registry, MessageParser<T> parser)
-        where T : IMessage<T> =>
-            new(registry, SchemaType.Protobuf, _ => (payload, _) => parser.ParseFrom(payload.Span));
+        where T : IMessage<T> => new(registry, SchemaType.Protobuf, parsed =>
+        {
+            var schema = (ParsedProtobuf)parsed;
+            MessageDescriptor message = parser.ParseFrom(ByteString.Empty).Descriptor;
+            int[][] paths = schema.PathsOf(message.FullName, PathOf(message));
+            return (payload, path) => Contains(paths, path)
+                ? parser.ParseFrom(payload.Span)
+                : throw new FormatException(
+                    $"the data is a message of type {schema.MessageAt(path).FullName[1..]}, not {message.FullName}");
+        });
+
+    private static int[] PathOf(MessageDescriptor? message) =>
+        message is null ? [] : [.. PathOf(message.ContainingType), message.Index];
+
+    private static bool Contains(int[][] paths, int[] wanted)
+    {
+        foreach (int[] path in paths)
+        {
+            if (path.AsSpan().SequenceEqual(wanted))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

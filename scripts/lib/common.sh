@@ -170,6 +170,10 @@ build_tool() {
       (set -m; nohup nice -n 19 "$root/scripts/lib/precompile.sh" 10 >/dev/null 2>&1 </dev/null & echo $! >"$job")
     fi
   fi
+  choose_built_tool
+}
+
+choose_built_tool() {
   tool_command=(dotnet "$artifacts/tool/kraftsharp.dll")
   if is_precompiled; then tool_command=(dotnet "$artifacts/tool-precompiled/kraftsharp.dll"); fi
 }

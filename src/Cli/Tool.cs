@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Cluster;
 using KRaftSharp.Cli.Configs;
 using KRaftSharp.Cli.DeadLetters;
+using KRaftSharp.Cli.Dev;
 using KRaftSharp.Cli.Dump;
 using KRaftSharp.Cli.Groups;
 using KRaftSharp.Cli.Partitions;
@@ -31,6 +32,7 @@ internal static class Tool
             + "Kafka's commands work too, for example 'kraftsharp kafka-topics --help'.")
         {
             ServerCommand.Create(),
+            DevCommand.Create(),
             Storage(),
             Topics(options),
             ConfigsCommand.Create(options),

@@ -45,7 +45,8 @@ internal static class CertificatesCommand
         return command;
     }
 
-    private static void Issue(string folder, string[] names, string[] hosts, int days, TextWriter output)
+    /// <summary>Writes NAME.pem for each name, and first the authority if the folder has none.</summary>
+    public static void Issue(string folder, string[] names, string[] hosts, int days, TextWriter output)
     {
         Usage.RejectIf(days is < 1 or > MaxDays, $"--days must be from 1 to {MaxDays}");
         Usage.RejectIf(

@@ -11,7 +11,7 @@ internal static class CommandErrors
 {
     public const int Failed = 1;
     public const int UsageError = 2;
-    private const int Interrupted = 130;
+    public const int Interrupted = 130;
 
     /// <summary>Sets the action of a cluster command. A failure prints an error and a hint to standard error and sets
     /// the exit code.</summary>

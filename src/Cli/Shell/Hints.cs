@@ -51,7 +51,7 @@ internal static class Hints
     private static string? For(ErrorCode error, string servers) => error switch
     {
         ErrorCode.NetworkException or ErrorCode.RequestTimedOut =>
-            $"is a broker running at {servers}? start one with 'scripts/cluster.sh up' or 'kraftsharp server', or name "
+            $"is a broker running at {servers}? start one with 'kraftsharp dev up' or 'kraftsharp server', or name "
             + "another with -b HOST:PORT; --timeout-ms waits longer, also for a broker that is starting. A broker "
             + "that waits for the quorum serves no clients: ask it with 'kraftsharp cluster health --admin URL'",
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId =>

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
@@ -150,17 +148,15 @@ public sealed class ScriptTests : IDisposable
             """));
 
     [Fact]
-    public async Task ClusterUp_PortIsTaken_NamesTheProgram()
-    {
-        using TcpListener listener = new(IPAddress.Loopback, 0);
-        listener.Start();
-        int port = ((IPEndPoint)listener.LocalEndpoint).Port;
-
-        string output = await RunAsync(
-            FakeSdk + $"! scripts/cluster.sh up --nodes 1 --port-step 0 --port-base {port} 2>&1");
-
-        Assert.Matches($@"port {port} is in use by .+ \(pid {Environment.ProcessId}\)", output);
-    }
+    public async Task Cluster_AfterAChange_BuildsOnlyToStartNodes() => Assert.Equal(
+        "one\none\none\ntwo\nup --script --fresh\nkill --script 2\ndown --script\nstart --script 2\n",
+        await RunAsync(FakeSdk + """
+            mkdir src/Cli/Dev; touch src/Cli/Dev/A.cs
+            scripts/cluster.sh up --fresh --nodes 1 --fresh
+            echo two >src/code
+            scripts/cluster.sh kill 2 --port-base 1; scripts/cluster.sh down --secure; scripts/cluster.sh start 2
+            sed -n 's/.*dll dev //p' ../bin/calls
+            """));
 
     [Fact]
     public async Task Scripts_All_HaveHelpAndNeedNoProxyOrOutsideFolder() => Assert.Equal(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using KRaftSharp.Cli.Dev;
 using KRaftSharp.Cli.Server;
 
 namespace KRaftSharp.Cli.KafkaCommands;
@@ -33,10 +34,8 @@ internal sealed class ServerStartTool : KafkaCommand
             logs=${LOG_DIR:-logs}; mkdir -p "$logs" && exec >"$logs/kafkaServer.out" || exit 1
             trap '' HUP; "$@" 2>&1 </dev/null &
             """;
-        string host = Environment.ProcessPath!;
-        string[] program = Path.GetFileName(host) == "dotnet" ? [host, Environment.GetCommandLineArgs()[0]] : [host];
         using Process shell =
-            Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Script, "sh", .. program, .. arguments]))!;
+            Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Script, "sh", .. Programs.ThisTool, .. arguments]))!;
         await shell.WaitForExitAsync();
         return shell.ExitCode;
     }

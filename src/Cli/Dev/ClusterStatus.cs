@@ -1,0 +1,34 @@
+namespace KRaftSharp.Cli.Dev;
+
+/// <summary>Prints one line for each node. Scripts read these lines.</summary>
+internal static class ClusterStatus
+{
+    private static readonly (string Label, string Listener)[] Listeners =
+        [("kafka", "PLAINTEXT"), ("kafka", ClusterSecrets.Listener), ("controller", "CONTROLLER")];
+
+    public static void Print(DevContext context)
+    {
+        NodeFiles[] nodes = context.Folder.ListNodes();
+        if (nodes.Length == 0)
+        {
+            context.Io.Output.WriteLine($"no cluster in {context.Folder.Name}");
+        }
+
+        foreach (NodeFiles node in nodes)
+        {
+            string[] cells =
+            [
+                $"node {node.Id}",
+                .. Listeners.Select(one => node.AddressOf(one.Listener) is { } address ? $"{one.Label} {address}" : ""),
+                string.Join(',', node.List(NodeFiles.AdminKey)),
+                context.Processes.Find(node) switch
+                {
+                    null => "down",
+                    { IsPaused: true } paused => $"up pid {paused.Pid} (paused)",
+                    { } running => $"up pid {running.Pid}",
+                },
+            ];
+            context.Io.Output.WriteLine(string.Join("  ", cells.Where(cell => cell.Length > 0)));
+        }
+    }
+}

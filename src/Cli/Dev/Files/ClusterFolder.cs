@@ -1,0 +1,93 @@
+namespace KRaftSharp.Cli.Dev;
+
+/// <summary>The folder with the config, the log output and the data of each node of a local cluster.</summary>
+/// <param name="given">The path as the user gave it.</param>
+internal sealed class ClusterFolder(string given)
+{
+    public string FullPath { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given, WorkingDirectory()));
+
+    /// <summary>The path for messages.</summary>
+    public string Name => Directory.Exists(FullPath) ? FullPath : given;
+
+    /// <summary>The path for properties files, in which a backslash would start an escape.</summary>
+    public string ConfigPath => FullPath.Replace(Path.DirectorySeparatorChar, '/');
+
+    public string ClusterIdFile => PathOf("cluster-id");
+
+    public string SecurityFolder => PathOf("security");
+
+    /// <summary>Tells <c>scripts/cluster.sh start</c> to use the native binary.</summary>
+    public Marker Native => new(PathOf("native"));
+
+    public Marker RunsKafka => new(PathOf(".runs-kafka"));
+
+    public Marker Secure => new(PathOf(".secure"));
+
+    /// <summary>Returns the nodes that have a config, by id.</summary>
+    public NodeFiles[] ListNodes() => !Directory.Exists(FullPath)
+        ? []
+        :
+        [
+            .. Directory.GetFiles(FullPath, "*.properties")
+                .Select(file => NodeFiles.ParseNumber(Path.GetFileNameWithoutExtension(file))).OfType<int>()
+                .Distinct().Order().Select(Node).Where(node => File.Exists(node.Config)),
+        ];
+
+    public NodeFiles Node(int id) => new(FullPath, id);
+
+    /// <exception cref="DevException">The cluster has no such node.</exception>
+    public NodeFiles FindNode(string id) => Array.Find(ListNodes(), node => node.Id == NodeFiles.ParseNumber(id))
+        ?? throw new DevException($"there is no node {id} in {Name}");
+
+    /// <summary>Deletes the cluster with its data. Other files in the folder stay.</summary>
+    public void Delete()
+    {
+        foreach (NodeFiles node in ListNodes())
+        {
+            DeleteTree(node.LogDirectory);
+            File.Delete(node.Log);
+            File.Delete(node.FormatLog);
+        }
+
+        DeleteConfigs();
+    }
+
+    /// <summary>Deletes the files that are written before any node is formatted.</summary>
+    public void DeleteConfigs()
+    {
+        if (!Directory.Exists(FullPath))
+        {
+            return;
+        }
+
+        foreach (NodeFiles node in ListNodes())
+        {
+            node.DeletePid();
+            File.Delete(node.Config);
+        }
+
+        if (Secure.IsSet)
+        {
+            DeleteTree(SecurityFolder);
+        }
+
+        Array.ForEach([Secure.Path, ClusterIdFile, Native.Path, RunsKafka.Path], File.Delete);
+    }
+
+    private static void DeleteTree(string folder)
+    {
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    // A shell knows the path by which the user came here. The system knows only the target of its links.
+    private static string WorkingDirectory() =>
+        !OperatingSystem.IsWindows() && Environment.GetEnvironmentVariable("PWD") is ['/', ..] shown
+            && UnixFiles.AreSame(shown, ".")
+            ? shown
+            : Environment.CurrentDirectory;
+
+    private string PathOf(string name) => Path.Combine(FullPath, name);
+}

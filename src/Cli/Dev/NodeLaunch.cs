@@ -1,0 +1,42 @@
+using System.Text;
+
+namespace KRaftSharp.Cli.Dev;
+
+/// <summary>One start of a node's process, and its log output since then.</summary>
+internal sealed class NodeLaunch
+{
+    private const string ReadyLine = "Kafka Server started";
+    private const int TailLength = 16 * 1024;
+
+    private long _position;
+    private string _tail = "";
+
+    public NodeLaunch(NodeFiles node, NodeProgram program, INodeProcesses processes)
+    {
+        Node = node;
+        _position = File.Exists(node.Log) ? new FileInfo(node.Log).Length : 0;
+        Pid = processes.Start(node, [.. program.Server, node.Config]);
+        node.WritePid(Pid);
+    }
+
+    public NodeFiles Node { get; }
+
+    public int Pid { get; }
+
+    /// <summary>True once the quorum has a leader and the broker is unfenced.</summary>
+    public bool IsReady { get; private set; }
+
+    public IEnumerable<string> LastLines(int count) =>
+        _tail.TrimEnd().Split('\n').TakeLast(count).Select(line => line.TrimEnd());
+
+    /// <summary>Reads the new log output.</summary>
+    public void Follow()
+    {
+        using FileStream log = Node.OpenLog();
+        log.Position = _position;
+        using StreamReader reader = new(log, Encoding.UTF8, detectEncodingFromByteOrderMarks: false);
+        string text = _tail + reader.ReadToEnd();
+        IsReady |= text.Contains(ReadyLine, StringComparison.Ordinal);
+        (_position, _tail) = (log.Position, text[Math.Max(0, text.Length - TailLength)..]);
+    }
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using KRaftSharp.Server.Hosting;
+
+namespace KRaftSharp.Cli.Dev;
+
+/// <summary>The nodes on Linux and macOS. A node's command line ends with the path of its config.</summary>
+internal sealed class UnixProcesses : INodeProcesses
+{
+    private const int KillSignal = 9;
+    private const char Zombie = 'Z';
+    private const char Stopped = 'T';
+    private const uint ExitingFlag = 4;
+
+    // An editor can have the config in its command line too.
+    private static readonly string[] WordsBeforeConfig = [" server --config ", " kafka.Kafka "];
+
+    public int Start(NodeFiles node, string[] command) => UnixSpawn.Start(command, node.Log);
+
+    public bool IsAlive(int pid) => Describe(pid) is { State: not Zombie };
+
+    // On Linux, an exiting process has lost its command line, but still holds its ports.
+    public NodeProcess? Find(NodeFiles node) =>
+        node.ReadPid() is { } pid && Describe(pid) is { State: not Zombie } process
+            && (process.IsExiting || Runs(process.CommandLine, node.Config))
+            ? new NodeProcess(pid, process.State == Stopped)
+            : null;
+
+    public void Kill(NodeProcess process) => StopRequest.Signal(process.Pid, KillSignal);
+
+    public void SetPaused(NodeProcess process, bool isPaused)
+    {
+        (int stop, int resume) = OperatingSystem.IsLinux() ? (19, 18) : (17, 19);
+        StopRequest.Signal(process.Pid, isPaused ? stop : resume);
+    }
+
+    private static bool Runs(string commandLine, string config) => Array.Exists(
+        WordsBeforeConfig,
+        words => commandLine.Split(words) is [_, .., var path] && UnixFiles.AreSame(path, config));
+
+    private static Description? Describe(int pid) => OperatingSystem.IsLinux() ? ReadProc(pid) : AskPs(pid);
+
+    private static Description? ReadProc(int pid)
+    {
+        // In this order, a command line that the exit has emptied is always followed by the flag.
+        string commandLine = ProcFiles.Read($"/proc/{pid}/cmdline").TrimEnd('\0').Replace('\0', ' ');
+        string status = ProcFiles.Read($"/proc/{pid}/stat");
+        return status[(status.LastIndexOf(')') + 1)..].Split(' ') is [_, [var state], _, _, _, _, _, var flags, ..]
+            ? new(state, commandLine, (uint.Parse(flags, CultureInfo.InvariantCulture) & ExitingFlag) != 0)
+            : null;
+    }
+
+    // Outside a UTF-8 locale, ps would print the other letters of a path as escapes.
+    private static Description? AskPs(int pid) =>
+        Programs.Run("env", "LC_ALL=en_US.UTF-8", "ps", "-ww", "-o", "state=", "-o", "command=", "-p", $"{pid}")
+            is (true, var output) && output.Trim().Split(' ', 2) is [[var state, ..], var commandLine]
+            ? new(state, commandLine.TrimStart(), IsExiting: false)
+            : null;
+
+    private sealed record Description(char State, string CommandLine, bool IsExiting);
+}

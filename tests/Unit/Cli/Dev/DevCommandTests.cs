@@ -1,0 +1,166 @@
+using KRaftSharp.Cli;
+using KRaftSharp.Cli.Dev;
+using KRaftSharp.Cli.Output;
+
+namespace KRaftSharp.Tests.Unit.Cli.Dev;
+
+/// <summary>The <c>dev</c> commands that start no node.</summary>
+public sealed class DevCommandTests : IDisposable
+{
+    private const string Node = "listeners=PLAINTEXT://127.0.0.1:11,CONTROLLER://127.0.0.1:12\n";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-dev-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("up --nodes 2", "holds a cluster of 1 nodes, not 2")]
+    [InlineData("up --separate", "holds a cluster of combined nodes")]
+    [InlineData("up --secure", "holds an open cluster")]
+    [InlineData("up --fresh --nodes x", "'x' is not a number")]
+    [InlineData("up --fresh --nodes 0", "a cluster needs at least one node")]
+    [InlineData("up --fresh --nodes 101 --port-step 1", "a cluster has at most 100 nodes")]
+    [InlineData("up --fresh --nodes 6 --port-base 9092 --port-step 10000", "ports of 6 nodes exceed 65535")]
+    [InlineData("up --fresh --admin-port-base 65535 --port-step 1", "nodes exceed 65535")]
+    [InlineData("up --fresh --config missing.properties", "missing.properties")]
+    [InlineData("kill 2", "there is no node 2 in ")]
+    [InlineData("logs ../1", "there is no node ../1 in ")]
+    [InlineData("resume 1", "node 1 is down")]
+    public async Task Command_Impossible_FailsAndKeepsTheCluster(string line, string error)
+    {
+        Write("1.properties", Node);
+
+        (int code, string output) = await RunAsync(line);
+
+        Assert.Equal(1, code);
+        Assert.StartsWith("kraftsharp dev: ", output, StringComparison.Ordinal);
+        Assert.Contains(error, output, StringComparison.Ordinal);
+        Assert.Equal(["1.properties"], Files());
+    }
+
+    [Theory]
+    [InlineData("1/photo.png", "up", "is not a node's")]
+    [InlineData("1/photo.png", "up --fresh", "is not a node's")]
+    [InlineData("security/key", "up --secure --fresh", "is not this cluster's")]
+    public async Task Up_FolderOfTheUserHasTheNameOfOurs_LeavesIt(string file, string line, string error)
+    {
+        Write(file, "");
+
+        Assert.Contains(error, (await RunAsync(line)).Output, StringComparison.Ordinal);
+        Assert.Equal([file], Files());
+    }
+
+    [Fact]
+    public async Task Status_ConfigsEditedByTheUser_ShowsTheLastValuesInTheOrderOfIds()
+    {
+        Write("10.properties", "listeners=CONTROLLER://127.0.0.1:5\n");
+        Write("2.properties", $"\uFEFF{Node}listeners = SASL_SSL://:7\r\nkraftsharp.admin.listeners=http://a:8\r\n");
+        Write("admin.properties", "bootstrap.servers=a:1\n");
+
+        Assert.Equal(
+            (0, "node 2  kafka 127.0.0.1:7  http://a:8  down\nnode 10  controller 127.0.0.1:5  down\n"),
+            await RunAsync("status"));
+    }
+
+    // A signal for any of these ids would end this test run.
+    [Theory]
+    [InlineData("own")]
+    [InlineData("0")]
+    [InlineData("-1")]
+    [InlineData("")]
+    public async Task Commands_PidFileOfNoNode_SendNoSignal(string pid)
+    {
+        Write("1.properties", Node);
+        Write("1.pid", pid.Replace("own", $"{Environment.ProcessId}", StringComparison.Ordinal) + "\n");
+
+        Assert.Null(new UnixProcesses().Find(new NodeFiles(_folder, 1)));
+        Assert.Equal((0, "node 1 is down already\n"), await RunAsync("kill 1"));
+        Assert.Equal((0, ""), await RunAsync("down"));
+        Assert.Equal(["1.properties"], Files());
+    }
+
+    [Fact]
+    public void Delete_OtherFilesInTheFolder_KeepsThem()
+    {
+        string[] others = ["2/a", "admin.properties", "admin/a", "security/a", "server/a"];
+        foreach (string file in others.Concat(["1.properties", "1/a", "1.log", "1.pid", "cluster-id", "native"]))
+        {
+            Write(file, "");
+        }
+
+        new ClusterFolder(_folder).Delete();
+
+        Assert.Equal(others, Files());
+    }
+
+    [Fact]
+    public void Config_DefaultPlan_HasTheDocumentedPorts()
+    {
+        ClusterFolder folder = new(_folder);
+        ClusterPlan plan = new(3, 9092, 9093, 8080, 10_000) { MoreLines = "a={id} {data}\n" };
+
+        Assert.Equal(
+            $"""
+            process.roles=broker,controller
+            node.id=1
+            controller.quorum.voters=1@127.0.0.1:19093,2@127.0.0.1:29093,3@127.0.0.1:39093
+            listeners=PLAINTEXT://127.0.0.1:19092,CONTROLLER://127.0.0.1:19093
+            controller.listener.names=CONTROLLER
+            log.dirs={folder.ConfigPath}/1
+            offsets.topic.replication.factor=3
+            transaction.state.log.replication.factor=3
+            transaction.state.log.min.isr=2
+            share.coordinator.state.topic.replication.factor=3
+            share.coordinator.state.topic.min.isr=2
+            min.insync.replicas=2
+            default.replication.factor=3
+            group.initial.rebalance.delay.ms=0
+            kraftsharp.admin.listeners=http://127.0.0.1:18080
+            schema.registry.optional.listeners=http://127.0.0.1:18081,http://127.0.0.1:8081
+            broker.rack=rack-1
+            a=1 {folder.ConfigPath}
+
+            """,
+            plan.ConfigOf(1, folder));
+        Assert.Contains("listeners=http://127.0.0.1:28081\n", plan.ConfigOf(2, folder), StringComparison.Ordinal);
+        Assert.Contains(
+            "listeners=CONTROLLER://127.0.0.1:29093\n", (plan with { IsSeparate = true }).ConfigOf(102, folder),
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(9092, "java (pid 71)")]
+    [InlineData(50001, "curl (pid 70)")]
+    [InlineData(92, null)]
+    public void PortOwner_OutputOfLsof_NamesTheProgramAtThisEnd(int port, string? owner) => Assert.Equal(
+        owner,
+        PortOwner.ParseLsof(
+            """
+            COMMAND PID USER  FD  TYPE DEVICE SIZE/OFF NODE NAME
+            curl     70   me   5u IPv4    0x2      0t0  TCP 127.0.0.1:50001->127.0.0.1:9092 (ESTABLISHED)
+            java     71   me  20u IPv6    0x1      0t0  TCP *:9092 (LISTEN)
+            """,
+            port));
+
+    private void Write(string file, string text)
+    {
+        string path = Path.Combine(_folder, file);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+    }
+
+    private string[] Files() =>
+    [
+        .. Directory.GetFiles(_folder, "*", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(_folder, file)).Order(StringComparer.Ordinal),
+    ];
+
+    private async Task<(int Code, string Output)> RunAsync(string line)
+    {
+        using StringWriter output = new();
+        int code = await Usage.RunAsync(
+            Tool.CreateRoot(), ["dev", .. line.Split(' '), "--data", _folder],
+            new ToolConfiguration { Output = output, Error = output });
+        return (code, output.ToString());
+    }
+}

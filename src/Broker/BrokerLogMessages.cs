@@ -78,7 +78,7 @@ internal static partial class BrokerLogMessages
         + "consider raising kraftsharp.silence.timeout.ms")]
     public static partial void SilenceEnded(ILogger logger, int node, long silenceMs);
 
-    [LoggerMessage(4040, LogLevel.Information, "broker {Broker} is registered with epoch {Epoch}")]
+    [LoggerMessage(4040, LogLevel.Debug, "broker {Broker} is registered with epoch {Epoch}")]
     public static partial void Registered(ILogger logger, int broker, long epoch);
 
     [LoggerMessage(4041, LogLevel.Information, "broker {Broker}, epoch {Epoch}, is unfenced")]

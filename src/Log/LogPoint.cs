@@ -12,6 +12,8 @@ public readonly record struct LogPoint(int Epoch, long EndOffset) : IComparable<
         return byEpoch != 0 ? byEpoch : EndOffset.CompareTo(other.EndOffset);
     }
 
+    public override string ToString() => $"offset {EndOffset} in epoch {Epoch}";
+
     public static bool operator <(LogPoint left, LogPoint right) => left.CompareTo(right) < 0;
 
     public static bool operator >(LogPoint left, LogPoint right) => left.CompareTo(right) > 0;

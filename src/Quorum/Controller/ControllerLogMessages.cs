@@ -16,16 +16,17 @@ internal static partial class ControllerLogMessages
     public static partial void Fenced(
         ILogger logger, int nodeId, int brokerId, long brokerEpoch, string reason, int records);
 
-    [LoggerMessage(2403, LogLevel.Information,
-        "Controller {NodeId} registered broker {BrokerId} with epoch {BrokerEpoch}.")]
-    public static partial void BrokerRegistered(ILogger logger, int nodeId, int brokerId, long brokerEpoch);
+    [LoggerMessage(
+        EventId = 2403, Message = "Controller {NodeId} registered broker {BrokerId} with epoch {BrokerEpoch}.")]
+    public static partial void BrokerRegistered(
+        ILogger logger, LogLevel level, int nodeId, int brokerId, long brokerEpoch);
 
     [LoggerMessage(2404, LogLevel.Warning,
         "Controller {NodeId} rejected the registration of broker {BrokerId}: {Error}. Check the broker's "
         + "node.id, cluster id, version and log directories.")]
     public static partial void RegistrationRejected(ILogger logger, int nodeId, int brokerId, string error);
 
-    [LoggerMessage(2405, LogLevel.Information, "Controller {NodeId} is writing {Records} bootstrap records.")]
+    [LoggerMessage(2405, LogLevel.Debug, "Controller {NodeId} is writing {Records} bootstrap records.")]
     public static partial void Bootstraps(ILogger logger, int nodeId, int records);
 
     [LoggerMessage(2406, LogLevel.Information,

@@ -15,8 +15,11 @@ internal sealed class RegistrationTracker(ControllerState state, BrokerSessions 
             {
                 sessions.Touch(registration.BrokerId, result.BrokerEpoch, context.ConnectionId, nowMs);
                 state.Reports.Registered(registration.BrokerId);
+
+                // The broker of this node logs its epoch itself.
+                LogLevel level = registration.BrokerId == state.Options.NodeId ? LogLevel.Debug : LogLevel.Information;
                 ControllerLogMessages.BrokerRegistered(
-                    logger, state.Options.NodeId, registration.BrokerId, result.BrokerEpoch);
+                    logger, level, state.Options.NodeId, registration.BrokerId, result.BrokerEpoch);
             }
             else
             {

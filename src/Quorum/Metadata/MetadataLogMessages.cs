@@ -5,7 +5,7 @@ namespace KRaftSharp.Quorum.Metadata;
 /// <summary>Log messages of the metadata loader: events 2300 to 2399.</summary>
 internal static partial class MetadataLogMessages
 {
-    [LoggerMessage(2300, LogLevel.Information, "Node {NodeId} caught up with the metadata log at offset {EndOffset}.")]
+    [LoggerMessage(2300, LogLevel.Debug, "Node {NodeId} caught up with the metadata log at offset {EndOffset}.")]
     public static partial void CaughtUp(ILogger logger, int nodeId, long endOffset);
 
     [LoggerMessage(2301, LogLevel.Information,

@@ -6,18 +6,19 @@ namespace KRaftSharp.Quorum.Raft.Driver;
 /// <summary>The quorum's log messages: events 3000 to 3099.</summary>
 internal static partial class RaftLogMessages
 {
-    [LoggerMessage(3000, LogLevel.Information,
-        "Quorum {NodeId}: opened log in epoch {Epoch}, offsets {StartOffset} to {EndOffset}, snapshot {Snapshot}")]
+    [LoggerMessage(EventId = 3000, Message = "Quorum {NodeId}: opened log in epoch {Epoch}, offsets {StartOffset} to "
+        + "{EndOffset}, snapshot at offset {SnapshotOffset}")]
     public static partial void Opened(
-        this ILogger logger, int nodeId, int epoch, long startOffset, long endOffset, LogPoint? snapshot);
+        this ILogger logger, LogLevel level, int nodeId, int epoch, long startOffset, long endOffset,
+        long snapshotOffset);
 
-    [LoggerMessage(3001, LogLevel.Information,
-        "Quorum {NodeId}: role changed from {From} to {To} in epoch {Epoch}: {Reason}")]
+    [LoggerMessage(
+        EventId = 3001, Message = "Quorum {NodeId}: role changed from {From} to {To} in epoch {Epoch}: {Reason}")]
     public static partial void RoleChanged(
-        this ILogger logger, int nodeId, RaftRole from, RaftRole to, int epoch, string reason);
+        this ILogger logger, LogLevel level, int nodeId, RaftRole from, RaftRole to, int epoch, string reason);
 
-    [LoggerMessage(3002, LogLevel.Information, "Quorum {NodeId}: leadership changed: {Leader}")]
-    public static partial void LeaderChanged(this ILogger logger, int nodeId, LeaderAndEpoch leader);
+    [LoggerMessage(EventId = 3002, Message = "Quorum {NodeId}: leadership changed: {Leader}")]
+    public static partial void LeaderChanged(this ILogger logger, LogLevel level, int nodeId, LeaderAndEpoch leader);
 
     [LoggerMessage(3003, LogLevel.Information, "Quorum {NodeId}: log truncated from {EndOffset} to {NewEndOffset}")]
     public static partial void Truncated(this ILogger logger, int nodeId, long endOffset, long newEndOffset);
@@ -26,14 +27,15 @@ internal static partial class RaftLogMessages
         "Quorum {NodeId}: rejected corrupt or non-contiguous batches from the leader at offset {EndOffset}; retrying")]
     public static partial void AppendRejected(this ILogger logger, int nodeId, long endOffset);
 
-    [LoggerMessage(3005, LogLevel.Information, "Quorum {NodeId}: installed snapshot {Snapshot} from the leader")]
+    [LoggerMessage(3005, LogLevel.Information, "Quorum {NodeId}: installed the leader's snapshot at {Snapshot}")]
     public static partial void SnapshotInstalled(this ILogger logger, int nodeId, LogPoint snapshot);
 
-    [LoggerMessage(3006, LogLevel.Information, "Quorum {NodeId}: published snapshot {Snapshot} of {SizeBytes} bytes")]
+    [LoggerMessage(3006, LogLevel.Information,
+        "Quorum {NodeId}: published a snapshot of {SizeBytes} bytes at {Snapshot}")]
     public static partial void SnapshotFrozen(this ILogger logger, int nodeId, LogPoint snapshot, long sizeBytes);
 
     [LoggerMessage(3007, LogLevel.Warning,
-        "Quorum {NodeId}: the leader's snapshot {Snapshot} is corrupt; retrying")]
+        "Quorum {NodeId}: the leader's snapshot at {Snapshot} is corrupt; retrying")]
     public static partial void SnapshotRejected(this ILogger logger, int nodeId, LogPoint snapshot);
 
     [LoggerMessage(3009, LogLevel.Information, "Quorum {NodeId}: changing the voters in epoch {Epoch} to {Voters}")]

@@ -6,6 +6,7 @@ using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Raft.Core;
 using KRaftSharp.Quorum.Raft.Messages;
 using KRaftSharp.Quorum.Transport;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Quorum.Raft.Driver;
 
@@ -56,7 +57,8 @@ internal sealed class ReplicaLoop
         _timer = context.Time.CreateTimer(
             static state => ((ReplicaLoop)state!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         context.Logger.Opened(
-            options.NodeId, _replica.Leader.Epoch, log.StartOffset, log.EndOffset, log.LatestSnapshot);
+            log.EndOffset > 0 ? LogLevel.Information : LogLevel.Debug, options.NodeId, _replica.Leader.Epoch,
+            log.StartOffset, log.EndOffset, log.LatestSnapshot?.EndOffset ?? 0);
     }
 
     /// <summary>The last published state. Any thread.</summary>
@@ -67,6 +69,10 @@ internal sealed class ReplicaLoop
 
     /// <summary>Completes when any leadership transfer at shutdown has finished.</summary>
     public Task HandedOver => _handedOver.Task;
+
+    // The only voter elects itself at every start.
+    private LogLevel ElectionLevel =>
+        _replica.Voters.All is [var one] && one.Id == _context.Options.NodeId ? LogLevel.Debug : LogLevel.Information;
 
     /// <summary>Completes when the flushes and snapshots in progress have finished.</summary>
     public Task Background => Task.WhenAll(_flush.Completion, _localSnapshots.Completion);
@@ -218,7 +224,7 @@ internal sealed class ReplicaLoop
                 OnLeaderChanged(leader, epochStartOffset);
                 break;
             case RaftEffect.RoleChanged(var from, var to, var state, var reason):
-                _context.Logger.RoleChanged(_context.Options.NodeId, from, to, state.Epoch, reason);
+                _context.Logger.RoleChanged(LevelOf(from, to), _context.Options.NodeId, from, to, state.Epoch, reason);
                 _context.Stats.RoleChanged(to);
                 break;
             case RaftEffect.WakeAt(var atMs):
@@ -296,6 +302,14 @@ internal sealed class ReplicaLoop
         _inputs.Enqueue(RaftInput.LogChanged.Instance);
     }
 
+    // A node without a leader repeats the pre-vote many times a second.
+    private LogLevel LevelOf(RaftRole from, RaftRole to) => (from, to) switch
+    {
+        (RaftRole.Unattached or RaftRole.Prospective, RaftRole.Unattached or RaftRole.Prospective) => LogLevel.Debug,
+        _ when from == to => LogLevel.Debug,
+        _ => ElectionLevel,
+    };
+
     private void OnLeaderChanged(LeaderAndEpoch leader, long epochStartOffset)
     {
         if (!leader.IsLeader(_context.Options.NodeId))
@@ -306,7 +320,7 @@ internal sealed class ReplicaLoop
             _view = _view with { LeaderEndpoint = _replica.LeaderEndpoint };
         }
 
-        _context.Logger.LeaderChanged(_context.Options.NodeId, leader);
+        _context.Logger.LeaderChanged(ElectionLevel, _context.Options.NodeId, leader);
         _context.Stats.LeaderChanged(leader, _context.Options.NodeId);
         _hub.OnLeaderChanged(leader, epochStartOffset);
     }

@@ -24,8 +24,7 @@ public sealed class DevClusterTests : IAsyncLifetime
         // The nodes must neither keep the second pipe nor receive the hangup of the command's process group.
         string up = await _nodes.InShellAsync(
             "set -m; \"$@\" 7>&1 & group=$!; wait $group && { kill -HUP -- -$group 2>/dev/null; true; }", _nodes.Up);
-        Assert.StartsWith(
-            $"node 1  kafka {_nodes.AddressOf(1)}  controller ", up, StringComparison.Ordinal);
+        Assert.StartsWith($"node 1  kafka {_nodes.AddressOf(1)}  controller ", up, StringComparison.Ordinal);
         await _nodes.CreateTopicAsync("orders");
         await _nodes.ProduceAsync("orders", ["key\tone"]);
         Assert.Equal(up, await _nodes.DevAsync("up"));
@@ -56,8 +55,8 @@ public sealed class DevClusterTests : IAsyncLifetime
         Directory.CreateSymbolicLink(_nodes.PathOf("link"), _nodes.PathOf());
 
         string[] lines = (await _nodes.DevAsync("logs", "1")).Split('\n');
-        Assert.InRange(
-            lines.TakeWhile(line => !line.Contains("Kafka Server started")).Count(line => line.Contains(" INFO ")), 1, 6);
+        IEnumerable<string> start = lines.TakeWhile(line => !line.Contains("Kafka Server started"));
+        Assert.InRange(start.Count(line => line.Contains(" INFO ")), 1, 6);
         Assert.Contains(lines, line => line.Contains("Transitioning from RECOVERY to RUNNING"));
         Assert.EndsWith(
             $"up pid {_nodes.PidOf(1)}\n", await _nodes.ToolAsync("dev", "status", "--data", _nodes.PathOf("link")),
@@ -125,8 +124,7 @@ public sealed class DevClusterTests : IAsyncLifetime
         Assert.Equal(0, (await producer.SendAsync(new() { Topic = "demo", Value = "a"u8.ToArray() })).Offset);
         using SchemaRegistryClient registry = new(
             new SchemaRegistryOptions { Urls = url, Credentials = new("alice", password) });
-        Assert.Equal(1, (await registry.RegisterAsync("demo-value", new SchemaDefinition("\"string\""))).Id);
-        Assert.Equal(
-            "600\n", await Shell.RunAsync("stat", ["-c", "%a", _nodes.PathOf("1.properties")]));
+        Assert.Equal(1, (await registry.RegisterAsync("demo-value", new(SchemaType.Avro, "\"string\""))).Id);
+        Assert.Equal("600\n", await Shell.RunAsync("stat", ["-c", "%a", _nodes.PathOf("1.properties")]));
     }
 }

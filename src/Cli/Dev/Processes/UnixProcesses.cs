@@ -35,7 +35,7 @@ internal sealed class UnixProcesses : INodeProcesses
 
     private static bool Runs(string commandLine, string config) => Array.Exists(
         WordsBeforeConfig,
-        words => commandLine.Split(words) is [_, .., var path] && UnixFiles.AreSame(path, config));
+        words => commandLine.Split(words) is [_, .., ['/', ..] path] && UnixFiles.AreSame(path, config));
 
     private static Description? Describe(int pid) => OperatingSystem.IsLinux() ? ReadProc(pid) : AskPs(pid);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Cli.Dev;
 using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.KafkaCommands;
@@ -48,16 +49,5 @@ internal sealed record ServerProcesses(string Root, Func<int, int, string?> Sign
     private static bool IsInContainer(string folder) =>
         Read(folder, "status").Split('\n').Any(line => line.Split('\t') is ["NSpid:", _, _, ..]);
 
-    // A process or a thread can end at any time.
-    private static string Read(string folder, string file)
-    {
-        try
-        {
-            return File.ReadAllText(Path.Combine(folder, file));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
+    private static string Read(string folder, string file) => ProcFiles.Read(Path.Combine(folder, file));
 }

@@ -51,9 +51,10 @@ internal static partial class BrokerLogMessages
         ILogger logger, string client, string listener, ApiKey api, short version);
 
     [LoggerMessage(4009, LogLevel.Warning,
-        "closed the connection from {Client} on {Listener}: malformed {Api} request, version {Version} ({Error})")]
+        "closed the connection from {Client} on {Listener}: malformed {Api} request, version {Version} "
+        + "({Error} at byte {Position})")]
     public static partial void FrameMalformed(
-        ILogger logger, string client, string listener, ApiKey api, short version, WireError error);
+        ILogger logger, string client, string listener, ApiKey api, short version, WireErrorKind error, int position);
 
     [LoggerMessage(4010, LogLevel.Error, "{Api} request, version {Version}, failed with an internal error")]
     public static partial void HandlerFailed(ILogger logger, ApiKey api, short version, Exception error);

@@ -71,7 +71,8 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
             && error.Fault != WireErrorKind.TooLarge)
         {
             BrokerLogMessages.FrameMalformed(
-                logger, connection.ClientHost, connection.ListenerName, entry.Key, version, error);
+                logger, connection.ClientHost, connection.ListenerName, entry.Key, version, error.Fault,
+                error.Position);
             return default;
         }
 

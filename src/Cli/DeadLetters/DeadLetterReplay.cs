@@ -26,6 +26,7 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
     private readonly KafkaProducer _producer;
     private readonly TimeSpan _timeout;
     private readonly Dictionary<string, int> _partitionCounts = [];
+    private readonly HashSet<string> _checkedTargets = [];
     private long _replayed;
     private long _skipped;
 
@@ -184,6 +185,11 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
 
         ProducerRecord copy = letter.Restore(content, _options.Target);
         await _producer.TopicAsync(copy.Topic, cancellation);
+        if (_options.IsDryRun && _checkedTargets.Add(copy.Topic))
+        {
+            await new PlanChecks(_admin, cancellation).RequireOnTopicAsync(copy.Topic, AclOperation.Write);
+        }
+
         return copy;
     }
 

@@ -52,7 +52,7 @@ internal static class DeadLettersCommand
 
             if (wanted.IsDryRun)
             {
-                DryRun.RequireEmpty(await admin.Groups.ListAsync(cancellation: cancellation), wanted.Group);
+                await new PlanChecks(admin, cancellation).RequireEmptyGroupAsync(wanted.Group);
             }
 
             ChangeReport changes = new();

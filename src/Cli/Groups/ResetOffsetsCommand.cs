@@ -35,8 +35,8 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
     {
         string group = context.Required(_group);
         await using KafkaAdmin admin = context.Admin();
-        IReadOnlyList<GroupListing> groups = await admin.Groups.ListAsync(cancellation: cancellation);
-        bool isShare = groups.Any(one => one.Id == group && one.Type == GroupType.Share);
+        bool isShare = (await admin.Groups.ListAsync(cancellation: cancellation)).Any(
+            one => one.Id == group && one.Type == GroupType.Share);
         Dictionary<TopicPartition, long> current = (await GroupLags.OffsetsAsync(admin, group, isShare, cancellation))
             .Where(pair => pair.Value.Offset >= 0).ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
         HashSet<TopicPartition> partitions = [.. await _partitions.FindAsync(context, admin, cancellation)];
@@ -56,7 +56,10 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
         Print(context, current, target, results);
         if (results is null)
         {
-            DryRun.RequireEmpty(groups, group);
+            PlanChecks checks = new(admin, cancellation);
+            await checks.RequireEmptyGroupAsync(group);
+            await Task.WhenAll(target.Keys.Select(one => one.Topic).Distinct().Select(
+                topic => checks.RequireOnTopicAsync(topic, AclOperation.Read)));
             context.Warn("nothing was changed: add --execute to apply the reset");
         }
 

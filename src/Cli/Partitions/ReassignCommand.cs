@@ -67,6 +67,11 @@ internal sealed class ReassignCommand(ClusterOptions options)
         context.Screen.Show(ReassignmentPlan.Show(plan, current));
         if (!context.Value(_execute))
         {
+            if (changes.Count > 0)
+            {
+                await new PlanChecks(admin, cancellation).RequireAlterClusterAsync();
+            }
+
             if (context.IsGiven(_plan))
             {
                 await CheckAsync(context, admin, changes, cancellation);

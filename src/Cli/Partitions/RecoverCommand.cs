@@ -45,6 +45,7 @@ internal sealed class RecoverCommand(ClusterOptions options)
 
         if (!context.Value(_execute))
         {
+            await new PlanChecks(admin, cancellation).RequireAlterClusterAsync();
             foreach (OfflinePartition partition in offline.Where(one => one.BestId < 0))
             {
                 context.Skip(

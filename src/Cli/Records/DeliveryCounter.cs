@@ -52,6 +52,7 @@ internal sealed class DeliveryCounter
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{Amounts.Of(Acknowledged, "record")} ({Amounts.Bytes(Bytes)}) in {seconds:0.00} s: "
-            + $"{Acknowledged / seconds:0} records/s, {Amounts.Bytes(Bytes / seconds)}/s{failures}");
+            + $"{Amounts.Of((long)Math.Ceiling(Acknowledged / seconds), "record")}/s, "
+            + $"{Amounts.Bytes(Bytes / seconds)}/s{failures}");
     }
 }

@@ -117,7 +117,7 @@ internal sealed class SearchStream(
             context.ExitCode = CommandErrors.Failed;
         }
 
-        string summary = $"{_printed} of {Quantities.Count(Number("scanned_records"))} records match, "
+        string summary = $"{Amounts.Of(_printed, "hit")} in {Amounts.Of((long)Number("scanned_records"), "record")}, "
             + $"{Amounts.Bytes(Number("scanned_bytes"))} at {Amounts.Bytes(Number("bytes_per_second"))}/s";
         bar.Update(Number("scanned_bytes"), Number("total_bytes"), summary);
         isEnd |= _printed == limit || context.Configuration.IsOutputClosed();

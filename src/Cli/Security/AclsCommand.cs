@@ -58,6 +58,7 @@ internal static class AclsCommand
             if (!context.Value(execute))
             {
                 await ShowAsync(context, admin, filters, cancellation);
+                await new PlanChecks(admin, cancellation).RequireAlterClusterAsync();
                 context.Warn("nothing was removed: add --execute to remove these ACLs");
                 return;
             }

@@ -26,6 +26,11 @@ internal static class RemoveUserCommand
             UserRemoval removal = new(new AdminUserCluster(admin, cancellation), user);
             RemovedUser result = await removal.RunAsync(context.Value(dryRun));
             Print(context, user, result);
+            if (context.Value(dryRun) && result.Failures.Count == 0)
+            {
+                await new PlanChecks(admin, cancellation).RequireAlterClusterAsync();
+            }
+
             return result.Failures.Count == 0 ? 0 : CommandErrors.Failed;
         });
     }

@@ -112,6 +112,32 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
     }
 
     [Fact]
+    public async Task DryRun_UserWhoMayOnlyLook_FailsLikeTheRealRun()
+    {
+        const string Reset = "groups reset-offsets planned classified --to-earliest";
+        const string Remove = "acls remove --principal User:viewer";
+        SaslOptions viewer = await node.Cluster.Security.CreateUserAsync("viewer");
+        await SucceedAsync($"{Reset} --execute");
+        await AllowAsync("describe --cluster --group planned --topic classified");
+
+        await FailAsync(Remove, "needs ALTER on the cluster");
+        await FailAsync(Reset, "needs READ on group 'planned'");
+        await AllowAsync("read --group planned");
+        await FailAsync(Reset, "needs READ on topic 'classified'");
+        await AllowAsync("read --topic classified");
+        await Wait.UntilAsync(async () => (await RunAsync(node.Cluster, Reset, viewer)).Code == 0);
+        await SucceedAsync($"{Remove} --execute");
+
+        Task AllowAsync(string what) => SucceedAsync($"acls add --principal User:viewer --operation {what}");
+
+        async Task FailAsync(string line, string expected)
+        {
+            await Wait.UntilAsync(async () => (await RunAsync(node.Cluster, line, viewer)).Error.Contains(expected));
+            Assert.Contains("AUTHORIZATION_FAILED", (await RunAsync(node.Cluster, $"{line} --execute", viewer)).Error);
+        }
+    }
+
+    [Fact]
     public async Task Acls_RoleWithAPattern_AreAddedWithAWarningAndRemoved()
     {
         const string Acl = "--principal User:billing --topic pay* --group billing --producer --consumer";

@@ -151,9 +151,15 @@ public record ClientOptions
         if (value.TotalMilliseconds > int.MaxValue)
         {
             throw new KafkaConfigException(
-                key, $"{value.TotalMilliseconds:F0}", $"Value must be no more than {int.MaxValue}");
+                key, $"{value.TotalMilliseconds:F0}", $"Value must be no more than {int.MaxValue}{DaysHint(value)}");
         }
     }
+
+    /// <summary>Explains a duration of whole days, which .NET's configuration binder makes of a plain number.</summary>
+    private protected static string DaysHint(TimeSpan value) =>
+        value.Days > 0 && value.Ticks % TimeSpan.TicksPerDay == 0
+            ? $" (in a .NET configuration, {value.Days} means {value.Days} days: write a duration as hh:mm:ss)"
+            : "";
 
     private protected static void RequireAtLeast(string key, long value, long min)
     {

@@ -27,7 +27,7 @@ public sealed record ConsumerOptions : ClientOptions
 
     /// <summary><c>partition.assignment.strategy</c>: the assignors of a classic group, in order of preference.
     /// Rebalances are cooperative if all assignors are. Default: range, cooperative-sticky.</summary>
-    public IReadOnlyList<IPartitionAssignor> Assignors { get; init; } =
+    public IReadOnlyList<IPartitionAssignor> Assignors { get; init => field = AssignorNames.Resolve(value); } =
         [PartitionAssignors.Range, PartitionAssignors.CooperativeSticky];
 
     /// <summary><c>session.timeout.ms</c>: the time without a heartbeat after which a classic group removes a member.
@@ -148,7 +148,8 @@ public sealed record ConsumerOptions : ClientOptions
             RequireTime("heartbeat.interval.ms", HeartbeatInterval);
             if (HeartbeatInterval >= SessionTimeout)
             {
-                throw new KafkaConfigException("Heartbeat must be set lower than the session timeout");
+                throw new KafkaConfigException(
+                    "Heartbeat must be set lower than the session timeout" + DaysHint(HeartbeatInterval));
             }
 
             if (Assignors.Count == 0)

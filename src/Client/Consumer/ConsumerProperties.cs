@@ -9,7 +9,6 @@ namespace KRaftSharp.Client.Consumer;
 internal static class ConsumerProperties
 {
     private const string ByDuration = "by_duration:";
-    private const string JavaPackage = "org.apache.kafka.clients.consumer.";
 
     // Keys of one group protocol, which Kafka rejects with the other.
     private static readonly string[] ClassicOnly =
@@ -128,27 +127,11 @@ internal static class ConsumerProperties
             return defaults.Assignors;
         }
 
-        IPartitionAssignor[] assignors = [.. reader.List("partition.assignment.strategy").Select(ReadAssignor)];
+        IPartitionAssignor[] assignors = [.. reader.List("partition.assignment.strategy").Select(AssignorNames.Find)];
         return assignors.Length > 0
             ? assignors
             : throw new KafkaConfigException(
                 "Configuration 'partition.assignment.strategy' must not be empty. Valid values include: "
                 + "any non-empty value");
-    }
-
-    /// <summary>Returns the built-in assignor for a full or short name.</summary>
-    private static IPartitionAssignor ReadAssignor(string name)
-    {
-        string own = name.StartsWith(JavaPackage, StringComparison.Ordinal) ? name[JavaPackage.Length..] : name;
-        return own switch
-        {
-            "RangeAssignor" or "range" => PartitionAssignors.Range,
-            "RoundRobinAssignor" or "roundrobin" => PartitionAssignors.RoundRobin,
-            "StickyAssignor" or "sticky" => PartitionAssignors.Sticky,
-            "CooperativeStickyAssignor" or "cooperative-sticky" => PartitionAssignors.CooperativeSticky,
-            _ => throw new KafkaConfigException(
-                "partition.assignment.strategy", name,
-                "Class could not be found: set custom assignors with ConsumerOptions.Assignors"),
-        };
     }
 }

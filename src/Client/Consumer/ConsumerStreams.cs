@@ -32,13 +32,22 @@ public static class ConsumerStreams
     /// <exception cref="KafkaException">See <see cref="KafkaConsumer.PollAsync"/>.</exception>
     /// <exception cref="InvalidOperationException">Nothing is subscribed or assigned, or another stream is open.
     /// </exception>
-    public static async IAsyncEnumerable<ConsumerRecord> ReadAsync(
-        this KafkaConsumer consumer, [EnumeratorCancellation] CancellationToken cancellation = default)
+    public static IAsyncEnumerable<ConsumerRecord> ReadAsync(
+        this KafkaConsumer consumer, CancellationToken cancellation = default) =>
+        ReadRecordsAsync(consumer, PollTime, repeats: true, cancellation);
+
+    /// <summary>Streams the records of one poll like <see cref="ReadAsync"/>, and then ends.</summary>
+    public static IAsyncEnumerable<ConsumerRecord> ReadOnePollAsync(
+        this KafkaConsumer consumer, TimeSpan timeout, CancellationToken cancellation = default) =>
+        ReadRecordsAsync(consumer, timeout, repeats: false, cancellation);
+
+    private static async IAsyncEnumerable<ConsumerRecord> ReadRecordsAsync(
+        KafkaConsumer consumer, TimeSpan timeout, bool repeats, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using ExclusiveUse.Scope stream = consumer.BeginStream();
-        while (true)
+        do
         {
-            using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation);
+            using FetchedRecords fetched = await consumer.PollAsync(timeout, cancellation);
             RecordCursor handing = new(fetched);
             try
             {
@@ -53,5 +62,6 @@ public static class ConsumerStreams
                 handing.RewindUnread();
             }
         }
+        while (repeats);
     }
 }

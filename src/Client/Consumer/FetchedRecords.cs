@@ -22,9 +22,30 @@ public sealed class FetchedRecords : IDisposable
     {
         foreach (PartitionRecords partition in Partitions)
         {
-            if (partition.Part.State.Version == partition.Part.Version)
+            RewindTo(partition, partition.FirstOffset);
+        }
+    }
+
+    /// <summary>Passes a copy of each record to a callback, so that the caller can limit its memory.</summary>
+    /// <param name="accept">Returns false to read this record and the rest of its partition again in a later poll.
+    /// </param>
+    /// <exception cref="KafkaException">A batch is corrupt. The records that were not accepted are rewound.</exception>
+    public void CopyWhile(Func<ConsumerRecord, bool> accept)
+    {
+        for (int i = 0; i < Partitions.Count; i++)
+        {
+            try
             {
-                partition.Part.State.MoveTo(partition.FirstOffset, epoch: -1);
+                CopyWhile(Partitions[i], accept);
+            }
+            catch
+            {
+                foreach (PartitionRecords later in Partitions.Skip(i + 1))
+                {
+                    RewindTo(later, later.FirstOffset);
+                }
+
+                throw;
             }
         }
     }
@@ -64,5 +85,43 @@ public sealed class FetchedRecords : IDisposable
         }
 
         _buffers.Clear();
+    }
+
+    private static void CopyWhile(PartitionRecords partition, Func<ConsumerRecord, bool> accept)
+    {
+        if (!IsCurrent(partition))
+        {
+            return;
+        }
+
+        long next = partition.FirstOffset;
+        try
+        {
+            foreach (RecordView record in partition)
+            {
+                if (!accept(new ConsumerRecord(partition.Partition, record, partition.LastEpoch)))
+                {
+                    RewindTo(partition, record.Offset);
+                    return;
+                }
+
+                next = record.Offset + 1;
+            }
+        }
+        catch
+        {
+            RewindTo(partition, next);
+            throw;
+        }
+    }
+
+    private static bool IsCurrent(PartitionRecords partition) => partition.Part.State.Version == partition.Part.Version;
+
+    private static void RewindTo(PartitionRecords partition, long offset)
+    {
+        if (IsCurrent(partition))
+        {
+            partition.Part.State.MoveTo(offset, epoch: -1);
+        }
     }
 }

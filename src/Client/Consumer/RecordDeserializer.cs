@@ -64,10 +64,4 @@ internal sealed class RecordDeserializer<TKey, TValue>(
             ? whole.DeserializeAsync(bytes, record.Topic, isKey, record.Headers, cancellation)
             : deserializer.DeserializeAsync(bytes, cancellation);
     }
-
-    private sealed class SyncDeserializerAdapter<T>(IDeserializer<T> inner) : IAsyncDeserializer<T>
-    {
-        public ValueTask<T> DeserializeAsync(ReadOnlyMemory<byte>? bytes, CancellationToken cancellation) =>
-            ValueTask.FromResult(inner.Deserialize(bytes.GetValueOrDefault().Span, bytes is null));
-    }
 }

@@ -54,6 +54,12 @@ public sealed class KafkaProducer : IAsyncDisposable
     /// <summary>The buffer memory that pending batches use, in bytes.</summary>
     public long BufferedBytes => _accumulator.Memory.Used;
 
+    /// <summary>The options that the producer was created with.</summary>
+    public ProducerOptions Options => _options;
+
+    /// <summary>The clock of the producer's timeouts and timestamps.</summary>
+    public TimeProvider Time => _runtime.Time;
+
     internal SendFailures Failures { get; }
 
     internal UnobservedSends? Unobserved => _accumulator.Unobserved;

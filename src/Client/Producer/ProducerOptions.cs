@@ -8,6 +8,19 @@ namespace KRaftSharp.Client.Producer;
 /// <summary>The options of a producer. Each summary names Kafka's config key.</summary>
 public sealed record ProducerOptions : ClientOptions
 {
+    public ProducerOptions()
+    {
+    }
+
+    private ProducerOptions(ClientOptions shared)
+        : base(shared)
+    {
+        if (DeliveryTimeout < RequestTimeout + Linger)
+        {
+            DeliveryTimeout = RequestTimeout + Linger;
+        }
+    }
+
     /// <summary><c>acks</c>: the replicas that must acknowledge a batch. Default: all.</summary>
     public Acks Acks { get; init; } = Acks.All;
 
@@ -103,6 +116,9 @@ public sealed record ProducerOptions : ClientOptions
         return options;
     }
 
+    /// <summary>Creates default options with the cluster, login and timeouts of another client.</summary>
+    public static ProducerOptions FromClient(ClientOptions shared) => new(shared);
+
     internal override TimeSpan CallTimeout => MaxBlock;
 
     internal override bool HasConfiguredCallTimeout => ConfiguredMaxBlock is not null;
@@ -121,7 +137,8 @@ public sealed record ProducerOptions : ClientOptions
         RequireTime("delivery.timeout.ms", DeliveryTimeout);
         Require(BufferMemory >= BatchSize, "buffer.memory must hold at least one batch (batch.size)");
         Require(DeliveryTimeout >= RequestTimeout + Linger,
-            "delivery.timeout.ms should be equal to or larger than linger.ms + request.timeout.ms");
+            "delivery.timeout.ms should be equal to or larger than linger.ms + request.timeout.ms"
+            + DaysHint(Linger > RequestTimeout ? Linger : RequestTimeout));
         if (TransactionalId is not null)
         {
             if (TransactionalId.Length == 0)

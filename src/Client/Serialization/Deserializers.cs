@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -47,6 +48,11 @@ public static class Deserializers
             throw new FormatException(error.Message, error);
         }
     });
+
+    /// <summary>Creates a JSON deserializer that needs no source-generated context.</summary>
+    [RequiresUnreferencedCode(JsonTypes.UsesReflection)]
+    [RequiresDynamicCode(JsonTypes.UsesReflection)]
+    public static IDeserializer<T?> Json<T>(JsonSerializerOptions options) => Json(JsonTypes.Of<T>(options));
 
     private static ReadOnlySpan<byte> Exactly(ReadOnlySpan<byte> bytes, bool isNull, int length) =>
         !isNull && bytes.Length == length

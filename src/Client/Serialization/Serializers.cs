@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -71,14 +72,28 @@ public static class Serializers
 
     /// <summary>Creates a source-generated JSON serializer: <c>Serializers.Json(MyContext.Default.Order)</c>. Null
     /// becomes a tombstone.</summary>
-    public static ISerializer<T> Json<T>(JsonTypeInfo<T> type) => new From<T>((value, output) =>
+    public static ISerializer<T> Json<T>(JsonTypeInfo<T> type) => Json(type, default);
+
+    /// <summary>Creates a JSON serializer that needs no source-generated context. Null becomes a tombstone.</summary>
+    [RequiresUnreferencedCode(JsonTypes.UsesReflection)]
+    [RequiresDynamicCode(JsonTypes.UsesReflection)]
+    public static ISerializer<T> Json<T>(JsonSerializerOptions options) => Json(JsonTypes.Of<T>(options), new()
+    {
+        Encoder = options.Encoder,
+        Indented = options.WriteIndented,
+        IndentCharacter = options.IndentCharacter,
+        IndentSize = options.IndentSize,
+        NewLine = options.NewLine,
+    });
+
+    private static From<T> Json<T>(JsonTypeInfo<T> type, JsonWriterOptions format) => new((value, output) =>
     {
         if (value is null)
         {
             return false;
         }
 
-        using Utf8JsonWriter writer = new(output);
+        using Utf8JsonWriter writer = new(output, format);
         JsonSerializer.Serialize(writer, value, type);
         return true;
     });

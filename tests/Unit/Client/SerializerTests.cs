@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
@@ -28,6 +30,17 @@ public sealed partial class SerializerTests
         Assert.Equal(
             Convert.ToHexString("""{"From":"LAS","Delay":3}"""u8),
             Hex(Serializers.Json(Context.Default.Flight), new Flight("LAS", 3)));
+    }
+
+    [Fact]
+    public void Json_WithOptions_UsesTheirNamesAndEncoder()
+    {
+        JsonSerializerOptions options =
+            new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        ReadOnlySpan<byte> json = """{"from":"Köln","delay":3}"""u8;
+
+        Assert.Equal(Convert.ToHexString(json), Hex(Serializers.Json<Flight>(options), new Flight("Köln", 3)));
+        Assert.Equal(new Flight("Köln", 3), Deserializers.Json<Flight>(options).Deserialize(json, isNull: false));
     }
 
     [Fact]

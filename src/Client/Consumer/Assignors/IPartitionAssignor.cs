@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace KRaftSharp.Client.Consumer.Assignors;
 
 /// <summary>A strategy to assign the partitions of a classic group (<c>partition.assignment.strategy</c>).</summary>
 /// <remarks>An assignor must be deterministic and stateless. See <see cref="PartitionAssignors"/> for the built-in
 /// ones.</remarks>
+[TypeConverter(typeof(AssignorNames))]
 public interface IPartitionAssignor
 {
     /// <summary>The protocol name. All members of a group must have one name in common.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using KRaftSharp.Broker.ShareCoordinator;
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Broker.SharePartitions;
@@ -14,15 +15,15 @@ internal sealed class DeadLetterBatch(SharePartitionKey from, string topic, Stat
     // Upper bound on a record's size without its key, value and headers.
     private const int RecordOverhead = 64;
 
-    /// <summary>Builds one record batch with as many dead letters as fit, and at least one.</summary>
+    /// <summary>Builds one record batch with as many dead letters as fit, and at least one. A single one that is too
+    /// large is compressed, as its original can have been; if that is not enough, it has no copy.</summary>
     /// <param name="originals">The records that are copied, by offset.</param>
     /// <param name="nextOffset">The first offset that did not fit.</param>
     public byte[] Write(
         long firstOffset, IReadOnlyDictionary<long, OriginalRecord> originals, int maxBytes, long timestampMs,
-        out long nextOffset)
+        out long nextOffset, out bool lacksCopy)
     {
         using RecordBatchBuilder builder = new();
-        builder.Reset(new RecordBatchOptions());
         long size = RecordBatchLayout.HeaderSize;
         nextOffset = firstOffset;
         while (nextOffset <= records.LastOffset)
@@ -38,6 +39,22 @@ internal sealed class DeadLetterBatch(SharePartitionKey from, string topic, Stat
 
             builder.Append(timestampMs, original.Key, original.Value, headers);
             nextOffset++;
+        }
+
+        lacksCopy = false;
+        if (builder.UncompressedSize > maxBytes && originals.TryGetValue(firstOffset, out OriginalRecord large))
+        {
+            builder.Reset(new RecordBatchOptions { Compression = CompressionCodec.Zstd });
+            builder.Append(timestampMs, large.Key, large.Value, HeadersOf(firstOffset));
+            Memory<byte> compressed = builder.Build();
+            if (compressed.Length <= maxBytes)
+            {
+                return compressed.ToArray();
+            }
+
+            lacksCopy = true;
+            builder.Reset(RecordBatchOptions.Default);
+            builder.Append(timestampMs, key: null, value: null, HeadersOf(firstOffset));
         }
 
         return builder.Build().ToArray();

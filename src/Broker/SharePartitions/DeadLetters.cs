@@ -49,7 +49,12 @@ internal sealed class DeadLetters(
             IReadOnlyDictionary<long, OriginalRecord> originals = options.CopiesDeadLetters
                 ? Originals(from, next, records.LastOffset, maxBytes)
                 : new Dictionary<long, OriginalRecord>();
-            byte[] batch = letters.Write(next, originals, maxBytes, time.WallClockMs(), out next);
+            byte[] batch = letters.Write(next, originals, maxBytes, time.WallClockMs(), out next, out bool lacksCopy);
+            if (lacksCopy)
+            {
+                SharePartitionLogMessages.DeadLetterTooLarge(logger, from, next - 1, queue);
+            }
+
             if (await ProduceAsync(queue, from.Partition, batch) is { } error)
             {
                 return error;
@@ -67,7 +72,7 @@ internal sealed class DeadLetters(
         return error == ErrorCode.None ? null : $"the produce request failed: {ErrorCodes.KafkaName(error)}";
     }
 
-    /// <summary>Reads the records of a range that still exist and fit the size limit.</summary>
+    /// <summary>Reads the records of a range that still exist, until they reach the size limit.</summary>
     private Dictionary<long, OriginalRecord> Originals(
         SharePartitionKey from, long firstOffset, long lastOffset, int maxBytes)
     {
@@ -85,7 +90,7 @@ internal sealed class DeadLetters(
                 .Read(next, ReadBytes, minOneBatch: true);
             long before = next;
             var batches = new RecordBatchEnumerator(read.Records.Span);
-            while (read.Error == ErrorCode.None && batches.MoveNext() && next <= lastOffset)
+            while (read.Error == ErrorCode.None && batches.MoveNext() && next <= lastOffset && size < maxBytes)
             {
                 size += Collect(batches.Current, next, lastOffset, maxBytes, found);
                 next = batches.Current.LastOffset + 1;
@@ -106,11 +111,10 @@ internal sealed class DeadLetters(
     {
         long size = 0;
         using var records = new RecordReader(batch, RecordReader.MaxHeldBytes);
-        while (!batch.IsControl && records.MoveNext())
+        while (!batch.IsControl && size < maxBytes && records.MoveNext())
         {
             RecordView record = records.Current;
-            if (record.Offset < firstOffset || record.Offset > lastOffset
-                || record.Key.Length + record.Value.Length > maxBytes)
+            if (record.Offset < firstOffset || record.Offset > lastOffset)
             {
                 continue;
             }

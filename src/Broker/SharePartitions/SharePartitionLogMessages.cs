@@ -27,4 +27,9 @@ internal static partial class SharePartitionLogMessages
         "{Partition}: records {FirstOffset} to {LastOffset} did not reach the dead letter queue {Topic}: {Reason}")]
     public static partial void DeadLettersLost(
         ILogger logger, SharePartitionKey partition, long firstOffset, long lastOffset, string topic, string reason);
+
+    [LoggerMessage(4505, LogLevel.Warning, "{Partition}: record {Offset} is too large for the dead letter queue "
+        + "{Topic}, so its dead letter has no copy. Raise max.message.bytes of that topic")]
+    public static partial void DeadLetterTooLarge(
+        ILogger logger, SharePartitionKey partition, long offset, string topic);
 }

@@ -4,6 +4,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.DeadLetters;
@@ -15,6 +16,7 @@ internal sealed record ReplayOptions(string Group, string? Target, long MaxRecor
 internal sealed class DeadLetterReplay : IAsyncDisposable
 {
     private const int MaxRecordBytes = 30 * 1024 * 1024;
+    private const int MaxLargeRecordBytes = 1 << 30;
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(100);
 
     private readonly ToolContext _context;
@@ -24,6 +26,7 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
     private readonly KafkaConsumer _letters;
     private readonly KafkaConsumer _originals;
     private readonly KafkaProducer _producer;
+    private readonly Dictionary<CompressionCodec, KafkaProducer> _compressing = [];
     private readonly TimeSpan _timeout;
     private readonly Dictionary<string, int> _partitionCounts = [];
     private readonly HashSet<string> _checkedTargets = [];
@@ -93,7 +96,11 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _producer.DisposeAsync();
+        foreach (KafkaProducer producer in _compressing.Values.Append(_producer))
+        {
+            await producer.DisposeAsync();
+        }
+
         await _originals.DisposeAsync();
         await _letters.DisposeAsync();
     }
@@ -138,7 +145,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
             {
                 // One invalid record fails its whole batch, so each gets a second chance alone.
                 bool isAmbiguous = sent.Exception?.InnerException is KafkaException { Code: ErrorCode.InvalidRecord };
-                await (isAmbiguous ? SendAsync(letter, copy, cancellation) : sent);
+                Task plain = isAmbiguous ? SendAsync(letter, copy, cancellation) : sent;
+                await CompressIfTooLargeAsync(plain, CompressionCodec.None, copy, cancellation);
                 _replayed++;
             }
             catch (KafkaException error) when (DeadLetter.IsPermanent(error.Code))
@@ -147,6 +155,30 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
             }
 
             progress.Advance(letter.Offset + 1);
+        }
+    }
+
+    private async Task CompressIfTooLargeAsync(
+        Task sent, CompressionCodec tried, ProducerRecord copy, CancellationToken cancellation)
+    {
+        try
+        {
+            await sent;
+        }
+        catch (KafkaException error) when (DeadLetter.NextCodec(error.Code, tried) is { } codec)
+        {
+            if (!_compressing.TryGetValue(codec, out KafkaProducer? producer))
+            {
+                _compressing[codec] = producer = KafkaProducer.Create(_producer.Options with
+                {
+                    Compression = codec,
+                    CompressionLevel = null,
+                    MaxRequestSize = MaxLargeRecordBytes,
+                    BufferMemory = MaxLargeRecordBytes,
+                });
+            }
+
+            await CompressIfTooLargeAsync(producer.SendAsync(copy, cancellation).AsTask(), codec, copy, cancellation);
         }
     }
 

@@ -2,6 +2,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
 
 namespace KRaftSharp.Server.Operations;
 
@@ -19,9 +20,17 @@ internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool
 
     /// <summary>True if a write of this record alone would fail again. Its dead letter is skipped, so that it does not
     /// block the later ones. Any other error stops the replay before it.</summary>
-    public static bool IsPermanent(ErrorCode error) => error
-        is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge
-        or ErrorCode.InvalidTopic or ErrorCode.InvalidRecord;
+    public static bool IsPermanent(ErrorCode error) =>
+        IsTooLarge(error) || error is ErrorCode.InvalidTopic or ErrorCode.InvalidRecord;
+
+    /// <summary>Returns the codec for the next write after an error, or null. The original can have fitted its topic
+    /// only with compression. Gzip comes first, because every consumer reads it.</summary>
+    public static CompressionCodec? NextCodec(ErrorCode error, CompressionCodec tried) => tried switch
+    {
+        CompressionCodec.None when IsTooLarge(error) => CompressionCodec.Gzip,
+        CompressionCodec.Gzip when IsTooLarge(error) => CompressionCodec.Zstd,
+        _ => null,
+    };
 
     /// <summary>True if the dead letter is skipped when its original partition does not exist.</summary>
     /// <param name="target">The topic to write to; null for the original partition.</param>
@@ -37,4 +46,7 @@ internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool
         Value = content.Value,
         Headers = [.. DeadLetterHeaders.Strip(content, keepsOrigin: target is not null)],
     };
+
+    private static bool IsTooLarge(ErrorCode error) =>
+        error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;
 }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
@@ -56,6 +57,33 @@ public sealed class DeadLetterTests(AdminFixture admin) : IClassFixture<AdminFix
         Assert.Equal((5, 3), await ReplayAsync(byTool, topic, $"to={topic}.to"));
         Assert.Equal((0, 0), await ReplayAsync(!byTool, topic, $"to={topic}.to"));
         Assert.Equal(5, (await ReadAsync(topic + ".to", 0)).Count());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Replay_RecordFitsOnlyWithCompression_IsRestored(bool byTool)
+    {
+        string topic = $"packed-{byTool}";
+        await admin.CreateTopicAsync(topic);
+        await admin.CreateTopicAsync(topic + ".dlq");
+        string value = new('x', 2_000_000);
+        await using KafkaProducer producer = KafkaProducer.Create(new()
+        {
+            BootstrapServers = admin.Bootstrap,
+            Compression = CompressionCodec.Zstd,
+            MaxRequestSize = 2 * value.Length,
+        });
+        RecordHeader[] headers =
+        [
+            new(DeadLetterHeaders.Topic, Bytes(topic)), new(DeadLetterHeaders.Partition, Bytes("0")),
+            new(DeadLetterHeaders.Offset, Bytes("0")),
+        ];
+        await producer.SendAsync(new() { Topic = topic + ".dlq", Value = Bytes(value), Headers = headers });
+
+        Assert.Equal((1, 0), await ReplayAsync(byTool, topic));
+
+        Assert.Equal(["null=" + value], await ReadAsync(topic, 0));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Metadata;
@@ -25,12 +26,12 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time)
     /// <exception cref="AdminHttpException">The topic does not exist, or the leader rejects the record.</exception>
     public async Task<ProducedRecord> ProduceAsync(
         string topicName, int? partition, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value,
-        IReadOnlyList<RecordHeader> headers, long? timestampMs)
+        IReadOnlyList<RecordHeader> headers, long? timestampMs, CompressionCodec codec = CompressionCodec.None)
     {
         TopicImage topic = Topic(topicName);
         int target = TargetOf(topicName, partition, key);
         long timestamp = timestampMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
-        using RecordBatchBuilder builder = new();
+        using RecordBatchBuilder builder = new(new RecordBatchOptions { Compression = codec });
         builder.Append(timestamp, key, value, [.. headers]);
         ProduceRequest request = PeerMessages.Produce(topic, target, builder.Build(), KafkaGateway.RequestTimeout);
 

@@ -1,6 +1,7 @@
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
@@ -39,7 +40,7 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
             int to = services.Records.TargetOf(copy.Topic, copy.Partition, copy.Key);
             if (!_isDryRun)
             {
-                await services.Records.ProduceAsync(copy.Topic, to, copy.Key, copy.Value, copy.Headers!, null);
+                await WriteAsync(copy, to, CompressionCodec.None);
             }
 
             return result;
@@ -58,6 +59,19 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
         return page.Records is [var record] && record.Offset == offset
             ? record
             : throw AdminHttpException.NotFound($"{topic}-{partition} has no record at offset {offset}");
+    }
+
+    private async Task WriteAsync(ProducerRecord copy, int partition, CompressionCodec codec)
+    {
+        try
+        {
+            await services.Records.ProduceAsync(
+                copy.Topic, partition, copy.Key, copy.Value, copy.Headers!, null, codec);
+        }
+        catch (AdminHttpException error) when (DeadLetter.NextCodec(error.Error, codec) is { } next)
+        {
+            await WriteAsync(copy, partition, next);
+        }
     }
 
     private static string? Header(ConsumerRecord record, string name) =>

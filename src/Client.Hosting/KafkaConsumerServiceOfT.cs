@@ -10,10 +10,13 @@ namespace KRaftSharp.Client.Hosting;
 /// </summary>
 /// <remarks>The service owns its consumer and closes it. Each record has a <c>process</c> span. A record that fails is
 /// logged with its partition and offset, and <see cref="OnErrorAsync"/> decides how to continue.</remarks>
-public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService
+public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IConsumerService
 {
+    private static readonly TimeSpan PollTime = TimeSpan.FromSeconds(1);
+
     private readonly TypedConsumer<TKey, TValue> _typed;
     private readonly Dictionary<TopicPartition, (long Offset, int Attempts)> _failures = [];
+    private readonly Dictionary<TopicPartition, long> _pausedAt = [];
 
     protected KafkaConsumerService(
         KafkaConsumer consumer, IDeserializer<TKey> keys, IDeserializer<TValue> values, ILogger logger) =>
@@ -34,6 +37,19 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService
     protected KafkaConsumer Consumer { get; }
 
     private protected ILogger Logger { get; }
+
+    /// <summary>The clock of the pauses between attempts.</summary>
+    private protected TimeProvider Clock { get; set; } = TimeProvider.System;
+
+    private protected virtual Type Handler => GetType();
+
+    private protected virtual ResilientConsumerOptions? ResilientOptions => null;
+
+    Type IConsumerService.Handler => Handler;
+
+    ResilientConsumerOptions? IConsumerService.Options => ResilientOptions;
+
+    void IConsumerService.UseClock(TimeProvider time) => Clock = time;
 
     /// <summary>Subscribes to topics, or assigns partitions.</summary>
     protected abstract ValueTask BeginAsync(KafkaConsumer consumer, CancellationToken stopping);
@@ -73,12 +89,14 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService
         ConsumerRecord? unfinished = null;
         try
         {
-            await foreach (ConsumerRecord record in Consumer.ReadAsync(stopping))
+            await foreach (ConsumerRecord record in Consumer.ReadOnePollAsync(ResumeDuePartitions(), stopping))
             {
                 unfinished = record;
-                if (!await TryProcessAsync(record, stopping))
+                if (!await TryProcessAsync(record, stopping) && TrySeekTo(record))
                 {
-                    break;
+                    // Only this partition waits.
+                    Consumer.Pause(record.TopicPartition);
+                    _pausedAt[record.TopicPartition] = Clock.GetTimestamp();
                 }
 
                 unfinished = null;
@@ -87,16 +105,46 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService
         catch (KafkaException error) when (error.IsRetriable && unfinished is null)
         {
             ServiceLogMessages.PollFailed(Logger, error.Message);
+            await Task.Delay(RetryPause, TimeProvider.System, stopping);
         }
         finally
         {
-            if (unfinished is not null && Consumer.Assigned.Contains(unfinished.TopicPartition))
+            if (unfinished is not null)
             {
-                Consumer.Seek(unfinished.TopicPartition, unfinished.Offset); // keeps it from being committed
+                TrySeekTo(unfinished); // keeps it from being committed
+            }
+        }
+    }
+
+    private bool TrySeekTo(ConsumerRecord record)
+    {
+        bool isAssigned = Consumer.Assigned.Contains(record.TopicPartition);
+        if (isAssigned)
+        {
+            Consumer.Seek(record.TopicPartition, record.Offset);
+        }
+
+        return isAssigned;
+    }
+
+    /// <returns>The timeout of the next poll, which ends when the next partition is due.</returns>
+    private TimeSpan ResumeDuePartitions()
+    {
+        TimeSpan timeout = PollTime;
+        foreach ((TopicPartition partition, long pausedAt) in _pausedAt)
+        {
+            TimeSpan left = RetryPause - Clock.GetElapsedTime(pausedAt);
+            if (left > TimeSpan.Zero)
+            {
+                timeout = left < timeout ? left : timeout;
+            }
+            else if (_pausedAt.Remove(partition) && Consumer.Assigned.Contains(partition))
+            {
+                Consumer.Resume(partition);
             }
         }
 
-        await Task.Delay(RetryPause, TimeProvider.System, stopping);
+        return timeout;
     }
 
     /// <returns>False if the record must be retried.</returns>

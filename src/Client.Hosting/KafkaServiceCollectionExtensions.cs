@@ -22,29 +22,36 @@ public static class KafkaServiceCollectionExtensions
     /// <summary>Registers a singleton producer.</summary>
     public static IServiceCollection AddKafkaProducer(
         this IServiceCollection services, Func<IServiceProvider, ProducerOptions> options) =>
-        services.AddSingleton(provider => KafkaProducer.Create(Logged(options(provider), provider)));
+        HostStart.PrepareServices(services)
+            .AddSingleton(provider => KafkaProducer.Create(Logged(options(provider), provider)));
 
     /// <summary>Registers a keyed singleton producer.</summary>
     public static IServiceCollection AddKafkaProducer(
         this IServiceCollection services, object key, Func<IServiceProvider, ProducerOptions> options) =>
-        services.AddKeyedSingleton(
+        HostStart.PrepareServices(services).AddKeyedSingleton(
             key, (provider, _) => KafkaProducer.Create(Logged(options(provider), provider)));
 
     /// <summary>Registers a consumer. It is transient, because consumers are not thread-safe.</summary>
+    /// <remarks>Services with different groups need keys. Otherwise the host does not start.</remarks>
     public static IServiceCollection AddKafkaConsumer(
         this IServiceCollection services, Func<IServiceProvider, ConsumerOptions> options) =>
-        services.AddTransient(provider => KafkaConsumer.Create(Logged(options(provider), provider)));
+        UnkeyedConsumer.Add(
+            HostStart.PrepareServices(services), provider => KafkaConsumer.Create(Logged(options(provider), provider)),
+            provider => options(provider).GroupId);
 
     /// <summary>Registers a keyed transient consumer.</summary>
     public static IServiceCollection AddKafkaConsumer(
         this IServiceCollection services, object key, Func<IServiceProvider, ConsumerOptions> options) =>
-        services.AddKeyedTransient(
+        HostStart.PrepareServices(services).AddKeyedTransient(
             key, (provider, _) => KafkaConsumer.Create(Logged(options(provider), provider)));
 
     /// <summary>Registers a share consumer. It is transient, because consumers are not thread-safe.</summary>
     public static IServiceCollection AddKafkaShareConsumer(
         this IServiceCollection services, Func<IServiceProvider, ShareConsumerOptions> options) =>
-        services.AddTransient(provider => KafkaShareConsumer.Create(Logged(options(provider), provider)));
+        UnkeyedConsumer.Add(
+            HostStart.PrepareServices(services),
+            provider => KafkaShareConsumer.Create(Logged(options(provider), provider)),
+            provider => options(provider).GroupId);
 
     /// <summary>Registers a keyed transient share consumer.</summary>
     public static IServiceCollection AddKafkaShareConsumer(
@@ -62,7 +69,7 @@ public static class KafkaServiceCollectionExtensions
         this IServiceCollection services, object key, Func<IServiceProvider, AdminOptions> options) =>
         services.AddKeyedSingleton(key, (provider, _) => KafkaAdmin.Create(Logged(options(provider), provider)));
 
-    private static T Logged<T>(T options, IServiceProvider provider)
+    internal static T Logged<T>(T options, IServiceProvider provider)
         where T : ClientOptions =>
         ReferenceEquals(options.Loggers, NullLoggerFactory.Instance)
         && provider.GetService<ILoggerFactory>() is { } loggers

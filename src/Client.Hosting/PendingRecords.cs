@@ -7,19 +7,23 @@ namespace KRaftSharp.Client.Hosting;
 /// <remarks>Only the poll loop calls the public members. Records finish on any thread.</remarks>
 internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptions options) : IDisposable
 {
-    private const long MaxBytes = 16 * 1024 * 1024;
-
     private readonly Lock _lock = new();
     private readonly LinkedList<long> _offsets = new();
     private readonly Dictionary<int, (LinkedListNode<long> Entry, Task<bool> Run)> _lastByKey = [];
     private readonly CancellationTokenSource _closed = CancellationTokenSource.CreateLinkedTokenSource(runner.Halted);
     private readonly CancellationTokenSource _aborted = new();
     private TaskCompletionSource? _room;
+    private long _roomBytes;
     private long _bytes;
 
     public long Committed { get; set; } = -1;
 
     public bool IsPaused { get; set; }
+
+    /// <summary>The timestamp and the length of the pause for a retry that is not due.</summary>
+    public (long Since, TimeSpan Length)? Postponed { get; set; }
+
+    public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>The offset that commits must not pass; null if all records are finished.</summary>
     public long? FirstOffset
@@ -33,29 +37,40 @@ internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptio
         }
     }
 
-    private bool IsFull => _offsets.Count >= options.MaxPendingRecords || _bytes >= MaxBytes;
-
-    /// <summary>Completes when the partition is below its limits.</summary>
-    public Task WhenNotFull()
+    public bool IsFull(long maxBytes)
     {
         lock (_lock)
         {
-            return IsFull
+            return Exceeds(maxBytes);
+        }
+    }
+
+    /// <summary>Completes when the partition is below its limits.</summary>
+    public Task WhenNotFull(long maxBytes)
+    {
+        lock (_lock)
+        {
+            _roomBytes = maxBytes;
+            return Exceeds(maxBytes)
                 ? (_room ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task
                 : Task.CompletedTask;
         }
     }
 
-    public void Add(ConsumerRecord record)
+    /// <summary>Starts a record, and returns the bytes that it holds.</summary>
+    public long Add(ConsumerRecord record)
     {
+        long size = PendingLimit.SizeOf(record);
         int key = options.MaxConcurrency == 1 ? 0 : HashOf(record);
         lock (_lock)
         {
             LinkedListNode<long> entry = _offsets.AddLast(record.Offset);
-            _bytes += SizeOf(record);
+            _bytes += size;
             Task<bool> previous = _lastByKey.GetValueOrDefault(key).Run ?? Task.FromResult(true);
             _lastByKey[key] = (entry, RunAsync(record, key, entry, previous, _closed.Token, _aborted.Token));
         }
+
+        return size;
     }
 
     /// <summary>Starts no further record, and cancels the handlers that still run after the timeout.</summary>
@@ -78,7 +93,7 @@ internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptio
         _aborted.Dispose();
     }
 
-    private static int SizeOf(ConsumerRecord record) => (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
+    private bool Exceeds(long maxBytes) => _offsets.Count >= options.MaxPendingRecords || _bytes >= maxBytes;
 
     // A collision only makes two keys wait for each other.
     private static int HashOf(ConsumerRecord record)
@@ -107,15 +122,15 @@ internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptio
         lock (_lock)
         {
             _offsets.Remove(entry);
-            _bytes -= SizeOf(record);
+            _bytes -= PendingLimit.SizeOf(record);
             if (_lastByKey[key].Entry == entry)
             {
                 _lastByKey.Remove(key);
             }
 
-            if (!IsFull)
+            if (_room is not null && !Exceeds(_roomBytes))
             {
-                _room?.SetResult();
+                _room.SetResult();
                 _room = null;
             }
         }

@@ -9,7 +9,8 @@ public enum RecordErrorAction
     /// <summary>Continues with the next record. The failed one is committed.</summary>
     Skip,
 
-    /// <summary>Reads the record again after the retry pause, before any later record of its partition.</summary>
+    /// <summary>Reads the record again after the retry pause, before any later record of its partition. Other
+    /// partitions continue.</summary>
     Retry,
 
     /// <summary>Starts no other record until this one is finished, for a dependency that is down. The record is tried

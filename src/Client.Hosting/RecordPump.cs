@@ -7,13 +7,19 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>The poll loop of a resilient service: hands out records, pauses full partitions and commits.</summary>
 /// <remarks>It continues to poll while handlers are slow or paused, so the member stays in its group.</remarks>
 internal sealed class RecordPump(
-    KafkaConsumer source, RetryTopics topics, RecordRunner runner, TimeSpan retryPause, ILogger logger)
-    : IRebalanceListener
+    KafkaConsumer source, RetryTopics topics, RetryTopicSetup setup, RecordRunner runner, TimeSpan retryPause,
+    TimeProvider time, ILogger logger) : IRebalanceListener
 {
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(200);
 
+    // A retry is fetched this long before it is due.
+    private static readonly TimeSpan FetchLead = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<TopicPartition, PendingRecords> _partitions = [];
     private readonly Stopwatch _sinceCommit = Stopwatch.StartNew();
+    private long _heldBytes;
+
+    private PendingLimit Limit => new(topics.Options.MaxPendingBytes, _partitions.Count);
 
     public async Task StepAsync(CancellationToken stopping)
     {
@@ -22,10 +28,8 @@ internal sealed class RecordPump(
         try
         {
             using FetchedRecords fetched = await source.PollAsync(StepTime, stopping);
-            foreach (ConsumerRecord record in fetched.ToRecords())
-            {
-                _partitions[record.TopicPartition].Add(record);
-            }
+            _heldBytes = CountBytes();
+            fetched.CopyWhile(TryStart);
         }
         catch (KafkaException error) when (error.IsRetriable)
         {
@@ -51,7 +55,7 @@ internal sealed class RecordPump(
             _partitions[partition] = new PendingRecords(runner, topics.Options);
         }
 
-        await topics.SeekUncommittedAsync(consumer, partitions, runner.Halted);
+        await setup.SeekUncommittedAsync(consumer, partitions, runner.Halted);
     }
 
     public ValueTask OnRevokedAsync(KafkaConsumer consumer, IReadOnlyList<TopicPartition> partitions) =>
@@ -76,14 +80,41 @@ internal sealed class RecordPump(
         }
     }
 
+    private long CountBytes() => _partitions.Values.Sum(pending => pending.Bytes);
+
+    /// <returns>False if the record stays in the broker.</returns>
+    private bool TryStart(ConsumerRecord record)
+    {
+        PendingRecords pending = _partitions[record.TopicPartition];
+
+        // A record with a timestamp in the future would begin its delay again with each fetch.
+        if (topics.RemainingDelay(record, time) is var delay && delay > 2 * FetchLead
+            && record.TimestampMs <= time.GetUtcNow().ToUnixTimeMilliseconds())
+        {
+            pending.Postponed = (time.GetTimestamp(), delay - FetchLead);
+            return false;
+        }
+
+        if (!Limit.Accepts(_heldBytes, pending.Bytes))
+        {
+            return false;
+        }
+
+        _heldBytes += pending.Add(record);
+        return true;
+    }
+
     private async Task PauseFullPartitionsAsync(CancellationToken stopping)
     {
         // A pause discards prefetched records, so fast handlers first get a moment to catch up.
-        await Task.WhenAll(_partitions.Values.Where(it => !it.IsPaused).Select(it => it.WhenNotFull()))
+        long wanted = Math.Max(Limit.PauseAt(CountBytes()), 1);
+        await Task.WhenAll(_partitions.Values.Where(it => !it.IsPaused).Select(it => it.WhenNotFull(wanted)))
             .WaitAsync(StepTime, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        long maxBytes = Limit.PauseAt(CountBytes());
         foreach ((TopicPartition partition, PendingRecords pending) in _partitions)
         {
-            pending.IsPaused = !pending.WhenNotFull().IsCompleted;
+            pending.IsPaused = pending.IsFull(maxBytes)
+                || (pending.Postponed is var (since, length) && time.GetElapsedTime(since) < length);
             if (pending.IsPaused)
             {
                 source.Pause(partition);

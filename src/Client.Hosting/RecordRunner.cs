@@ -5,14 +5,12 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Runs handlers up to the concurrency limit and applies the action after an error. Thread-safe.</summary>
+/// <remarks>A record has a slot only while the application's code runs, never while it waits or is copied.</remarks>
 internal sealed class RecordRunner(
-    RetryTopics topics, Func<ConsumerRecord, CancellationToken, ValueTask> handle,
+    RetryTopics topics, RecordCopier copier, Func<ConsumerRecord, CancellationToken, ValueTask> handle,
     Func<ConsumerRecord, Exception, int, CancellationToken, ValueTask<RecordErrorAction>> onError,
-    TimeSpan retryPause, ILogger logger, CancellationToken stopping) : IDisposable
+    TimeSpan retryPause, TimeProvider time, ILogger logger, CancellationToken stopping) : IDisposable
 {
-    // A timer can fire early by one tick of the system clock.
-    private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(16);
-
     private readonly SemaphoreSlim _slots = new(topics.Options.MaxConcurrency);
     private readonly CancellationTokenSource _halt = CancellationTokenSource.CreateLinkedTokenSource(stopping);
     private TaskCompletionSource? _pause;
@@ -30,21 +28,8 @@ internal sealed class RecordRunner(
     {
         try
         {
-            if (topics.RemainingDelay(record) is { Ticks: > 0 } delay)
-            {
-                await Task.Delay(delay + TimerResolution, closed);
-            }
-
-            await _slots.WaitAsync(closed);
-            try
-            {
-                await AttemptAsync(record, closed, aborted);
-                return true;
-            }
-            finally
-            {
-                _slots.Release();
-            }
+            await FinishAsync(record, closed, aborted);
+            return true;
         }
         catch (Exception error)
         {
@@ -65,42 +50,59 @@ internal sealed class RecordRunner(
         _slots.Dispose();
     }
 
-    private async Task AttemptAsync(ConsumerRecord record, CancellationToken closed, CancellationToken aborted)
+    private async Task FinishAsync(ConsumerRecord record, CancellationToken closed, CancellationToken aborted)
     {
         // Only the record that began a pause probes the dependency. The others wait for it.
         TaskCompletionSource? own = null;
+        string stage = record.Topic;
+        TimeSpan delay = topics.RemainingDelay(record, time);
         try
         {
             for (int attempt = topics.EarlierAttempts(record) + 1; ;)
             {
-                while (Volatile.Read(ref _pause) is { } pause && pause != own)
+                await (delay > TimeSpan.Zero ? Task.Delay(delay, time, closed) : Task.CompletedTask);
+                await TakeSlotAsync(own, closed);
+                Failure? failure;
+                try
                 {
-                    await pause.Task.WaitAsync(closed);
+                    closed.ThrowIfCancellationRequested();
+                    failure = await TryHandleAsync(record, attempt, aborted);
+                    if (failure?.Action == RecordErrorAction.Pause)
+                    {
+                        own ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+                        Interlocked.CompareExchange(ref _pause, own, null);
+                        delay = retryPause;
+                        continue;
+                    }
+                }
+                finally
+                {
+                    _slots.Release();
                 }
 
-                closed.ThrowIfCancellationRequested();
-                if (await TryFinishAsync(record, attempt, aborted) is not { } action)
+                EndPause(ref own);
+                if (failure is null || await ApplyAsync(record, stage, failure, attempt++, aborted) is not { } next)
                 {
                     return;
                 }
 
-                if (action == RecordErrorAction.Pause)
-                {
-                    own ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
-                    Interlocked.CompareExchange(ref _pause, own, null);
-                }
-                else
-                {
-                    attempt++;
-                    EndPause(ref own);
-                }
-
-                await Task.Delay(retryPause, closed);
+                (stage, delay) = next;
             }
         }
         finally
         {
             EndPause(ref own);
+        }
+    }
+
+    private async ValueTask TakeSlotAsync(TaskCompletionSource? own, CancellationToken closed)
+    {
+        await _slots.WaitAsync(closed);
+        while (Volatile.Read(ref _pause) is { } pause && pause != own)
+        {
+            _slots.Release();
+            await pause.Task.WaitAsync(closed);
+            await _slots.WaitAsync(closed);
         }
     }
 
@@ -115,9 +117,8 @@ internal sealed class RecordRunner(
         own = null;
     }
 
-    /// <returns>Null if the record is finished; otherwise Retry or Pause.</returns>
-    private async ValueTask<RecordErrorAction?> TryFinishAsync(
-        ConsumerRecord record, int attempt, CancellationToken aborted)
+    /// <returns>Null if the record is handled or skipped.</returns>
+    private async ValueTask<Failure?> TryHandleAsync(ConsumerRecord record, int attempt, CancellationToken aborted)
     {
         try
         {
@@ -127,21 +128,48 @@ internal sealed class RecordRunner(
         catch (Exception error) when (!aborted.IsCancellationRequested)
         {
             RecordErrorAction action = await onError(record, error, attempt, aborted);
-            if (action is RecordErrorAction.RetryLater or RecordErrorAction.DeadLetter)
+            if (action is not (RecordErrorAction.RetryLater or RecordErrorAction.DeadLetter))
             {
-                string topic = await topics.ForwardAsync(
-                    record, error, attempt, isFinal: action == RecordErrorAction.DeadLetter, aborted);
-                ServiceLogMessages.Forwarded(logger, record.TopicPartition, record.Offset, attempt, topic, error);
-                return null;
+                ServiceLogMessages.RecordFailed(logger, record.TopicPartition, record.Offset, attempt, action, error);
             }
 
-            ServiceLogMessages.RecordFailed(logger, record.TopicPartition, record.Offset, attempt, action, error);
             if (action == RecordErrorAction.Stop)
             {
                 throw;
             }
 
-            return action == RecordErrorAction.Skip ? null : action;
+            return action == RecordErrorAction.Skip ? null : new(error, action);
         }
     }
+
+    /// <param name="stage">The record's topic, or the retry topic whose delay it has last waited for in place.</param>
+    /// <returns>The stage and the delay of the next attempt; null if the record has moved to another topic.</returns>
+    private async Task<(string Stage, TimeSpan Delay)?> ApplyAsync(
+        ConsumerRecord record, string stage, Failure failure, int attempt, CancellationToken aborted)
+    {
+        (Exception error, RecordErrorAction action) = failure;
+        if (action is not (RecordErrorAction.RetryLater or RecordErrorAction.DeadLetter))
+        {
+            return (stage, retryPause);
+        }
+
+        RetryStage from = topics.Stages[stage];
+        string topic = action == RecordErrorAction.DeadLetter ? from.DeadLetters : from.Next;
+        if (!await copier.TryCopyAsync(record, topic, error, attempt, aborted))
+        {
+            if (topics.Stages.GetValueOrDefault(topic)?.Delay is { } delay)
+            {
+                ServiceLogMessages.RetriedInPlace(logger, record.TopicPartition, record.Offset, attempt, topic, error);
+                return (topic, delay);
+            }
+
+            ServiceLogMessages.TooLarge(logger, record.TopicPartition, record.Offset, topic);
+            await copier.ReferAsync(record, topic, error, attempt, aborted);
+        }
+
+        ServiceLogMessages.Forwarded(logger, record.TopicPartition, record.Offset, attempt, topic, error);
+        return null;
+    }
+
+    private sealed record Failure(Exception Error, RecordErrorAction Action);
 }

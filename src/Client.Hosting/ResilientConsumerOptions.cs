@@ -1,5 +1,8 @@
+using System.ComponentModel;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Network;
+using Microsoft.Extensions.Configuration;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -8,17 +11,32 @@ public sealed class ResilientConsumerOptions
 {
     private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(24);
 
+    private static readonly IReadOnlyList<TimeSpan> DefaultDelays =
+        [TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10)];
+
+    private ConsumerOptions _consumer = null!;
+
     /// <summary>The options of the service's consumer, with a group id. The service commits finished records at
     /// <see cref="ConsumerOptions.AutoCommitInterval"/>, even if automatic commits are disabled.</summary>
-    public required ConsumerOptions Consumer { get; init; }
+    public required ConsumerOptions Consumer { get => _consumer; init => _consumer = value; }
 
     /// <summary>The topics to consume.</summary>
     public required IReadOnlyList<string> Topics { get; init; }
 
     /// <summary>The delay before each retry, up to 24 days. Retry N uses the topic <c>TOPIC.GROUP.retry-N</c>.
     /// Default: 5 s, 1 minute, 10 minutes.</summary>
-    public IReadOnlyList<TimeSpan> RetryDelays { get; init; } =
-        [TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10)];
+    [ConfigurationKeyName(nameof(RetryDelays) + "InCode")]
+    public IReadOnlyList<TimeSpan> RetryDelays
+    {
+        get => ConfiguredRetryDelays ?? field ?? DefaultDelays;
+        init;
+    }
+
+    /// <summary>Takes <see cref="RetryDelays"/> from .NET's configuration binder, which would append them to a list
+    /// that has a default.</summary>
+    [ConfigurationKeyName(nameof(RetryDelays))]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public TimeSpan[]? ConfiguredRetryDelays { get; init; }
 
     /// <summary>One topic for all dead letters. Default: null, for <c>TOPIC.GROUP.dlq</c>.</summary>
     public string? DeadLetterTopic { get; init; }
@@ -30,28 +48,55 @@ public sealed class ResilientConsumerOptions
     /// <summary>The number of unfinished records at which a partition is paused. Default: 1000.</summary>
     public int MaxPendingRecords { get; init; } = 1000;
 
+    /// <summary>The memory for the unfinished records of all partitions. Further records stay in the broker, and the
+    /// last one can exceed the limit. Default: 64 MiB.</summary>
+    public long MaxPendingBytes { get; init; } = 64 * 1024 * 1024;
+
     /// <summary>The time that running handlers get at a rebalance or stop before they are cancelled. Default: 10 s.
     /// </summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    internal KafkaConsumer CreateConsumer()
+    /// <exception cref="KafkaConfigException">The options are invalid.</exception>
+    internal KafkaConsumer CreateConsumer(out ServiceClock clock)
     {
-        Require(!string.IsNullOrEmpty(Consumer.GroupId), "Consumer.GroupId must be set");
-        Require(Topics.Count > 0, "Topics must name at least one topic");
-        Require(MaxConcurrency > 0, "MaxConcurrency must be at least 1");
-        Require(MaxPendingRecords > 0, "MaxPendingRecords must be at least 1");
-        Require(
-            RetryDelays.Append(DrainTimeout).All(delay => delay >= TimeSpan.Zero && delay <= MaxDelay),
-            "RetryDelays and DrainTimeout must be from zero to 24 days");
-        Require(!Topics.Contains(DeadLetterTopic), "DeadLetterTopic must not be one of Topics: records would loop");
-        return KafkaConsumer.Create(Consumer with { EnableAutoCommit = false });
+        Validate();
+        clock = new ServiceClock();
+        ConsumerOptions options = Consumer with { EnableAutoCommit = false };
+        return KafkaConsumer.Create(options, SocketRuntime.Create(options) with { Time = clock });
     }
 
-    private static void Require(bool isValid, string message)
+    /// <summary>Returns a copy that logs to the host.</summary>
+    /// <exception cref="KafkaConfigException">The options are invalid.</exception>
+    internal ResilientConsumerOptions ForHost(IServiceProvider provider)
     {
-        if (!isValid)
+        Validate();
+        var copy = (ResilientConsumerOptions)MemberwiseClone();
+        copy._consumer = KafkaServiceCollectionExtensions.Logged(Consumer, provider);
+        return copy;
+    }
+
+    /// <summary>Returns the first rule that the options break, or null. The binder can leave required ones null.
+    /// </summary>
+    internal string? FindError() => this switch
+    {
+        { Consumer: null or { GroupId: null or "" } } => "Consumer.GroupId must be set",
+        { Topics: null or [] } => "Topics must name at least one topic",
+        { MaxConcurrency: < 1 } => "MaxConcurrency must be at least 1",
+        { MaxPendingRecords: < 1 } => "MaxPendingRecords must be at least 1",
+        { MaxPendingBytes: < 1 } => "MaxPendingBytes must be at least 1",
+        _ when Topics.Any(string.IsNullOrWhiteSpace) => "Topics must not have an empty name",
+        _ when RetryDelays.Append(DrainTimeout).Any(delay => delay < TimeSpan.Zero || delay > MaxDelay) =>
+            "RetryDelays and DrainTimeout must be from zero to 24 days. In a .NET configuration, a plain number means "
+            + "days: write a duration as hh:mm:ss",
+        _ when Topics.Contains(DeadLetterTopic) => "DeadLetterTopic must not be one of Topics: records would loop",
+        _ => null,
+    };
+
+    private void Validate()
+    {
+        if (FindError() is { } error)
         {
-            throw new KafkaConfigException(message);
+            throw new KafkaConfigException(error);
         }
     }
 }

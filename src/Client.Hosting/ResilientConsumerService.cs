@@ -1,7 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.Hosting;
@@ -11,31 +14,44 @@ namespace KRaftSharp.Client.Hosting;
 /// <remarks>Delivery is at least once: an offset is committed when all earlier records are handled or stored in the
 /// next topic. Handlers run while the consumer polls, so they must not use it. The producer must not be transactional
 /// and should keep <see cref="Acks.All"/>; the service does not close it.</remarks>
-public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerService<TKey, TValue>
+public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerService<TKey, TValue>, IKafkaWorker
 {
     private readonly RetryTopics _topics;
+    private readonly RetryTopicSetup _setup;
+    private readonly KafkaProducer _producer;
+    private readonly ServiceClock _clock;
 
     /// <exception cref="KafkaConfigException">The options are invalid.</exception>
     protected ResilientConsumerService(
         ResilientConsumerOptions options, KafkaProducer producer, IDeserializer<TKey> keys,
         IDeserializer<TValue> values, ILogger logger)
-        : base(options.CreateConsumer(), keys, values, logger) => _topics = new(options, producer, logger);
+        : base(options.CreateConsumer(out ServiceClock clock), keys, values, logger) =>
+        (_topics, _setup, _producer, _clock) = Assemble(options, producer, clock);
 
     /// <exception cref="KafkaConfigException">The options are invalid.</exception>
     protected ResilientConsumerService(
         ResilientConsumerOptions options, KafkaProducer producer, IDeserializer<TKey> keys,
         IAsyncDeserializer<TValue> values, ILogger logger)
-        : base(options.CreateConsumer(), keys, values, logger) => _topics = new(options, producer, logger);
+        : base(options.CreateConsumer(out ServiceClock clock), keys, values, logger) =>
+        (_topics, _setup, _producer, _clock) = Assemble(options, producer, clock);
 
     /// <exception cref="KafkaConfigException">The options are invalid.</exception>
     protected ResilientConsumerService(
         ResilientConsumerOptions options, KafkaProducer producer, IAsyncDeserializer<TKey> keys,
         IAsyncDeserializer<TValue> values, ILogger logger)
-        : base(options.CreateConsumer(), keys, values, logger) => _topics = new(options, producer, logger);
+        : base(options.CreateConsumer(out ServiceClock clock), keys, values, logger) =>
+        (_topics, _setup, _producer, _clock) = Assemble(options, producer, clock);
+
+    private protected sealed override ResilientConsumerOptions ResilientOptions => _topics.Options;
+
+    static IHostedService IKafkaWorker.CreateService(
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type worker,
+        ResilientConsumerOptions options, IServiceProvider provider) =>
+        (IHostedService)ActivatorUtilities.CreateInstance(provider, worker, options);
 
     /// <summary>Creates the retry and dead letter topics that do not exist.</summary>
     protected sealed override ValueTask BeginAsync(KafkaConsumer consumer, CancellationToken stopping) =>
-        _topics.CreateMissingAsync(stopping);
+        _setup.CreateMissingAsync(stopping);
 
     /// <summary>Decides how to continue after a failure. By default a handler's error is retried later, an unreadable
     /// record is a dead letter, and a deserializer that cannot reach its schema registry pauses the service.</summary>
@@ -51,15 +67,28 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
     /// <inheritdoc/>
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using RecordRunner runner = new(_topics, ProcessAsync, OnErrorAsync, RetryPause, Logger, stoppingToken);
-        RecordPump pump = new(Consumer, _topics, runner, RetryPause, Logger);
+        _clock.Follow(Clock);
+        await using RecordCopier copier = new(_topics, _producer, Clock, Logger);
+        using RecordRunner runner =
+            new(_topics, copier, ProcessAsync, OnErrorAsync, RetryPause, Clock, Logger, stoppingToken);
+        RecordPump pump = new(Consumer, _topics, _setup, runner, RetryPause, Clock, Logger);
         await ServiceLoop.RunAsync(Consumer, SubscribeAsync, pump.StepAsync, RetryPause, Logger, stoppingToken);
 
         async ValueTask SubscribeAsync(KafkaConsumer consumer, CancellationToken stopping)
         {
             await BeginAsync(consumer, stopping);
-            consumer.Subscribe(_topics.Consumed, pump);
+            consumer.Subscribe(_topics.Stages.Keys, pump);
+            ResilientConsumerOptions options = _topics.Options;
+            ServiceLogMessages.Subscribed(Logger, options.Topics, options.Consumer.GroupId!, options.RetryDelays);
         }
+    }
+
+    private (RetryTopics, RetryTopicSetup, KafkaProducer, ServiceClock) Assemble(
+        ResilientConsumerOptions options, KafkaProducer producer, ServiceClock clock)
+    {
+        Clock = producer.Time; // until the host's start sets its own
+        RetryTopics topics = new(options);
+        return (topics, new(topics, Logger), producer, clock);
     }
 
     private static bool IsOutage(Exception? error) => error is HttpRequestException http

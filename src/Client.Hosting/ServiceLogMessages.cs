@@ -16,17 +16,17 @@ internal static partial class ServiceLogMessages
     [LoggerMessage(3, LogLevel.Error, "The handler failed on {Records}. These records are not committed")]
     public static partial void RecordsFailed(ILogger logger, string records, Exception error);
 
-    [LoggerMessage(4, LogLevel.Warning, "BeginAsync failed and is called again: {Reason}")]
-    public static partial void BeginFailed(ILogger logger, string reason);
+    [LoggerMessage(4, LogLevel.Warning, "The service waits, and starts by itself when it can: {Reason}")]
+    public static partial void Waiting(ILogger logger, string reason);
 
     [LoggerMessage(5, LogLevel.Warning, "The record at {Partition} offset {Offset} failed (attempt {Attempt}) and was "
         + "moved to {Topic}")]
     public static partial void Forwarded(
         ILogger logger, TopicPartition partition, long offset, int attempt, string topic, Exception error);
 
-    [LoggerMessage(6, LogLevel.Error, "The record at {Partition} offset {Offset} is too large to copy, so its dead "
-        + "letter only refers to it. Raise max.request.size and the topics' max.message.bytes: {Reason}")]
-    public static partial void TooLarge(ILogger logger, TopicPartition partition, long offset, string reason);
+    [LoggerMessage(6, LogLevel.Error, "The record at {Partition} offset {Offset} is too large for {Topic}, so its "
+        + "dead letter only refers to it. Raise max.message.bytes of that topic")]
+    public static partial void TooLarge(ILogger logger, TopicPartition partition, long offset, string topic);
 
     [LoggerMessage(7, LogLevel.Warning, "{Operation} failed and will be retried: {Reason}")]
     public static partial void CallFailed(ILogger logger, string operation, string reason);
@@ -36,4 +36,20 @@ internal static partial class ServiceLogMessages
 
     [LoggerMessage(9, LogLevel.Information, "The pause of the consumer service has ended")]
     public static partial void PauseEnded(ILogger logger);
+
+    [LoggerMessage(10, LogLevel.Information, "Consuming {Topics} in group {Group}; retry delays: {Delays}")]
+    public static partial void Subscribed(
+        ILogger logger, IReadOnlyList<string> topics, string group, IReadOnlyList<TimeSpan> delays);
+
+    [LoggerMessage(11, LogLevel.Warning, "The record at {Partition} offset {Offset} failed (attempt {Attempt}). It is "
+        + "too large for {Topic}, so it is retried in place. Raise max.message.bytes of that topic")]
+    public static partial void RetriedInPlace(
+        ILogger logger, TopicPartition partition, long offset, int attempt, string topic, Exception error);
+
+    [LoggerMessage(12, LogLevel.Warning, "{Topic} has max.message.bytes={Bytes}, so it cannot take every record of "
+        + "{Source}. Raise it to {NeededBytes}")]
+    public static partial void LimitTooLow(ILogger logger, string topic, long bytes, string source, long neededBytes);
+
+    [LoggerMessage(13, LogLevel.Warning, "The section {Path} has no effect: no worker has this group")]
+    public static partial void SectionUnused(ILogger logger, string path);
 }

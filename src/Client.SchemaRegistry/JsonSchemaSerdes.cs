@@ -6,7 +6,7 @@ using KRaftSharp.Schemas.Protobuf;
 namespace KRaftSharp.Client.SchemaRegistry;
 
 /// <summary>JSON Schema serializers for System.Text.Json. AOT-compatible.</summary>
-public static class JsonSchemaSerdes
+public static partial class JsonSchemaSerdes
 {
     /// <summary>Creates a serializer that throws <see cref="FormatException"/> for an invalid value.</summary>
     /// <param name="schema">Default: derived from the type, so that it accepts all that the type writes. Its objects

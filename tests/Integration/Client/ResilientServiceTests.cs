@@ -6,8 +6,8 @@ using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Testing;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Integration.Client;
 
@@ -15,11 +15,14 @@ public sealed class ResilientServiceTests : IAsyncLifetime
 {
     private readonly ConcurrentQueue<string> _done = [];
     private readonly List<Worker> _workers = [];
+    private readonly LineLogger _log = new();
     private KafkaTestCluster _cluster = null!;
     private KafkaProducer _producer = null!;
 
     private Func<string, Task> Handle { get; set; } = value =>
         value.StartsWith("bad", StringComparison.Ordinal) ? throw new FormatException("no") : Task.CompletedTask;
+
+    private Func<ConsumerRecord, RecordErrorAction?> Choose { get; set; } = _ => null;
 
     public async Task InitializeAsync()
     {
@@ -160,15 +163,98 @@ public sealed class ResilientServiceTests : IAsyncLifetime
         Assert.Equal(1, await CommittedAsync("t"));
     }
 
-    [Fact]
-    public async Task Forward_TooLargeWithItsHeaders_LeavesAReference()
+    [Theory]
+    [InlineData(19_900, 20_000, CompressionCodec.None)] // no room for the headers
+    [InlineData(2_000_000, 3_000_000, CompressionCodec.None)] // above the producer's limit
+    [InlineData(2_000_000, 20_000, CompressionCodec.Gzip)] // fits only with compression
+    public async Task Forward_RecordThatItsSourceTook_IsCopiedWhole(int bytes, int limit, CompressionCodec codec)
     {
-        await ProduceAsync("a:bad" + new string('x', 19_900));
+        await _cluster.CreateTopicAsync("large", 1, Limit(limit));
+        byte[] value = codec == CompressionCodec.None ? Noise(bytes) : new byte[bytes];
+        await SendAsync("large", value, codec);
+        Handle = _ => throw new IOException();
+
+        await StartAsync(topic: "large");
+
+        await UntilCommittedAsync(1, "large.g.retry-1");
+        await using KafkaConsumer letters = _cluster.CreateConsumer(new() { OffsetReset = OffsetReset.Earliest });
+        letters.Assign([new("large.g.dlq", 0)]);
+        using FetchedRecords fetched = await letters.PollAsync(Wait.Timeout);
+        Assert.True(Assert.Single(fetched.ToRecords()).Value!.Value.Span.SequenceEqual(value));
+    }
+
+    [Fact]
+    public async Task Forward_TopicsAreTooSmall_RetriesInPlaceAndLeavesAReference()
+    {
+        await _cluster.CreateTopicAsync("t.g.retry-1", 1, Limit(1000));
+        await _cluster.CreateTopicAsync("t.g.dlq", 1, Limit(1000));
+        await SendAsync("t", Noise(10_000), CompressionCodec.None);
+        int attempts = 0;
+        Handle = _ => throw new IOException($"{Interlocked.Increment(ref attempts)}");
 
         await StartAsync();
 
         await UntilCommittedAsync(1);
+        Assert.Equal(2, attempts);
         Assert.Null(Assert.Single(await _cluster.ReadAllAsync("t.g.dlq")).Value);
+    }
+
+    [Theory]
+    [InlineData(1, RecordErrorAction.Retry)]
+    [InlineData(2, RecordErrorAction.Retry)]
+    [InlineData(1, RecordErrorAction.RetryLater)]
+    public async Task Slots_RecordsWaitForARetryOrACopy_OtherPartitionsContinue(
+        int concurrency, RecordErrorAction action)
+    {
+        await _cluster.CreateTopicAsync("two", 2);
+        await SendTextsAsync("two", 0, "bad1", "bad2");
+        await SendTextsAsync("two", 1, "good");
+        using IDisposable fault = _cluster.Faults.Fail(ApiKey.Produce, ErrorCode.NotEnoughReplicas, int.MaxValue);
+        int failures = 0;
+        Handle = value => value == "good" && failures >= concurrency
+            ? Task.CompletedTask
+            : throw new IOException($"{(value == "good" ? 0 : Interlocked.Increment(ref failures))}");
+        Choose = record => record.Partition == 1 ? RecordErrorAction.Retry : action;
+
+        await StartAsync(concurrency, topic: "two");
+
+        await Wait.UntilAsync(() => _done.Contains("good"));
+    }
+
+    [Fact]
+    public async Task Memory_PartitionsWait_StaysWithinTheLimitAndLeavesRoomForOthers()
+    {
+        const int Partitions = 8;
+        await _cluster.CreateTopicAsync("many", Partitions);
+        string padding = new('x', 5000);
+        for (int partition = 1; partition < Partitions; partition++)
+        {
+            await SendTextsAsync("many", partition, [.. Enumerable.Repeat("bad" + padding, 10)]);
+        }
+
+        ConcurrentDictionary<int, bool> blocked = [];
+        Choose = record => blocked.GetOrAdd(record.Partition, true) ? RecordErrorAction.Retry : null;
+        Worker worker = await StartAsync(topic: "many", maxBytes: 200_000);
+        await Wait.UntilAsync(() => blocked.Count == Partitions - 1);
+
+        await SendTextsAsync("many", 0, [.. Enumerable.Repeat(padding, 10)]);
+
+        await Wait.UntilAsync(() => _done.Count == 10);
+        Assert.InRange(worker.CountTaken() - 10, Partitions - 1, 200_000 / padding.Length);
+        Handle = _ => Task.CompletedTask;
+        await Wait.UntilAsync(() => _done.Count == Partitions * 10);
+    }
+
+    [Fact]
+    public async Task Start_TopicAppearsLater_ReadsItFromItsStart()
+    {
+        await StartAsync(reset: OffsetReset.Latest, topic: "late");
+        await Wait.UntilAsync(() => !_log.Lines.IsEmpty);
+
+        await _cluster.ProduceAsync("late", null, "first");
+
+        await Wait.UntilAsync(() => _done.Contains("first"));
+        Assert.Contains("topic 'late' does not exist yet", Assert.Single(_log.Lines, line => line.Contains("waits")));
     }
 
     [Fact]
@@ -176,6 +262,31 @@ public sealed class ResilientServiceTests : IAsyncLifetime
     {
         await Assert.ThrowsAsync<KafkaConfigException>(() => StartAsync(concurrency: 0));
         await Assert.ThrowsAsync<KafkaConfigException>(() => StartAsync(delay: TimeSpan.FromDays(25)));
+    }
+
+    private static Dictionary<string, string> Limit(int bytes) => new() { ["max.message.bytes"] = $"{bytes}" };
+
+    private static byte[] Noise(int length)
+    {
+        byte[] bytes = new byte[length];
+        new Random(length).NextBytes(bytes);
+        return bytes;
+    }
+
+    private async Task SendAsync(string topic, byte[] value, CompressionCodec codec)
+    {
+        await using KafkaProducer producer =
+            _cluster.CreateProducer(new() { MaxRequestSize = 2 * value.Length, Compression = codec });
+        await producer.SendAsync(new() { Topic = topic, Value = value });
+    }
+
+    private async Task SendTextsAsync(string topic, int partition, params string[] values)
+    {
+        TypedProducer<string?, string?> texts = new(_producer, Serializers.Utf8, Serializers.Utf8);
+        foreach (string value in values)
+        {
+            await texts.SendAsync(topic, value[..4], value, partition: partition);
+        }
     }
 
     private async Task ProduceAsync(params string[] records)
@@ -197,7 +308,7 @@ public sealed class ResilientServiceTests : IAsyncLifetime
 
     private async Task<Worker> StartAsync(
         int concurrency = 1, RecordErrorAction? action = null, TimeSpan delay = default,
-        OffsetReset reset = OffsetReset.Earliest)
+        OffsetReset reset = OffsetReset.Earliest, string topic = "t", long maxBytes = 1 << 26)
     {
         ResilientConsumerOptions options = new()
         {
@@ -209,10 +320,11 @@ public sealed class ResilientServiceTests : IAsyncLifetime
                 AutoCommitInterval = TimeSpan.FromMilliseconds(10),
                 MaxPollRecords = 20,
             },
-            Topics = ["t"],
+            Topics = [topic],
             RetryDelays = [delay],
             MaxConcurrency = concurrency,
             MaxPendingRecords = 10,
+            MaxPendingBytes = maxBytes,
             DrainTimeout = TimeSpan.FromMilliseconds(100),
         };
         _workers.Add(new Worker(this, options, _producer, action));
@@ -223,9 +335,12 @@ public sealed class ResilientServiceTests : IAsyncLifetime
     private sealed class Worker(
         ResilientServiceTests test, ResilientConsumerOptions options, KafkaProducer producer, RecordErrorAction? action)
         : ResilientConsumerService<string?, string?>(
-            options, producer, Deserializers.Utf8, Deserializers.Utf8, NullLogger.Instance)
+            options, producer, Deserializers.Utf8, Deserializers.Utf8, test._log)
     {
         protected override TimeSpan RetryPause => TimeSpan.FromMilliseconds(2);
+
+        /// <summary>Counts the records of the source topic that have left the consumer and were not put back.</summary>
+        public long CountTaken() => Consumer.Assigned.Where(it => !it.Topic.Contains('.')).Sum(Consumer.Position) ?? 0;
 
         protected override async ValueTask HandleAsync(TypedRecord<string?, string?> record, CancellationToken stopping)
         {
@@ -235,6 +350,8 @@ public sealed class ResilientServiceTests : IAsyncLifetime
 
         protected override ValueTask<RecordErrorAction> OnErrorAsync(
             ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) =>
-            action is { } chosen ? new(chosen) : base.OnErrorAsync(record, exception, attempt, stopping);
+            (action ?? test.Choose(record)) is { } chosen
+                ? new(chosen)
+                : base.OnErrorAsync(record, exception, attempt, stopping);
     }
 }

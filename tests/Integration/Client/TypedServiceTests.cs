@@ -2,6 +2,7 @@ using System.Globalization;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
+using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
 using KRaftSharp.Testing;
 using Microsoft.Extensions.Logging;
@@ -39,10 +40,32 @@ public sealed class TypedServiceTests
 
         Assert.Equal(handled, worker.Handled);
         Assert.Equal(action == RecordErrorAction.Stop, worker.ExecuteTask!.IsFaulted);
-        Assert.Contains($"orders-0 offset 1 failed (attempt 1). Action: {action}", logger.Lines[0]);
+        Assert.Contains($"orders-0 offset 1 failed (attempt 1). Action: {action}", logger.Lines.First());
         await using KafkaConsumer next = cluster.CreateConsumer(options);
         TopicPartition partition = new("orders", 0);
         Assert.Equal(committed, (await next.CommittedAsync([partition]))[partition].Offset);
+    }
+
+    [Fact]
+    public async Task Retry_OneRecordWaits_OtherPartitionsContinue()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
+        await cluster.CreateTopicAsync("orders", partitions: 2);
+        await using KafkaProducer producer = cluster.CreateProducer();
+        await producer.SendAsync(new() { Topic = "orders", Partition = 0, Value = "13"u8.ToArray() });
+        LineLogger logger = new();
+        using Worker worker = new(
+            cluster.CreateConsumer(new() { GroupId = "g", OffsetReset = OffsetReset.Earliest }),
+            RecordErrorAction.Retry, logger)
+        { Pause = TimeSpan.FromHours(1) };
+        await worker.StartAsync(default);
+        await Wait.UntilAsync(() => !logger.Lines.IsEmpty);
+
+        await producer.SendAsync(new() { Topic = "orders", Partition = 1, Value = "99"u8.ToArray() });
+
+        await worker.Blocked.Task.WaitAsync(Wait.Timeout);
+        await worker.StopAsync(default);
+        Assert.Equal([Rejected, Endless], worker.Handled);
     }
 
     private sealed class Worker(KafkaConsumer consumer, RecordErrorAction firstAction, ILogger logger)
@@ -52,7 +75,9 @@ public sealed class TypedServiceTests
 
         public TaskCompletionSource Blocked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        protected override TimeSpan RetryPause => TimeSpan.Zero;
+        public TimeSpan Pause { get; init; }
+
+        protected override TimeSpan RetryPause => Pause;
 
         protected override ValueTask BeginAsync(KafkaConsumer consumer, CancellationToken stopping)
         {
@@ -81,19 +106,5 @@ public sealed class TypedServiceTests
     private sealed class Digits : IDeserializer<int>
     {
         public int Deserialize(ReadOnlySpan<byte> bytes, bool isNull) => int.Parse(bytes, CultureInfo.InvariantCulture);
-    }
-
-    private sealed class LineLogger : ILogger
-    {
-        public List<string> Lines { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-            Func<TState, Exception?, string> formatter) => Lines.Add(formatter(state, exception));
     }
 }

@@ -1,0 +1,58 @@
+using KRaftSharp.Client.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>The steps that run when a host starts, before its first service does.</summary>
+/// <remarks>They use the validation of options, which adds no hosted service of its own.</remarks>
+internal sealed class HostStart
+{
+    /// <summary>Adds a step. An exception from it fails the start.</summary>
+    public static IServiceCollection Add(IServiceCollection services, Action<IServiceProvider> step) =>
+        services.AddOptions<HostStart>().Configure<IServiceProvider>((_, provider) => step(provider))
+            .ValidateOnStart().Services;
+
+    /// <summary>Adds the step that gives the consumer services the host's clock and finds conflicts among them.
+    /// </summary>
+    public static IServiceCollection PrepareServices(IServiceCollection services)
+    {
+        if (services.Any(descriptor => descriptor.ServiceType == typeof(HostStart)))
+        {
+            return services;
+        }
+
+        return Add(services.AddSingleton<HostStart>(), provider =>
+        {
+            IConsumerService[] consumers = [.. provider.GetServices<IHostedService>().OfType<IConsumerService>()];
+            UnkeyedConsumer.Check(services, provider);
+            CheckTopics(consumers);
+            if (provider.GetService<TimeProvider>() is { } time && time != TimeProvider.System)
+            {
+                Array.ForEach(consumers, consumer => consumer.UseClock(time));
+            }
+        });
+    }
+
+    // Several instances of one handler are fine: they share the partitions like several processes.
+    private static void CheckTopics(IConsumerService[] consumers)
+    {
+        Dictionary<(string Servers, string Group, string Topic), Type> handlers = [];
+        foreach (IConsumerService consumer in consumers)
+        {
+            foreach (string topic in consumer.Options?.Topics ?? [])
+            {
+                string group = consumer.Options!.Consumer.GroupId!;
+                var key = (consumer.Options.Consumer.BootstrapServers, group, topic);
+                if (!handlers.TryAdd(key, consumer.Handler) && handlers[key] != consumer.Handler)
+                {
+                    throw new KafkaConfigException(
+                        $"{handlers[key].Name} and {consumer.Handler.Name} both consume topic '{topic}' in group "
+                        + $"'{group}', so they would take each other's records. Of several registered "
+                        + "ResilientConsumerOptions, every service gets the last. Give each worker its own group and "
+                        + $"options with AddKafkaWorker<{consumer.Handler.Name}>");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,14 @@
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>A typed consumer service, as the start of its host sees it.</summary>
+internal interface IConsumerService
+{
+    /// <summary>The application's class that handles the records.</summary>
+    Type Handler { get; }
+
+    /// <summary>Null for a service that subscribes by itself.</summary>
+    ResilientConsumerOptions? Options { get; }
+
+    /// <summary>Sets the clock of the pauses between attempts, before the service starts.</summary>
+    void UseClock(TimeProvider time);
+}

@@ -1,0 +1,26 @@
+using System.Diagnostics.CodeAnalysis;
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Serialization;
+using Microsoft.Extensions.Hosting;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>The handler of a worker that is registered with <c>AddKafkaWorker</c>.</summary>
+/// <remarks>Each attempt has a new scope and a new handler, so the constructor can take scoped services such as a
+/// database context. Keys and values are read by the registered <see cref="Serde{T}"/> of their type.</remarks>
+public interface IKafkaHandler<TKey, TValue> : IKafkaWorker
+{
+    /// <summary>Handles one record, at least once. After an exception, the record is retried later.</summary>
+    ValueTask HandleAsync(TypedRecord<TKey, TValue> record, CancellationToken stopping);
+
+    /// <summary>Decides how to continue after a failure, in a scope of its own. Null takes the default action of
+    /// <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
+    /// <param name="attempt">1 for the first failure.</param>
+    ValueTask<RecordErrorAction?> OnErrorAsync(
+        ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) => default;
+
+    static IHostedService IKafkaWorker.CreateService(
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type worker,
+        ResilientConsumerOptions options, IServiceProvider provider) =>
+        HandlerService<TKey, TValue>.Create(worker, options, provider);
+}

@@ -1,0 +1,14 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Hosting;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>A class that <c>AddKafkaWorker</c> accepts. Implement <see cref="IKafkaHandler{TKey, TValue}"/>, or derive
+/// from <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
+public interface IKafkaWorker
+{
+    // A static member finds the key and value types of a class without reflection.
+    internal static abstract IHostedService CreateService(
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type worker,
+        ResilientConsumerOptions options, IServiceProvider provider);
+}

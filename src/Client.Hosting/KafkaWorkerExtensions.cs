@@ -1,0 +1,74 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using KRaftSharp.Client.Hosting.Sections;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>Registers workers: background services with retries and dead letters, each with its own options.</summary>
+/// <remarks><code>
+/// builder.Services.AddKafka("kafka");
+/// builder.Services.AddKafkaWorker&lt;Shipping&gt;(groupId: "shipping", topic: "orders");
+/// </code></remarks>
+public static class KafkaWorkerExtensions
+{
+    private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
+
+    /// <summary>Registers a worker on the cluster of <c>AddKafka</c>. Its options are in the subsection
+    /// <c>Workers:GROUP</c> of that configuration, and can also replace the group and the topic.</summary>
+    public static IServiceCollection AddKafkaWorker<[DynamicallyAccessedMembers(Constructors)] THandler>(
+        this IServiceCollection services, string groupId, string topic)
+        where THandler : class, IKafkaWorker =>
+        services.AddSingleton(new WorkerName(groupId)).AddKafkaWorker<THandler>(provider => WorkerSection.Read(
+            provider, DefaultCluster.Of(provider).Section.GetSection($"{ClientSections.Workers}:{groupId}"), groupId,
+            [topic]));
+
+    /// <summary>Registers a worker from a section with the names of <see cref="ResilientConsumerOptions"/>. Without
+    /// bootstrap servers, it uses the cluster of <c>AddKafka</c>.</summary>
+    public static IServiceCollection AddKafkaWorker<[DynamicallyAccessedMembers(Constructors)] THandler>(
+        this IServiceCollection services, IConfiguration section)
+        where THandler : class, IKafkaWorker =>
+        services.AddSingleton(new WorkerName((section as IConfigurationSection)?.Key))
+            .AddKafkaWorker<THandler>(provider => WorkerSection.Read(provider, section, group: null, topics: []));
+
+    /// <summary>Registers a worker with exactly these options.</summary>
+    [OverloadResolutionPriority(1)]
+    public static IServiceCollection AddKafkaWorker<[DynamicallyAccessedMembers(Constructors)] THandler>(
+        this IServiceCollection services, ResilientConsumerOptions options)
+        where THandler : class, IKafkaWorker => services.AddKafkaWorker<THandler>(_ => options);
+
+    /// <summary>Registers a worker with exactly the options that a function returns at the start.</summary>
+    public static IServiceCollection AddKafkaWorker<[DynamicallyAccessedMembers(Constructors)] THandler>(
+        this IServiceCollection services, Func<IServiceProvider, ResilientConsumerOptions> options)
+        where THandler : class, IKafkaWorker
+    {
+        if (!typeof(THandler).IsAssignableTo(typeof(IHostedService)))
+        {
+            services.TryAddScoped<THandler>();
+        }
+
+        // AddHostedService would drop the second worker with the same key and value types.
+        return HostStart.PrepareServices(services).AddSingleton(
+            provider => THandler.CreateService(typeof(THandler), options(provider).ForHost(provider), provider));
+    }
+
+    /// <summary>Warns of a subsection that no worker reads. It can belong to a worker that is turned off.</summary>
+    internal static void CheckNames(IServiceProvider provider, IConfigurationSection workers)
+    {
+        string?[] names = [.. provider.GetServices<WorkerName>().Select(name => name.Text)];
+        foreach (IConfigurationSection unused in workers.GetChildren()
+            .Where(worker => !names.Contains(worker.Key, StringComparer.OrdinalIgnoreCase)))
+        {
+            if (provider.GetService<ILoggerFactory>()?.CreateLogger(typeof(KafkaWorkerExtensions)) is { } logger)
+            {
+                ServiceLogMessages.SectionUnused(logger, unused.Path);
+            }
+        }
+    }
+
+    private sealed record WorkerName(string? Text);
+}

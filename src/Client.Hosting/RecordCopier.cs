@@ -1,0 +1,104 @@
+using System.Globalization;
+using System.Text;
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
+using KRaftSharp.Protocol.Records;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>Writes failed records to retry and dead letter topics. Thread-safe.</summary>
+/// <remarks>The original can have been written with higher limits or with compression. A copy that the application's
+/// producer cannot write is therefore compressed by a second producer without a size limit.</remarks>
+internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, TimeProvider time, ILogger logger)
+    : IAsyncDisposable
+{
+    private const int MaxReasonLength = 1000;
+    private const int MaxLargeBytes = 1 << 30;
+
+    // One large copy at a time limits the memory and the size of a request.
+    private readonly SemaphoreSlim _largeTurn = new(1);
+    private readonly Lazy<KafkaProducer> _large = new(() => KafkaProducer.Create(producer.Options with
+    {
+        MaxRequestSize = MaxLargeBytes,
+        BufferMemory = MaxLargeBytes,
+        Compression = CompressionCodec.Zstd,
+        CompressionLevel = null,
+        TransactionalId = null,
+    }));
+
+    /// <summary>Returns false if the record is too large for the topic even with compression.</summary>
+    public async Task<bool> TryCopyAsync(
+        ConsumerRecord record, string topic, Exception error, int attempt, CancellationToken cancellation)
+    {
+        RecordHeader[] headers =
+            [.. DeadLetterHeaders.Strip(record, keepsOrigin: false), .. HeadersOf(record, error, attempt)];
+        ProducerRecord copy = new() { Topic = topic, Key = record.Key, Value = record.Value, Headers = headers };
+        int size = RecordBatchBuilder.MaxSizeOf(record.Key?.Length ?? 0, record.Value?.Length ?? 0, headers);
+        if (size <= producer.Options.MaxRequestSize && await TrySendAsync(producer, copy, cancellation))
+        {
+            return true;
+        }
+
+        await _largeTurn.WaitAsync(cancellation);
+        try
+        {
+            return await TrySendAsync(_large.Value, copy, cancellation);
+        }
+        finally
+        {
+            _largeTurn.Release();
+        }
+    }
+
+    /// <summary>Writes a dead letter that has only the headers.</summary>
+    public Task ReferAsync(
+        ConsumerRecord record, string topic, Exception error, int attempt, CancellationToken cancellation) =>
+        SendAsync(producer, new() { Topic = topic, Headers = HeadersOf(record, error, attempt) }, cancellation);
+
+    // The original of a pending copy is not committed, so the copy can be dropped.
+    public ValueTask DisposeAsync() => _large.IsValueCreated ? _large.Value.CloseAsync(TimeSpan.Zero) : default;
+
+    private static RecordHeader Header(string name, string value) => new(name, Encoding.UTF8.GetBytes(value));
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private RecordHeader[] HeadersOf(ConsumerRecord record, Exception error, int attempt)
+    {
+        string reason = $"{error.GetType().FullName}: {error.Message}";
+        return
+        [
+            Origin(DeadLetterHeaders.Topic, record.Topic),
+            Origin(DeadLetterHeaders.Partition, Text(record.Partition)),
+            Origin(DeadLetterHeaders.Offset, Text(record.Offset)),
+            Header(DeadLetterHeaders.Group, topics.Options.Consumer.GroupId!),
+            Header(DeadLetterHeaders.DeliveryCount, Text(attempt)),
+            Header(DeadLetterHeaders.Message, reason[..Math.Min(reason.Length, MaxReasonLength)]),
+        ];
+
+        RecordHeader Origin(string name, string value) => Header(name, topics.Inherited(record, name) ?? value);
+    }
+
+    private async Task<bool> TrySendAsync(KafkaProducer through, ProducerRecord copy, CancellationToken cancellation)
+    {
+        try
+        {
+            await SendAsync(through, copy, cancellation);
+            return true;
+        }
+        catch (KafkaException large) when (large.Code is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge)
+        {
+            return false;
+        }
+    }
+
+    // The delay of a retry counts from its timestamp, so both use one clock.
+    private Task SendAsync(KafkaProducer through, ProducerRecord copy, CancellationToken cancellation) =>
+        ServiceLoop.RepeatAsync(
+            $"Writing to {copy.Topic}",
+            () => through.SendAsync(
+                copy with { TimestampMs = time.GetUtcNow().ToUnixTimeMilliseconds() }, cancellation).AsTask(),
+            logger, cancellation);
+}

@@ -1,0 +1,154 @@
+using System.Globalization;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Metadata;
+using KRaftSharp.Protocol;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>Creates the retry and dead letter topics of a service, and finds their first offsets.</summary>
+internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
+{
+    private const string MaxMessageBytes = "max.message.bytes";
+    private const string MinInSync = "min.insync.replicas";
+
+    // Room for the headers that a copy gains, and for a codec's overhead on data that does not shrink.
+    private const int CopyOverheadBytes = 16 * 1024;
+    private static readonly TimeSpan RetentionAfterDelay = TimeSpan.FromDays(7);
+
+    private readonly HashSet<string> _createdLater = [];
+
+    /// <exception cref="KafkaException">A source topic does not exist, or a topic cannot be created.</exception>
+    public async ValueTask CreateMissingAsync(CancellationToken cancellation)
+    {
+        // The service calls this again while it waits, and logs the reason once.
+        await using KafkaAdmin admin =
+            KafkaAdmin.Create(topics.Options.Consumer with { Loggers = NullLoggerFactory.Instance });
+        ILookup<string, string> sourcesOf = topics.Stages.Values.ToLookup(stage => stage.Next, stage => stage.Source);
+        string[] names = [.. topics.Options.Topics.Union(sourcesOf.Select(sources => sources.Key))];
+        var found = await admin.Topics.DescribeAsync(names, cancellation);
+        _createdLater.UnionWith(
+            topics.Options.Topics.Where(source => found[source].Error == ErrorCode.UnknownTopicOrPartition));
+        var configs = await admin.Configs.DescribeAsync(
+            names.Where(name => found[name].IsOk).Select(name => new ConfigResource(ConfigResourceType.Topic, name)),
+            new ConfigDetail { Keys = [MaxMessageBytes, MinInSync] }, cancellation);
+        List<NewTopic> missing = [];
+        foreach (IGrouping<string, string> sources in sourcesOf.Where(sources => !found[sources.Key].IsOk))
+        {
+            TopicView[] described = [.. sources.Select(source => Require(source, found[source]))];
+            missing.Add(Describe(
+                sources.Key, described[0], sources.Max(source => NumberOf(source, MaxMessageBytes)),
+                NumberOf(sources.First(), MinInSync)));
+        }
+
+        await CreateAsync(admin, missing, cancellation);
+        foreach (RetryStage stage in topics.Stages.Values)
+        {
+            if (NumberOf(stage.Next, MaxMessageBytes) is { } own && NumberOf(stage.Source, MaxMessageBytes) is { } max
+                && own < max)
+            {
+                ServiceLogMessages.LimitTooLow(logger, stage.Next, own, stage.Source, max + CopyOverheadBytes);
+            }
+        }
+
+        long? NumberOf(string topic, string key) =>
+            configs.TryGetValue(new(ConfigResourceType.Topic, topic), out var entries) ? Number(entries, key) : null;
+    }
+
+    /// <summary>Starts a partition without a valid commit at its first record, whatever the reset policy is, if it
+    /// belongs to a retry topic or to a topic that the service has waited for.</summary>
+    public async Task SeekUncommittedAsync(
+        KafkaConsumer consumer, IEnumerable<TopicPartition> assigned, CancellationToken cancellation)
+    {
+        ConsumerOptions options = topics.Options.Consumer;
+        TopicPartition[] partitions =
+        [
+            .. assigned.Where(it => topics.Stages[it.Topic].Delay is not null || _createdLater.Contains(it.Topic)),
+        ];
+        if (partitions.Length == 0 || options.OffsetReset == OffsetReset.Earliest)
+        {
+            return;
+        }
+
+        // The consumer's own lookup fails if the next rebalance has begun.
+        await using KafkaAdmin admin = KafkaAdmin.Create(options);
+        await ServiceLoop.RepeatAsync("Reading the offsets of the retry topics", SeekAsync, logger, cancellation);
+
+        async Task SeekAsync()
+        {
+            var commits = await admin.Groups.ListOffsetsAsync(
+                options.GroupId!, partitions, requireStable: false, cancellation);
+            var starts = await consumer.BeginningOffsetsAsync(partitions, cancellation);
+            foreach (TopicPartition partition in partitions)
+            {
+                if (commits.GetValueOrDefault(partition).Offset <= starts[partition].Offset)
+                {
+                    consumer.SeekToBeginning(partition);
+                }
+            }
+        }
+    }
+
+    private static TopicView Require(string source, Outcome<TopicView> found) => found.Error switch
+    {
+        ErrorCode.None => found.Value,
+        ErrorCode.UnknownTopicOrPartition =>
+            throw new KafkaException(found.Error, $"topic '{source}' does not exist yet"),
+        _ => throw new KafkaException(found.Error, $"cannot consume topic '{source}': {found.Text}"),
+    };
+
+    /// <returns>Null without the right to describe the topic's configs.</returns>
+    private static long? Number(Outcome<IReadOnlyList<ConfigEntry>> entries, string key)
+    {
+        if (entries.Error == ErrorCode.TopicAuthorizationFailed)
+        {
+            return null;
+        }
+
+        entries.ThrowIfFailed();
+        string? text = entries.Value.FirstOrDefault(entry => entry.Name == key)?.Value;
+        return long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
+    }
+
+    private static async Task CreateAsync(KafkaAdmin admin, List<NewTopic> missing, CancellationToken cancellation)
+    {
+        if (missing.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var (name, result) in await admin.Topics.CreateAsync(missing, false, cancellation))
+        {
+            if (!result.IsOk && result.Error != ErrorCode.TopicAlreadyExists)
+            {
+                throw new KafkaException(result.Error, $"cannot create topic '{name}': {result.Text}");
+            }
+        }
+    }
+
+    private NewTopic Describe(string name, TopicView source, long? maxSourceBytes, long? minInSync)
+    {
+        // The broker's defaults could compact records, or delete them before they are due.
+        Dictionary<string, string> configs = new() { ["cleanup.policy"] = "delete" };
+        TimeSpan? retention = topics.Stages.GetValueOrDefault(name)?.Delay + RetentionAfterDelay;
+        Set("retention.ms", (long?)retention?.TotalMilliseconds);
+        Set(MaxMessageBytes, maxSourceBytes is { } max ? Math.Min(max + CopyOverheadBytes, int.MaxValue) : null);
+        Set(MinInSync, minInSync);
+        return new NewTopic(name)
+        {
+            Partitions = source.Partitions.Count,
+            ReplicationFactor = (short)source.Partitions.Min(partition => partition.Replicas.Count),
+            Configs = configs,
+        };
+
+        void Set(string key, long? value)
+        {
+            if (value is { } number)
+            {
+                configs[key] = number.ToString(CultureInfo.InvariantCulture);
+            }
+        }
+    }
+}

@@ -7,7 +7,6 @@ using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -20,14 +19,13 @@ properties.TryAdd("group.id", "shipping");
 HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
 builder.Logging.AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
 builder.Services.AddKafkaProducer(_ => new() { BootstrapServers = servers });
-builder.Services.AddSingleton(new ResilientConsumerOptions
+builder.Services.AddKafkaWorker<Shipping>(new ResilientConsumerOptions
 {
     Consumer = ConsumerOptions.FromProperties(properties) with { OffsetReset = OffsetReset.Earliest },
     Topics = [args.ElementAtOrDefault(1) ?? "orders"],
     RetryDelays = [TimeSpan.FromMilliseconds(300), TimeSpan.FromSeconds(1)],
     MaxConcurrency = 8,
 });
-builder.Services.AddHostedService<Shipping>();
 await builder.Build().RunAsync();
 
 internal sealed record Order(int Id, int Failures);

@@ -2,6 +2,7 @@
 # Installs and uses what we ship, outside the checkout: check.sh install [--no-build] [PART...]. The default is all parts.
 #   tool         dotnet tool install, and dnx
 #   guides       the commands of the guides that test.sh does not run, with the packages
+#   sample       samples/Shop and its tests, with the packages
 #   aspire       an AppHost with a Confluent.Kafka worker, run by Aspire.Hosting.Testing
 #   image        the unpacked image, started as Docker, Testcontainers and Aspire start it (needs skopeo)
 #   kubernetes   the manifests against their schemas, and their three pods in the unpacked image (needs npm, kubectl)
@@ -15,16 +16,16 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 here=$root/scripts/check/install parts=() no_build=''
 for argument in "$@"; do
   case $argument in
-    tool | guides | aspire | image | kubernetes | deb) parts+=("$argument") ;;
+    tool | guides | sample | aspire | image | kubernetes | deb) parts+=("$argument") ;;
     --no-build) no_build=1 ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown part $argument (see --help)" ;;
   esac
 done
-[ ${#parts[@]} -gt 0 ] || parts=(tool guides aspire image kubernetes deb)
+[ ${#parts[@]} -gt 0 ] || parts=(tool guides sample aspire image kubernetes deb)
 [ "$(id -u)" = 0 ] || fail "needs root, for namespaces and chroot"
 if [ -z "$no_build" ]; then
-  [[ ! ${parts[*]} =~ tool|guides|aspire ]] || "$root/scripts/pack.sh"
+  [[ ! ${parts[*]} =~ tool|guides|sample|aspire ]] || "$root/scripts/pack.sh"
   [[ ! ${parts[*]} =~ image|kubernetes ]] || "$root/scripts/publish.sh" image
   [[ ! ${parts[*]} =~ deb ]] || "$root/scripts/publish.sh" deb
 fi
@@ -51,6 +52,9 @@ for part in "${parts[@]}"; do
       doc_block $page csharp 2 >shop/Tests/UnitTest1.cs
       retrying "build" dotnet build shop/App
       dotnet test shop/Tests >test.log || { cat test.log; fail "the test of $page failed"; } ;;
+    sample)
+      tar -C "$root/samples" --exclude=bin --exclude=obj --exclude=packages.lock.json -c Shop Shop.Tests | tar -x
+      retrying "build" dotnet build Shop.Tests "-p:RestoreAdditionalProjectSources=$artifacts/packages" ;;
     aspire)
       cp -R "$here"/{AppHost,Driver,Worker} .
       retrying "build" dotnet build Driver "-p:RestoreAdditionalProjectSources=$artifacts/packages" ;;

@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
-# pack.sh [FOLDER]: builds the NuGet packages of the libraries and the tool kraftsharp (default: artifacts/packages).
+# pack.sh [client] [FOLDER]: builds the NuGet packages of the libraries and the tool kraftsharp (default: artifacts/packages).
+# With client, only KRaftSharp.Client, its extensions and their dependencies, which need no build of the server.
 # The version is 0.2.N, where N is the number of commits. Uncommitted changes add a fourth number.
 # The build is deterministic: the same commit gives the same assemblies in any directory.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
+folders=('*')
+if [ "${1:-}" = client ]; then folders=(Client 'Client.*' 'Protocol*' Schemas); shift; fi
 case ${1:-} in
   -h | --help) usage; exit 0 ;;
-  -*) fail "unknown option $1 (usage: pack.sh [FOLDER])" ;;
+  -*) fail "unknown option $1 (usage: pack.sh [client] [FOLDER])" ;;
 esac
 require_sdk
 out=${1:-$artifacts/packages}
@@ -22,12 +25,13 @@ cd "$root"
 is_tracked || echo "no git history here: the version does not change; remove older packages from NuGet's cache" >&2
 find_version
 
-for file in src/*/*.csproj; do
-  project=$(basename "${file%/*}")
-  [ "$project" != Protocol.Generator ] || continue
-  echo "packing KRaftSharp.$project $package_version"
-  retrying "pack" dotnet pack "src/$project" -c Release -o "$out" -v q --nologo -p:RunAnalyzers=false \
-    -p:ContinuousIntegrationBuild=true "-p:PathMap=$PWD/=/_/" "-p:Version=$version" "-p:PackageVersion=$package_version" ||
-    fail "packing KRaftSharp.$project failed"
-done
+# A solution filter lets one build make all packages, in parallel.
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+projects=$(for folder in "${folders[@]}"; do printf '"%s",' src/$folder/*.csproj; done)
+printf '{ "solution": { "path": "%s", "projects": [%s] } }\n' "$PWD/KRaftSharp.sln" "${projects%,}" >"$work/pack.slnf"
+echo "packing KRaftSharp $package_version"
+retrying "pack" dotnet pack "$work/pack.slnf" -c Release -o "$out" -v q --nologo -p:RunAnalyzers=false \
+  -p:ContinuousIntegrationBuild=true "-p:PathMap=$PWD/=/_/" "-p:Version=$version" "-p:PackageVersion=$package_version" ||
+  fail "packing failed"
 ls "$out"

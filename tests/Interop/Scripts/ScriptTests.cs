@@ -26,6 +26,7 @@ public sealed class ScriptTests : IDisposable
         case $1 in
           build) mkdir -p $out; cp src/code $out/kraftsharp.dll; touch $out/a.json; echo "  Cli -> $out" ;;
           publish) mkdir "$4"; touch "$4/precompile.dll"; sed 's/^/fast /' "$4"/../tool/*.dll >"$4/kraftsharp.dll" ;;
+          pack) cp "$2" "${0%/*}/filter" ;;
           test) echo "Passed!  - Failed: 0, Passed: 1, Skipped: 0" ;;
           *.dll) cat "$1" ;;
         esac
@@ -47,6 +48,19 @@ public sealed class ScriptTests : IDisposable
             echo two >src/code; scripts/pack.sh >&2
             commit; scripts/pack.sh >&2
             sed -n 's/.*PackageVersion=//p' ../bin/calls | uniq
+            """));
+
+    [Theory]
+    [InlineData("client", "Client Client.Hosting Protocol Protocol.Generator Schemas")]
+    [InlineData("", "Cli Client Client.Hosting Protocol Protocol.Generator Schemas Testing")]
+    public async Task Pack_AllOrTheClient_RunsOneBuildOfThoseProjects(string part, string projects) => Assert.Equal(
+        $"{projects}\n1\n", await RunAsync(FakeSdk + $$"""
+            for name in Cli Client{,.Hosting} Protocol{,.Generator} Schemas Testing; do
+              mkdir -p src/$name; touch src/$name/A.csproj
+            done
+            scripts/pack.sh {{part}} ../out >&2
+            grep -oE 'src/[^/]+' ../bin/filter | cut -d/ -f2 | LC_ALL=C sort | paste -sd' '
+            grep -c "^pack .* -o $1/out " ../bin/calls
             """));
 
     [Fact]

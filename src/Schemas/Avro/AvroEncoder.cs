@@ -15,6 +15,7 @@ internal sealed class AvroEncoder(WorkLimit limit)
 {
     private const int MaxLongDigits = 19;
     private const int StepsPerTrial = 4;
+    private const int StepsPerNumber = 12;
 
     private readonly ArrayBufferWriter<byte> _output = new();
     private int _heldBytes;
@@ -258,6 +259,11 @@ internal sealed class AvroEncoder(WorkLimit limit)
         }
 
         int[] candidates = type.Branches.For(value);
+        if (value.ValueKind == JsonValueKind.Number && candidates.Length > 1)
+        {
+            limit.Step(StepsPerNumber);
+        }
+
         return WriteFirst(type, candidates, value) is { } error ? reason ?? error : null;
     }
 

@@ -70,9 +70,6 @@ internal static class JsonInput
     public static ReadOnlySpan<byte> Utf8Text(this JsonElement text) =>
         text.Raw().Contains((byte)'\\') ? Encoding.UTF8.GetBytes(text.GetString()!) : text.Raw()[1..^1];
 
-    /// <exception cref="FormatException">The number has too many digits.</exception>
-    public static JsonNumber Number(this JsonElement number) => JsonNumber.Read(number.Raw());
-
     public static ExactNumber Exact(this JsonElement number) => ExactNumber.Parse(number.GetRawText());
 
     /// <summary>Describes a value briefly, for an error message.</summary>

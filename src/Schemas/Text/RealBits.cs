@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 
 namespace KRaftSharp.Schemas.Text;
 
@@ -70,7 +71,7 @@ internal sealed class RealBits
             : BitConverter.UInt64BitsToDouble(bits);
 
         // The shortest digits of a large integer end in zeros that the bits do not have.
-        string format = double.IsInteger(value) ? "F0" : "R";
-        return ExactNumber.Parse(value.ToString(format, CultureInfo.InvariantCulture)) == number;
+        IFormattable digits = double.IsInteger(value) ? new BigInteger(value) : (IFormattable)value;
+        return ExactNumber.Parse(digits.ToString("R", CultureInfo.InvariantCulture)) == number;
     }
 }

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
-using KRaftSharp.Schemas.Text;
 using KRaftSharp.Tests.Unit.Registry;
 
 namespace KRaftSharp.Tests.Unit.Schemas;

@@ -9,6 +9,7 @@ internal sealed class DescriptorDecoder(WorkLimit limit)
 {
     private const int BytesPerMessage = 192;
     private const int BytesPerValue = 96;
+    private const int StepsPerValue = 4;
     private const string FieldType = ".google.protobuf.FieldDescriptorProto";
 
     /// <param name="optionDepth">The levels of braces in an option. Negative outside of options.</param>
@@ -17,8 +18,9 @@ internal sealed class DescriptorDecoder(WorkLimit limit)
         depth = WorkLimit.Deeper(depth + 1); // a repeated field adds a level
         limit.Hold(BytesPerMessage);
         JsonMap message = [];
+        var fields = new WireMessage(type, parts, limit).Fields();
         foreach ((ProtoField field, IEnumerable<ArraySegment<byte>> values, _) in
-            new WireMessage(type, parts, limit).Fields().OrderBy(one => RankOf(type, one.Field, one.Offset)))
+            optionDepth < 0 ? fields : fields.OrderBy(one => RankOf(type, one.Field, one.Offset)))
         {
             // Inside braces a group has the name of its type.
             string key = optionDepth > 0 && field is { Group: { } group, Key: not ['[', ..] } ? group.Name : field.Key;
@@ -26,6 +28,8 @@ internal sealed class DescriptorDecoder(WorkLimit limit)
 
             object? Value(IEnumerable<ArraySegment<byte>> same)
             {
+                limit.Step(StepsPerValue);
+
                 // An option prints its name and its indentation again for each value.
                 long printed = optionDepth < 0 ? 0 : key.Length + depth;
                 limit.Hold(BytesPerValue + (ProtoLexer.BytesPerCharacter * printed));

@@ -16,21 +16,31 @@ internal sealed class DescriptorReader
         ProtoPool pool = new(imports, limit);
         pool.Import(ProtoPool.MetaFile);
 
-        // Custom options can be read only after the first pass has linked the extensions that define them.
-        pool.Add(new ProtoParser(Pass(), limit).Parse());
-        string text = Pass();
+        // The file's own options can be read only after the first pass has linked the extensions that define them.
+        string text = Pass(out bool definesOptions);
+        if (definesOptions)
+        {
+            pool.Add(new ProtoParser(text, limit).Parse());
+            text = Pass(out _);
+        }
+
         limit.ReleaseTo(start);
         return text;
 
-        string Pass()
+        string Pass(out bool defines)
         {
             long held = limit.HeldBytes;
-            JsonMap json = new DescriptorDecoder(limit).Read(pool.Type(DescriptorWriter.FileType, ""), [descriptor]);
-            string printed = limit.Charge(new ProtoPrinter().Print(new DescriptorReader().Read(json)));
+            ProtoFile file = new DescriptorReader().Read(
+                new DescriptorDecoder(limit).Read(pool.Type(DescriptorWriter.FileType, ""), [descriptor]));
+            defines = file.Package == "google.protobuf" || HasExtensions(file.Root);
+            string printed = limit.Charge(new ProtoPrinter().Print(file));
             limit.ReleaseTo(held);
             return printed;
         }
     }
+
+    private static bool HasExtensions(ProtoBlock block) =>
+        block.Kind == BlockKind.Extend || block.Blocks.Exists(HasExtensions);
 
     private static string NameOf(JsonMap json) => json.String("name") ?? "";
 

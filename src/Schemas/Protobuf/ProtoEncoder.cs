@@ -51,14 +51,17 @@ internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit)
             : throw new FormatException($"{json.Describe()} is not base64");
     }
 
-    private static ulong BitsOf(ProtoField field, JsonElement json) => json.ValueKind switch
+    private static ulong BitsOf(ProtoField field, JsonElement json)
     {
-        JsonValueKind.String => ProtoScalars.FromJson(field, json.GetString()!),
-        JsonValueKind.Null when field.Target?.FullName == WellKnownTypes.NullValue => 0UL,
-        JsonValueKind.Null or JsonValueKind.Object or JsonValueKind.Array => null,
-        _ => ProtoScalars.FromJson(field, json.GetRawText()),
+        ulong? bits = json.ValueKind switch
+        {
+            JsonValueKind.String => ProtoScalars.FromJson(field, json.GetString()!),
+            JsonValueKind.Null when field.Target?.FullName == WellKnownTypes.NullValue => 0,
+            JsonValueKind.Null or JsonValueKind.Object or JsonValueKind.Array => null,
+            _ => ProtoScalars.FromJson(field, json.GetRawText()),
+        };
+        return bits ?? throw Mismatch(json, field.Type);
     }
-        ?? throw Mismatch(json, field.Type);
 
     private static bool IsUnset(ProtoField field, JsonElement json) => json.ValueKind == JsonValueKind.Null
         && (field.IsRepeated || field.Target?.FullName is not (WellKnownTypes.Value or WellKnownTypes.NullValue));

@@ -139,6 +139,11 @@ internal sealed class GroupCoordinator(
         CoordinatorResult<OffsetWriteResult> result = await Run<OffsetWriteResult>(groupId, (shard, deferred) =>
         {
             ErrorCode groupError = shard.CheckCommit(groupId, origin, commits);
+            for (int i = 0; origin.IsReset && groupError == ErrorCode.None && i < commits.Count; i++)
+            {
+                shard.Offsets.ExpectReset(groupId, commits[i].Partition);
+            }
+
             return groupError == ErrorCode.None
                 ? shard.Commits.Commit(groupId, commits, retentionMs, transaction, deferred)
                 : deferred.AfterPendingWrites(OffsetWriteResult.Reject(groupError));

@@ -172,6 +172,7 @@ internal sealed class GroupShard : ICoordinatorState
 
     public void Loaded()
     {
+        Offsets.RestartProgress();
         foreach (ClassicGroup group in _groups.Values.OfType<ClassicGroup>())
         {
             Rebalances.Resume(group);
@@ -221,18 +222,20 @@ internal sealed class GroupShard : ICoordinatorState
 
         return Offsets.Get(query.GroupId, partition) is { } offset && offset.IsOf(topicId)
             ? new OffsetQueryResult.PartitionOffset(
-                partition, offset.Offset, offset.LeaderEpoch, offset.Metadata, ErrorCode.None)
+                partition, offset.Offset, offset.LeaderEpoch, offset.Metadata, ErrorCode.None, offset.Activity)
             : new OffsetQueryResult.PartitionOffset(partition, -1, -1, "", ErrorCode.None);
     }
 
     private void ReplayOffset(
         long logOffset, OffsetCommitKey key, OffsetCommitValue? value, ProducerStamp? producer)
     {
+        // Only members can commit for a group that has members, and a leader epoch comes from a fetched record.
+        bool isOfConsumer = value?.LeaderEpoch >= 0 || producer is not null || Find(key.Group) is { IsEmpty: false };
         CommittedOffset? committed = value is null
             ? null
             : new CommittedOffset(
                 value.Offset, value.LeaderEpoch, value.Metadata, value.CommitTimestamp, value.ExpireTimestamp,
-                value.TopicId, logOffset);
+                isOfConsumer, value.TopicId, logOffset);
         Offsets.Replay(key.Group, new TopicPartition(key.Topic, key.Partition), committed, producer);
         if (committed is not null)
         {

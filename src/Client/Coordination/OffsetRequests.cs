@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Network;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Client.Coordination;
@@ -65,6 +66,15 @@ internal static class OffsetRequests
                     })],
                 })],
         };
+
+    /// <summary>Builds a commit that a KRaftSharp broker does not count as consumption.</summary>
+    public static OffsetCommitRequest Reset(
+        string group, IEnumerable<KeyValuePair<TopicPartition, OffsetAndMetadata>> offsets)
+    {
+        OffsetCommitRequest request = Commit(group, offsets);
+        request.UnknownTags = OffsetTags.Flag();
+        return request;
+    }
 
     public static OffsetDeleteRequest Delete(string group, IEnumerable<TopicPartition> partitions) => new()
     {

@@ -18,6 +18,8 @@ internal sealed class ManualConnection : IResponseSink
         _pipeline = new RequestPipeline(processor, context, this);
     }
 
+    public string ClientId { get; set; } = "test";
+
     public bool IsClosed { get; private set; }
 
     /// <summary>Sends a request, by default in its highest version. No time passes.</summary>
@@ -31,7 +33,7 @@ internal sealed class ManualConnection : IResponseSink
 
     public void Enqueue(IApiMessage request, short version, Action<IApiMessage> onResponse)
     {
-        using EncodedFrame frame = RequestFrame.Encode(request, version, _requests.Count, "test");
+        using EncodedFrame frame = RequestFrame.Encode(request, version, _requests.Count, ClientId);
         _requests.Add((request.Key, version, onResponse));
         byte[] bytes = frame.ToArray();
         HeldFrames++;

@@ -2,5 +2,6 @@ namespace KRaftSharp.Broker.Groups.Core;
 
 /// <summary>The sender of an offset commit.</summary>
 /// <param name="Epoch">The generation or member epoch; negative outside of group management.</param>
+/// <param name="IsReset">True if the sender is known to be an admin client.</param>
 internal readonly record struct CommitOrigin(
-    string MemberId, string? InstanceId, int Epoch, bool IsTransactional, short Version);
+    string MemberId, string? InstanceId, int Epoch, bool IsTransactional, short Version, bool IsReset = false);

@@ -8,7 +8,8 @@ internal sealed record OffsetQueryResult(ErrorCode Error, IReadOnlyList<OffsetQu
 {
     /// <param name="Offset">-1 if no offset is committed.</param>
     internal readonly record struct PartitionOffset(
-        TopicPartition Partition, long Offset, int LeaderEpoch, string Metadata, ErrorCode Error);
+        TopicPartition Partition, long Offset, int LeaderEpoch, string Metadata, ErrorCode Error,
+        OffsetActivity? Activity = null);
 
     public static OffsetQueryResult Failed(ErrorCode error) => new(error, []);
 }

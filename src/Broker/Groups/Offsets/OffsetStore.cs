@@ -34,6 +34,24 @@ internal sealed class OffsetStore
 
     public bool HasPending(string groupId) => _pendingCounts.ContainsKey(groupId);
 
+    /// <summary>Keeps the next commit of a partition from counting as consumption.</summary>
+    public void ExpectReset(string groupId, TopicPartition partition)
+    {
+        if (Get(groupId, partition) is { } offset)
+        {
+            offset.Progress = offset.Progress.BeforeReset();
+        }
+    }
+
+    /// <summary>Forgets the consumption that loading has replayed, which would appear as a burst.</summary>
+    public void RestartProgress()
+    {
+        foreach (CommittedOffset offset in _groups.Values.SelectMany(offsets => offsets.Values))
+        {
+            offset.Progress = new OffsetProgress(0, offset.Progress.MovedMs);
+        }
+    }
+
     public void Replay(string groupId, TopicPartition partition, CommittedOffset? offset, ProducerStamp? producer)
     {
         if (offset is null)
@@ -139,6 +157,12 @@ internal sealed class OffsetStore
 
         if (offset is not null)
         {
+            if (offsets.TryGetValue(partition, out CommittedOffset? before))
+            {
+                offset.Progress =
+                    before.Progress.After(offset.Offset - before.Offset, offset.TimestampMs, offset.IsOfConsumer);
+            }
+
             offsets[partition] = offset;
         }
         else if (offsets.Remove(partition) && offsets.Count == 0)

@@ -17,6 +17,9 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
     private const short WithTopicIds = 10;
     private const short LastWithRetention = 4;
 
+    /// <summary>The start of the default id of Java's admin client, which Kafka's tools use.</summary>
+    private const string AdminClientId = "adminclient-";
+
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var commit = (OffsetCommitRequest)request;
@@ -88,8 +91,10 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         RequestContext context, OffsetCommitRequest commit, List<PartitionCommit> commits,
         List<OffsetCommitResponse.OffsetCommitResponsePartition> open)
     {
+        bool isReset = commit.GenerationIdOrMemberEpoch < 0 && (OffsetTags.HasFlag(commit.UnknownTags)
+            || context.ClientId.StartsWith(AdminClientId, StringComparison.Ordinal));
         CommitOrigin origin = new(
-            commit.MemberId, commit.GroupInstanceId, commit.GenerationIdOrMemberEpoch, false, context.Version);
+            commit.MemberId, commit.GroupInstanceId, commit.GenerationIdOrMemberEpoch, false, context.Version, isReset);
         (ErrorCode error, IReadOnlyList<ErrorCode> byPartition) = await groups.CommitAsync(
             commit.GroupId, origin, commits, context.Version <= LastWithRetention ? commit.RetentionTimeMs : -1, null);
         for (int i = 0; i < open.Count; i++)

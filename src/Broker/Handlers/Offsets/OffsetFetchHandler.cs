@@ -27,7 +27,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         OffsetFetchResponse response = new();
         foreach (OffsetFetchRequest.OffsetFetchRequestGroup group in fetch.Groups)
         {
-            response.Groups.Add(context.Counted(await GroupAsync(group, fetch.RequireStable, context.Version)));
+            response.Groups.Add(context.Counted(await GroupAsync(group, fetch, context.Version)));
         }
 
         return response;
@@ -76,7 +76,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
     }
 
     private async Task<OffsetFetchResponse.OffsetFetchResponseGroup> GroupAsync(
-        OffsetFetchRequest.OffsetFetchRequestGroup group, bool requireStable, short version)
+        OffsetFetchRequest.OffsetFetchRequestGroup group, OffsetFetchRequest fetch, short version)
     {
         TopicsImage topics = image().Topics;
         OffsetFetchResponse.OffsetFetchResponseGroup response = new() { GroupId = group.GroupId };
@@ -103,20 +103,21 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         }
 
         OffsetQueryResult result = await groups.FetchAsync(
-            new OffsetQuery(group.GroupId, group.MemberId, group.MemberEpoch, partitions, requireStable));
+            new OffsetQuery(group.GroupId, group.MemberId, group.MemberEpoch, partitions, fetch.RequireStable));
         if (result.Error != ErrorCode.None)
         {
             response.ErrorCode = result.Error;
             return response;
         }
 
+        bool hasActivity = OffsetTags.HasFlag(fetch.UnknownTags);
         foreach ((string topic, IEnumerable<OffsetQueryResult.PartitionOffset> offsets) in
             ByTopic(result.Offsets, requested))
         {
             TopicImage? known = topics.TryGet(topic, out TopicImage? found) ? found : null;
             if (known is not null || version < WithTopicIds)
             {
-                response.Topics.Add(Respond(topic, known?.Id ?? default, offsets));
+                response.Topics.Add(Respond(topic, known?.Id ?? default, offsets, hasActivity));
             }
         }
 
@@ -145,7 +146,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
     }
 
     private static OffsetFetchResponse.OffsetFetchResponseTopics Respond(
-        string name, Uuid topicId, IEnumerable<OffsetQueryResult.PartitionOffset> offsets) => new()
+        string name, Uuid topicId, IEnumerable<OffsetQueryResult.PartitionOffset> offsets, bool hasActivity) => new()
         {
             Name = name,
             TopicId = topicId,
@@ -156,6 +157,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
                 CommittedLeaderEpoch = offset.LeaderEpoch,
                 Metadata = offset.Metadata,
                 ErrorCode = offset.Error,
+                UnknownTags = hasActivity && offset.Activity is { } activity ? OffsetTags.ToFields(activity) : null,
             })],
         };
 

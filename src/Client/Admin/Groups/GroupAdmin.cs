@@ -121,7 +121,7 @@ public sealed class GroupAdmin
             offsets.Keys,
             new ItemCall<TopicPartition, bool, OffsetCommitResponse>(
                 new GroupRoute<TopicPartition>(_calls.Cluster, group),
-                requested => OffsetRequests.Commit(group, requested.ToDictionary(key => key, key => offsets[key])),
+                requested => OffsetRequests.Reset(group, requested.ToDictionary(key => key, key => offsets[key])),
                 (response, _) =>
                     from topic in response.Topics
                     from partition in topic.Partitions

@@ -1,0 +1,38 @@
+namespace KRaftSharp.Broker.Groups.Offsets;
+
+/// <summary>Separates the consumption of a partition from resets of its offset. It only informs operators.</summary>
+/// <remarks>A consumer that assigns its partitions commits as an admin client does. Without other evidence, only a
+/// series of steps forward shows it.</remarks>
+/// <param name="Consumed">The sum of the steps that count as consumption.</param>
+/// <param name="MovedMs">The time of the last step in either direction.</param>
+/// <param name="Series">The number of recent steps forward whose origin is unknown.</param>
+internal readonly record struct OffsetProgress(long Consumed, long MovedMs, int Series = 0)
+{
+    private const int MinSeries = 3;
+    private const int ResetFollows = -1;
+    private const long MaxPauseMs = 60_000;
+
+    public OffsetProgress BeforeReset() => this with { Series = ResetFollows };
+
+    /// <param name="isOfConsumer">True if the commit is known to come from a consumer.</param>
+    public OffsetProgress After(long step, long timeMs, bool isOfConsumer)
+    {
+        if (step == 0)
+        {
+            return this with { Series = Math.Max(0, Series) };
+        }
+
+        if (step < 0 || Series == ResetFollows)
+        {
+            return new OffsetProgress(Consumed, timeMs);
+        }
+
+        if (isOfConsumer)
+        {
+            return new OffsetProgress(Consumed + step, timeMs);
+        }
+
+        int series = timeMs - MovedMs <= MaxPauseMs ? Math.Min(Series + 1, MinSeries) : 1;
+        return new OffsetProgress(series == MinSeries ? Consumed + step : Consumed, timeMs, series);
+    }
+}

@@ -58,7 +58,11 @@ public sealed class TestServer : IAsyncDisposable
         NodeConfig config = NodeConfig.Parse(properties);
         StorageFormatter.Format(
             new DiskStorage(), config,
-            new StorageFormat(new Prng(1).NextUuid().ToString(), Bootstrap.LatestProduction));
+            new StorageFormat(new Prng(1).NextUuid().ToString(), Bootstrap.LatestProduction)
+            {
+                IsStandalone = config is { Voters: [], NodeId: 1 },
+                HasNoInitialControllers = config is { Voters: [], NodeId: > 1, IsController: true },
+            });
         TestServer server = new(directory, config);
         await server._server.StartAsync();
         return server;

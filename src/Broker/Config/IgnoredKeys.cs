@@ -101,7 +101,8 @@ internal static class IgnoredKeys
             ? "only the static value is used"
             : null);
 
-    private static string? Find(string key) =>
+    /// <summary>Returns the reason why a key has no effect on any node, or null.</summary>
+    public static string? Find(string key) =>
         Groups.FirstOrDefault(group => group.Keys.Any(pattern => Matches(pattern, key))).Reason;
 
     private static bool Matches(string pattern, string key) =>

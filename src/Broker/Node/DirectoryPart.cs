@@ -103,7 +103,7 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
         {
             _core.Environment.OnFatalError(error);
         }
-        else if (Logs.TakeOffline(directory))
+        else if (Logs.TakeOffline(directory, storage.Kind))
         {
             BrokerLogMessages.DirectoryFailed(_core.Logger, _core.Config.NodeId, directory.Path, storage);
             _deadline.Change(

@@ -6,7 +6,8 @@ namespace KRaftSharp.Broker.Node;
 /// <summary>One log directory of a broker.</summary>
 /// <param name="TotalBytes">The size of the volume, or 0 if the directory is offline.</param>
 /// <param name="FreeBytes">The usable space on the volume.</param>
-internal sealed record DiskState(string Path, bool IsOnline, long TotalBytes, long FreeBytes)
+/// <param name="IsFull">True if the directory is offline for lack of space.</param>
+internal sealed record DiskState(string Path, bool IsOnline, long TotalBytes, long FreeBytes, bool IsFull = false)
 {
     public static DiskState Of(LogDirectory directory, IStorage storage)
     {
@@ -23,6 +24,6 @@ internal sealed record DiskState(string Path, bool IsOnline, long TotalBytes, lo
             }
         }
 
-        return new DiskState(directory.Path, false, 0, 0);
+        return new DiskState(directory.Path, false, 0, 0, directory.IsFull);
     }
 }

@@ -72,7 +72,8 @@ public sealed class KafkaNode
         {
             _controller = new ControllerPart(_core, _silence, new QuorumController(
                 NodeOptionsFactory.Controller(
-                    config, properties, NodeStorage.ReadBootstrap(environment.Storage, _storage.MetadataDirectory)),
+                    config, properties.ClusterId,
+                    NodeStorage.ReadBootstrap(environment.Storage, _storage.MetadataDirectory)),
                 quorum, environment.Transport, NewStrand(), environment.Time, environment.Random.Fork(),
                 environment.Loggers.CreateLogger("kraftsharp.controller")));
         }

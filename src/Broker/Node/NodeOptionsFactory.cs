@@ -45,10 +45,10 @@ internal static class NodeOptionsFactory
     ];
 
     public static ControllerOptions Controller(
-        NodeConfig config, MetaProperties properties, IReadOnlyList<VersionedRecord> bootstrap) => new()
+        NodeConfig config, string clusterId, IReadOnlyList<VersionedRecord> bootstrap) => new()
         {
             NodeId = config.NodeId,
-            ClusterId = properties.ClusterId,
+            ClusterId = clusterId,
             BootstrapRecords = bootstrap,
             StaticConfigs = config.Properties,
             BrokerSessionTimeoutMs = config.GetInt("broker.session.timeout.ms"),

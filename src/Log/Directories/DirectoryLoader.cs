@@ -51,7 +51,7 @@ internal sealed class DirectoryLoader(
         {
             openOptions.Warn?.Invoke($"{path} is offline: {error.Message}");
             _failure = error;
-            manager.TakeOffline(manager.GetOrAddDirectory(path, Uuid.Zero));
+            manager.TakeOffline(manager.GetOrAddDirectory(path, Uuid.Zero), error.Kind);
         }
     }
 

@@ -8,7 +8,10 @@ namespace KRaftSharp.Log.Directories;
 /// <summary>One of log.dirs. Any thread.</summary>
 public sealed class LogDirectory(string path, Uuid id)
 {
-    private int _isOffline;
+    private const int Failed = 1;
+    private const int Full = 2;
+
+    private int _failure;
     private int _logCount;
 
     /// <summary>The path without a trailing slash.</summary>
@@ -18,7 +21,10 @@ public sealed class LogDirectory(string path, Uuid id)
     public Uuid Id => id;
 
     /// <summary>Becomes false permanently when the disk fails (KIP-112).</summary>
-    public bool IsOnline => Volatile.Read(ref _isOffline) == 0;
+    public bool IsOnline => Volatile.Read(ref _failure) == 0;
+
+    /// <summary>True if the directory went offline for lack of space.</summary>
+    public bool IsFull => Volatile.Read(ref _failure) == Full;
 
     internal int LogCount => Volatile.Read(ref _logCount);
 
@@ -63,5 +69,6 @@ public sealed class LogDirectory(string path, Uuid id)
     }
 
     /// <summary>Returns true if the directory was online before the call.</summary>
-    internal bool TakeOffline() => Interlocked.Exchange(ref _isOffline, 1) == 0;
+    internal bool TakeOffline(StorageErrorKind cause) =>
+        Interlocked.CompareExchange(ref _failure, cause == StorageErrorKind.NoSpace ? Full : Failed, 0) == 0;
 }

@@ -34,9 +34,9 @@ public sealed partial class LogManager
     public IReadOnlyList<PartitionLog> LogsOf(LogDirectory directory) => LogsIn(directory.Path);
 
     /// <summary>Takes a failed directory and its logs offline. Returns false if it was already offline.</summary>
-    public bool TakeOffline(LogDirectory directory)
+    public bool TakeOffline(LogDirectory directory, StorageErrorKind cause = StorageErrorKind.Io)
     {
-        if (!directory.TakeOffline())
+        if (!directory.TakeOffline(cause))
         {
             return false;
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Log;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Quorum.Configs;
@@ -45,6 +46,9 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
             ? own
             : InheritedTopicValue(configs, key).Value);
     }
+
+    public LogOptions LogOptionsOf(ConfigsImage configs, string topic) =>
+        TopicConfigs.ToLogOptions(name => TopicValue(configs, topic, name));
 
     public bool IsUncleanElectionEnabled(ConfigsImage configs, string topic) =>
         bool.TryParse(TopicValue(configs, topic, "unclean.leader.election.enable"), out bool isEnabled) && isEnabled;

@@ -28,7 +28,10 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>Called with topic and partition when a leader is chosen from reported logs.</summary>
     public Action<string, int, RecoveryCase> Recovered { get; init; } = static (_, _, _) => { };
 
-    public LogReports Reports => field ??= new LogReports(() => Image, MonotonicMs);
+    /// <summary>False in a dry run, in which an election must not wait for the brokers' reports.</summary>
+    public bool ReceivesReports { get; init; } = true;
+
+    public LogReports Reports => field ??= new LogReports(() => Image, MonotonicMs) { AreReceived = ReceivesReports };
 
     public MetadataVersion MetadataVersion => Image.Features.MetadataVersion;
 

@@ -17,6 +17,8 @@ internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
     private readonly Dictionary<(Uuid TopicId, int Partition), Round> _rounds = [];
     private readonly Dictionary<int, long> _registeredAtMs = [];
 
+    public bool AreReceived { get; init; } = true;
+
     /// <summary>True unless one of the brokers is Apache Kafka or a release that sends no reports.</summary>
     public bool AreSentByAll(IEnumerable<int> brokerIds) => brokerIds.All(AreSentBy);
 
@@ -79,7 +81,7 @@ internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
     }
 
     private bool AreSentBy(int brokerId) =>
-        image().Cluster.Broker(brokerId)?.Features.ContainsKey(KnownFeatures.LogReports) ?? true;
+        AreReceived && (image().Cluster.Broker(brokerId)?.Features.ContainsKey(KnownFeatures.LogReports) ?? true);
 
     private bool IsRecent(long atMs) => nowMs() - atMs < PatienceMs;
 

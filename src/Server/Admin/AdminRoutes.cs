@@ -21,6 +21,7 @@ internal static class AdminRoutes
     public static IReadOnlyList<AdminRoute> Of(
         AdminServices services, EventHub hub, IReadOnlyList<IMetricsSource> metrics, NodeHistory history)
     {
+        UnreadRecords unread = new(services);
         List<AdminRoute> routes =
         [
             .. new ClusterRoutes(services).Routes,
@@ -37,10 +38,12 @@ internal static class AdminRoutes
             .. new GroupAdminRoutes(services).Routes,
             .. new BrowseRoutes(services).Routes,
             .. new SearchRoutes(services).Routes,
-            .. new ListRoutes(services, history.Usage).Routes,
+            .. new ListRoutes(services, history.Usage, unread).Routes,
+            .. new GroupAgeRoutes(services, unread).Routes,
             .. new SeriesRoutes(services, history).Routes,
             .. new TopicSpaceRoutes(services).Routes,
             .. new NodeRoutes(services).Routes,
+            .. new FormRoutes(services).Routes,
             .. new ConnectionRoutes(services).Routes,
             .. new FenceRoutes(services).Routes,
             .. new DrainRoutes(services).Routes,

@@ -46,7 +46,7 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         ["put /v1/reassignments/throttle"] = ("""{"bytes_per_second":1000000}""", 200, ""),
         ["delete /v1/reassignments/throttle"] = (null, 200, ""),
         ["delete /v1/brokers/{broker_id}"] = (null, 400, ""),
-        ["post /v1/brokers/{broker_id}:fence"] = (null, 200, ""),
+        ["post /v1/brokers/{broker_id}:fence"] = (null, 200, "force=true"),
         ["post /v1/brokers/{broker_id}:unfence"] = (null, 409, ""),
         ["post /v1/brokers/{broker_id}:drain"] = (null, 200, ""),
         ["put /v1/brokers/{broker_id}/loggers/{name}"] = ("""{"level":"DEBUG"}""", 204, ""),
@@ -55,7 +55,7 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         ["post /v1/transactions/{transactional_id}:abort"] = (null, 404, ""),
         ["post /v1/quorum/voters"] =
             ("""{"voter_id":2,"directory_id":"AAAAAAAAAAAAAAAAAAAAAg","endpoints":[]}""", 400, ""),
-        ["delete /v1/quorum/voters/{voter_id}"] = (null, 404, ""),
+        ["delete /v1/quorum/voters/{voter_id}"] = (null, 400, ""),
         ["delete /v1/topics/{topic_name}/records"] = (null, 200, ""),
         ["post /v1/topics/{topic_name}/dead-letters:replay"] = (null, 200, ""),
         ["put /v1/users/{name}"] = ("""{"password":"secret"}""", 204, ""),
@@ -81,8 +81,8 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         {
             foreach ((string method, JsonNode? operation) in operations!.AsObject())
             {
-                // A login changes nothing in the cluster, so it has no dry run.
-                if (method != "get" && path != "/v1/session")
+                // These change nothing in the cluster, so they have no dry run.
+                if (method != "get" && path is not ("/v1/session" or "/v1/schema-reasons"))
                 {
                     await TryAsync($"{method} {path}", operation!);
                 }

@@ -11,7 +11,7 @@ internal static class ClusterHealth
     public const int MaxExamples = 10;
 
     private const string RecoveryAdvice =
-        "Start the awaited nodes. If they are lost, 'kraftsharp partitions recover' shows what an election would lose.";
+        "If the data is lost, 'kraftsharp partitions recover' shows what an election would lose.";
 
     /// <summary>Lists the unhealthy partitions and brokers, most severe first.</summary>
     /// <param name="offline">The active controller's view of the partitions without a leader, if it gave one.</param>
@@ -22,7 +22,7 @@ internal static class ClusterHealth
         Add(reasons, HealthStatus.Red, "leaderless", census.Offline, "partition has", "partitions have", "no leader");
         if (reasons is [var leaderless] && offline is { Partitions.Count: > 0 })
         {
-            reasons[0] = leaderless with { Details = [.. offline.Partitions.Select(Describe), RecoveryAdvice] };
+            reasons[0] = leaderless with { Details = [.. offline.Partitions.Select(Describe), Advise(image, offline)] };
         }
 
         Add(reasons, HealthStatus.Red, "under-min-isr", census.UnderMinIsr, "partition has", "partitions have",
@@ -95,6 +95,22 @@ internal static class ClusterHealth
         return alive > quorum.Voters.Count / 2
             ? []
             : [new(HealthStatus.Red, "quorum", $"The quorum would have {alive} of {quorum.Voters.Count} voters", [])];
+    }
+
+    /// <summary>Words the remedy. A node that runs with an offline directory needs no start, and no election.</summary>
+    private static string Advise(MetadataImage image, OfflinePartitionsData offline)
+    {
+        ILookup<bool, int> byDisk = offline.Partitions.SelectMany(partition => partition.AwaitedIds.Select(id => (
+            Id: id,
+            HasBadDisk: image.Cluster.IsActive(id) && image.Topics.Partition(partition.Topic, partition.PartitionIndex)
+                ?.OfflineReplicas(image.Cluster).Contains(id) == true)))
+            .Distinct().ToLookup(one => one.HasBadDisk, one => one.Id);
+        string start = byDisk[false].Any()
+            ? "Start the awaited nodes that are down. If one exits again, read its log output: its disk may be full. "
+            : "";
+        return string.Concat(byDisk[true].Order().Select(id =>
+            $"Node {id} runs, but a log directory is offline: free space or repair the disk, then restart the node. "))
+            + start + RecoveryAdvice;
     }
 
     private static string Describe(OfflinePartitionsData.OfflinePartition partition) =>

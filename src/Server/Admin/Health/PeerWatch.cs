@@ -49,6 +49,13 @@ internal sealed class PeerWatch(KafkaNode node, ITransport toControllers, ITrans
         return Judge(probes);
     }
 
+    /// <summary>Returns null if a controller listener responds at an address.</summary>
+    public async Task<UnreachableNode?> ProbeControllerAsync(PeerEndpoint endpoint)
+    {
+        using PeerProbe probe = new(toControllers.Open(endpoint, "health"), time);
+        return await probe.ProbeAsync();
+    }
+
     /// <summary>Returns null as soon as a leader and a majority have responded, without waiting for the others.
     /// </summary>
     public async Task<Reachability?> FindOutageAsync()

@@ -71,10 +71,12 @@ internal sealed record Reachability(
             {
                 Details = [.. Unreachable.Select(Describe)],
             };
-            reasons.Insert(HasController ? reasons.Count : 1, lost);
+            reasons.Add(lost);
         }
 
-        return HealthResult.Of([.. reasons, .. measured]) with
+        // A cause comes before its effects.
+        return HealthResult.Of([.. reasons.Concat(measured).OrderBy(
+            reason => reason.Code is not ("no-controller" or "unreachable-nodes" or "offline-dirs"))]) with
         {
             Outage = Outage,
             Unreachable = Unreachable.Count > 0 ? Unreachable : null,

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
@@ -13,18 +14,22 @@ internal static class ResourceHealth
     /// <param name="quorum">The leader's view of the quorum, or null if no leader is reachable.</param>
     public static IEnumerable<HealthReason> Reasons(IReadOnlyList<NodeSample> samples, QuorumData? quorum)
     {
-        List<string> offline =
+        (int Node, DiskState Disk)[] offline =
         [
             .. from sample in samples
                from disk in sample.Disks
                where !disk.IsOnline
-               select $"{sample.Node}:{disk.Path}",
+               select (sample.Node, disk),
         ];
-        if (offline.Count > 0)
+        if (offline.Length > 0)
         {
             yield return new HealthReason(
                 HealthStatus.Yellow, "offline-dirs",
-                Pluralize(offline.Count, "log directory is", "log directories are") + " offline", offline);
+                Pluralize(offline.Length, "log directory is", "log directories are") + " offline",
+                Array.ConvertAll(offline, one => $"{one.Node}:{one.Disk.Path}"))
+            {
+                Details = Array.ConvertAll(offline, one => Advise(one.Node, one.Disk)),
+            };
         }
 
         List<string> full =
@@ -40,7 +45,10 @@ internal static class ResourceHealth
         {
             yield return new HealthReason(
                 HealthStatus.Yellow, "disk-nearly-full",
-                Pluralize(full.Count, "disk is", "disks are") + " nearly full", full);
+                Pluralize(full.Count, "disk is", "disks are") + " nearly full", full)
+            {
+                Details = [.. full, "Enlarge the disk, or lower the retention of large topics, before it is full."],
+            };
         }
 
         List<string> insecure = [.. samples.Where(one => one.AcceptsUnsignedTokens).Select(one => $"{one.Node}")];
@@ -59,6 +67,11 @@ internal static class ResourceHealth
                 Pluralize(behind.Count, "voter does", "voters do") + " not keep up with the metadata log", behind);
         }
     }
+
+    private static string Advise(int node, DiskState disk) => disk.IsFull
+        ? $"The disk of {disk.Path} on node {node} is full. Enlarge it or remove other files, then restart the node. "
+            + "Retention deletes nothing in an offline directory."
+        : $"The disk of {disk.Path} on node {node} has failed. Repair or replace it, then restart the node.";
 
     /// <summary>Returns the lagging voters. The leader is always caught up, so its timestamp is the current
     /// time.</summary>

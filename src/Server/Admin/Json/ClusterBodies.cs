@@ -7,11 +7,14 @@ namespace KRaftSharp.Server.Admin.Json;
 /// <param name="Partitions">The last known counts if the health has an outage.</param>
 internal sealed record OverviewData(
     string ClusterId, int Node, long TimeMs, long MetadataOffset, int? Controller, int Epoch, QuorumData? Quorum,
-    IReadOnlyList<BrokerState> Brokers, CensusData Partitions, HealthResult Health, IReadOnlyList<NodeSample> Nodes);
+    IReadOnlyList<BrokerState> Brokers, CensusData Partitions, HealthResult Health, IReadOnlyList<NodeSample> Nodes,
+    bool IsQuorumDynamic);
 
 /// <param name="State">alive, stopping, unreachable or fenced.</param>
+/// <param name="DownSinceMs">Null unless the broker is fenced and does not respond.</param>
 internal sealed record BrokerState(
-    int Id, string? Rack, string? Host, int? Port, string State, long Epoch, int Leads, int Keeps, string? Admin);
+    int Id, string? Rack, string? Host, int? Port, string State, long Epoch, int Leads, int Keeps, string? Admin,
+    long? DownSinceMs);
 
 internal sealed record CensusData(
     int Topics, int Partitions, int Offline, int UnderReplicated, int UnderMinIsr, int NotPreferred, int Reassigning,

@@ -26,9 +26,10 @@ internal sealed record LoggerData(string Name, string? Level);
 
 internal sealed record LoggerBody(string? Level);
 
+/// <param name="Ignored">The reason why the key has no effect, or null.</param>
 internal sealed record ConfigSchemaData(
     string Resource, string Name, string Type, string? Default, string? Allowed, string Doc, bool IsDynamic,
-    bool IsSensitive);
+    bool IsSensitive, string? DefaultInWords, string? Ignored);
 
 internal sealed record NodeConnections(int Node, IReadOnlyList<ConnectionView> Connections);
 

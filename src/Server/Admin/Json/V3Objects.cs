@@ -41,6 +41,10 @@ internal sealed record ConfigData(
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ConfigType { get; init; }
+
+    /// <summary>A duration or size with its unit, such as "7 days".</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? InWords { get; init; }
 }
 
 internal sealed record TopicData(

@@ -14,23 +14,27 @@ internal sealed class AclCalls(KafkaGateway kafka)
         (DescribeAclsResponse response) => AdminHttpException.ValueOf(AclMessages.Read(response)));
 
     /// <exception cref="AdminHttpException">An entry was rejected. Others may have been created.</exception>
-    public Task CreateAsync(IEnumerable<AclBinding> entries, bool isDryRun)
+    public async Task CreateAsync(IEnumerable<AclBinding> entries, bool isDryRun)
     {
-        if (isDryRun)
-        {
-            // Fails if the brokers have no authorizer, as the real request would.
-            return DescribeAsync(new AclFilter { ResourceType = AclResourceType.Cluster });
-        }
-
-        return kafka.CallAnyAsync(AclMessages.Create(entries), (CreateAclsResponse response) =>
+        await RequireAuthorizerAsync(isDryRun);
+        await kafka.CallAnyAsync(AclMessages.Create(entries), (CreateAclsResponse response) =>
         {
             response.Results.ForEach(result => AdminHttpException.ThrowIf(result.ErrorCode, result.ErrorMessage));
             return true;
-        });
+        }, isDryRun);
     }
 
     /// <summary>Deletes and returns the entries that match a filter.</summary>
-    public Task<IReadOnlyList<AclBinding>> DeleteAsync(AclFilter filter) => kafka.CallAnyAsync(
-        AclMessages.Delete([filter]),
-        (DeleteAclsResponse response) => AdminHttpException.ValueOf(AclMessages.Read(response.FilterResults[0])));
+    public async Task<IReadOnlyList<AclBinding>> DeleteAsync(AclFilter filter, bool isDryRun)
+    {
+        await RequireAuthorizerAsync(isDryRun);
+        return await kafka.CallAnyAsync(
+            AclMessages.Delete([filter]),
+            (DeleteAclsResponse response) => AdminHttpException.ValueOf(AclMessages.Read(response.FilterResults[0])),
+            isDryRun);
+    }
+
+    // The real request is rejected before it reaches the controller's logic.
+    private Task RequireAuthorizerAsync(bool isDryRun) =>
+        isDryRun ? DescribeAsync(new AclFilter { ResourceType = AclResourceType.Cluster }) : Task.CompletedTask;
 }

@@ -1,3 +1,5 @@
+using KRaftSharp.Protocol;
+
 namespace KRaftSharp.Server.Admin.Kafka;
 
 /// <summary>A group as its coordinator lists it.</summary>
@@ -13,6 +15,12 @@ internal sealed record ListedGroup(string Id, int Coordinator, string ProtocolTy
     public string UpperState => string.Concat(State.Select((letter, index) =>
         index > 0 && char.IsUpper(letter) ? $"_{letter}" : $"{char.ToUpperInvariant(letter)}"));
 }
+
+/// <summary>The committed offset of a group in one partition, or the start offset of a share group.</summary>
+/// <param name="Lag">The lag that a share coordinator reports, or -1.</param>
+/// <param name="Activity">Null for a share group, and from a coordinator that does not report it.</param>
+internal sealed record GroupPosition(
+    string Group, string Topic, int Partition, long Offset, long Lag = -1, OffsetActivity? Activity = null);
 
 /// <summary>A group with its members.</summary>
 /// <param name="Epoch">Null for a classic group, because DescribeGroups omits the generation.</param>

@@ -2,12 +2,27 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 
 /// <summary>Reads and changes the configs of topics, brokers and groups.</summary>
 internal sealed class ConfigCalls(KafkaGateway kafka)
 {
+    /// <summary>Replaces a value with a unit, such as 30d, by the plain number.</summary>
+    /// <exception cref="AdminHttpException">The value is no amount of the key's kind.</exception>
+    public static string? Resolve(string key, string? value)
+    {
+        try
+        {
+            return value is null ? null : ConfigUnits.Resolve(key, value);
+        }
+        catch (FormatException error)
+        {
+            throw AdminHttpException.BadRequest(error.Message);
+        }
+    }
+
     /// <summary>Describes the configs of one resource.</summary>
     /// <param name="name">A topic, a broker's id, or empty for the defaults of all brokers.</param>
     /// <exception cref="AdminHttpException">The resource does not exist.</exception>

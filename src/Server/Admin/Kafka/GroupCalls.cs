@@ -11,7 +11,7 @@ namespace KRaftSharp.Server.Admin.Kafka;
 internal sealed class GroupCalls(KafkaGateway kafka)
 {
     // The last version with topic names. Later ones use ids, which cannot be resolved for a deleted topic.
-    public const short OffsetsByName = 9;
+    private const short OffsetsByName = 9;
 
     /// <summary>Lists the groups of all coordinators, sorted by id.</summary>
     public async Task<IReadOnlyList<ListedGroup>> ListAsync()
@@ -60,11 +60,53 @@ internal sealed class GroupCalls(KafkaGateway kafka)
         }, OffsetsByName);
     }
 
+    /// <summary>Returns the committed offsets of groups that share a coordinator, with their activity.</summary>
+    public Task<List<GroupPosition>> PositionsAsync(int coordinator, IEnumerable<string> groups)
+    {
+        OffsetFetchRequest request = new()
+        {
+            Groups = [.. groups.Select(
+                id => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = id, Topics = null })],
+            UnknownTags = OffsetTags.Flag(),
+        };
+        return kafka.CallAsync(coordinator, request, (OffsetFetchResponse response) => (
+            from one in response.Groups
+            from topic in one.Topics
+            from partition in topic.Partitions
+            where partition.ErrorCode == ErrorCode.None
+            select new GroupPosition(
+                one.GroupId, topic.Name, partition.PartitionIndex, partition.CommittedOffset,
+                Activity: OffsetTags.ActivityOf(partition.UnknownTags))).ToList(), OffsetsByName);
+    }
+
+    /// <summary>Checks that the offsets of a group can be changed from outside.</summary>
+    /// <exception cref="AdminHttpException">The group has members.</exception>
+    public async Task RequireEmptyAsync(ListedGroup group)
+    {
+        if ((await DescribeAsync(group)).Members.Count > 0)
+        {
+            throw AdminHttpException.Of(
+                group.IsShare ? ErrorCode.NonEmptyGroup : ErrorCode.UnknownMemberId, HasMembers(group.Id));
+        }
+    }
+
+    /// <summary>Makes the checks of <see cref="CommitAsync"/> for a dry run.</summary>
+    public async Task CheckCommitAsync(string group, AdminCaller caller)
+    {
+        caller.Require(Quorum.Acls.AclOperation.Read, Quorum.Acls.AclResourceType.Group, group);
+        if (await FindAsync(group) is { } listed)
+        {
+            AdminHttpException.ThrowIf(
+                listed.IsShare ? ErrorCode.GroupIdNotFound : ErrorCode.None, $"Group {group} is a share group");
+            await RequireEmptyAsync(listed);
+        }
+    }
+
     /// <summary>Commits offsets as a non-member. The group must be empty.</summary>
     /// <exception cref="AdminHttpException">The group has members, or a partition is rejected.</exception>
     public async Task CommitAsync(string group, IEnumerable<((string Topic, int Partition) Key, long Offset)> offsets)
     {
-        OffsetCommitRequest request = OffsetRequests.Commit(group, offsets.Select(one => KeyValuePair.Create(
+        OffsetCommitRequest request = OffsetRequests.Reset(group, offsets.Select(one => KeyValuePair.Create(
             new TopicPartition(one.Key.Topic, one.Key.Partition), new OffsetAndMetadata(one.Offset))));
         await kafka.AtCoordinatorAsync(group, coordinator => kafka.CallAsync(coordinator, request, (
             OffsetCommitResponse response) =>
@@ -72,7 +114,7 @@ internal sealed class GroupCalls(KafkaGateway kafka)
             foreach (var partition in response.Topics.SelectMany(topic => topic.Partitions))
             {
                 AdminHttpException.ThrowIf(partition.ErrorCode, partition.ErrorCode == ErrorCode.UnknownMemberId
-                    ? $"Group {group} has members: stop them before changing its offsets" : null);
+                    ? HasMembers(group) : null);
             }
 
             return true;
@@ -99,6 +141,9 @@ internal sealed class GroupCalls(KafkaGateway kafka)
                 group.GroupId, broker, group.ProtocolType, group.GroupState,
                 group.GroupType.Length == 0 ? "classic" : group.GroupType)).ToArray();
         });
+
+    private static string HasMembers(string group) =>
+        $"Group {group} has members: stop them before changing its offsets";
 
     private async Task<ListedGroup?> FindAsync(string group, int coordinator)
     {

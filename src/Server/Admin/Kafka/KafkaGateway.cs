@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Health;
@@ -13,7 +14,8 @@ namespace KRaftSharp.Server.Admin.Kafka;
 /// cluster.</summary>
 /// <param name="nodeId">This node. It is preferred when any broker can serve a request.</param>
 internal sealed class KafkaGateway(
-    BrokerConnections peers, TimeProvider time, int nodeId, UserRequests users, PeerWatch watch)
+    BrokerConnections peers, TimeProvider time, int nodeId, UserRequests users, PeerWatch watch,
+    ControllerDryRun dryRun)
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
@@ -94,8 +96,11 @@ internal sealed class KafkaGateway(
         RetryAsync(() => send(LeaderOf(topic, partition)), mayRetry);
 
     /// <summary>Sends a request to any broker, which forwards it to the controller if needed.</summary>
+    /// <param name="isDryRun">True to decide a request for the controller on this node, without any effect. The
+    /// route must have checked the caller's rights.</param>
     /// <exception cref="AdminHttpException">The request needs a controller, and the majority is lost.</exception>
-    public async Task<TResult> CallAnyAsync<TResponse, TResult>(IApiMessage request, Func<TResponse, TResult> read)
+    public async Task<TResult> CallAnyAsync<TResponse, TResult>(
+        IApiMessage request, Func<TResponse, TResult> read, bool isDryRun = false)
         where TResponse : class, IApiMessage
     {
         if (IsForwarded(request) && (await watch.FindOutageAsync())?.Outage is { IsMajorityLost: true } outage)
@@ -103,14 +108,21 @@ internal sealed class KafkaGateway(
             throw AdminHttpException.Outage(outage.Message);
         }
 
+        if (isDryRun)
+        {
+            string principal = AdminCaller.CurrentUser?.Principal ?? AdminCaller.Anonymous;
+            return read((TResponse)dryRun.Respond(Image, request, principal));
+        }
+
         return await CallAsync(AnyBroker, request, read);
     }
 
     /// <summary>Sends a request whose response has only an error to any broker, and throws that error.</summary>
-    public async Task ChangeAsync<TResponse>(IApiMessage request, Func<TResponse, (ErrorCode, string?)> errorOf)
+    public async Task ChangeAsync<TResponse>(
+        IApiMessage request, Func<TResponse, (ErrorCode, string?)> errorOf, bool isDryRun = false)
         where TResponse : class, IApiMessage
     {
-        (ErrorCode error, string? message) = await CallAnyAsync(request, errorOf);
+        (ErrorCode error, string? message) = await CallAnyAsync(request, errorOf, isDryRun);
         AdminHttpException.ThrowIf(error, message);
     }
 

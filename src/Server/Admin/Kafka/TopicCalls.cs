@@ -26,7 +26,7 @@ internal sealed class TopicCalls(KafkaGateway kafka)
             (response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage));
     }
 
-    public async Task DeleteAsync(string topic)
+    public async Task DeleteAsync(string topic, bool isDryRun)
     {
         DeleteTopicsRequest request = new()
         {
@@ -34,7 +34,7 @@ internal sealed class TopicCalls(KafkaGateway kafka)
             TimeoutMs = TimeoutMs,
         };
         await kafka.ChangeAsync(request, (DeleteTopicsResponse response) =>
-            (response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage));
+            (response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage), isDryRun);
     }
 
     /// <param name="count">The new number of partitions.</param>
@@ -55,7 +55,7 @@ internal sealed class TopicCalls(KafkaGateway kafka)
 
     /// <summary>Elects leaders and returns a result for each partition.</summary>
     public Task<IReadOnlyList<PartitionOpResult>> ElectAsync(
-        sbyte type, IEnumerable<(string Topic, int Partition)>? partitions)
+        sbyte type, IEnumerable<(string Topic, int Partition)>? partitions, bool isDryRun)
     {
         ElectLeadersRequest request = new()
         {
@@ -76,12 +76,12 @@ internal sealed class TopicCalls(KafkaGateway kafka)
                        from partition in topic.PartitionResult
                        select ResultOf(
                            topic.Topic, partition.PartitionId, partition.ErrorCode, partition.ErrorMessage)];
-        });
+        }, isDryRun);
     }
 
     /// <summary>Starts reassignments. Null replicas cancel a partition's reassignment.</summary>
     public Task<IReadOnlyList<PartitionOpResult>> ReassignAsync(
-        IEnumerable<(string Topic, int Partition, IReadOnlyList<int>? Replicas)> moves)
+        IEnumerable<(string Topic, int Partition, IReadOnlyList<int>? Replicas)> moves, bool isDryRun)
     {
         AlterPartitionReassignmentsRequest request = new() { TimeoutMs = TimeoutMs };
         foreach (var topic in moves.GroupBy(move => move.Topic))
@@ -105,10 +105,10 @@ internal sealed class TopicCalls(KafkaGateway kafka)
                            from partition in topic.Partitions
                            select ResultOf(
                                topic.Name, partition.PartitionIndex, partition.ErrorCode, partition.ErrorMessage)];
-            });
+            }, isDryRun);
     }
 
-    public static PartitionOpResult ResultOf(string topic, int partition, ErrorCode error, string? message) =>
+    private static PartitionOpResult ResultOf(string topic, int partition, ErrorCode error, string? message) =>
         error == ErrorCode.None
             ? new(topic, partition, 0, null, null)
             : new(topic, partition, KafkaErrorMap.StatusOf(error).Code, ErrorCodes.KafkaName(error),

@@ -47,7 +47,7 @@ internal sealed class Overview(AdminServices services)
                 census.Topics, census.Partitions, census.Offline.Count, census.UnderReplicated.Count,
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
             reach.Health(ClusterHealth.Reasons(image, census, await offline), ResourceHealth.Reasons(samples, quorum)),
-            samples);
+            samples, services.Node.Quorum.KRaftVersion > 0);
     }
 
     /// <summary>Returns the result of a call, or null if the time limit ends first.</summary>
@@ -78,8 +78,22 @@ internal sealed class Overview(AdminServices services)
                 : await WithinAsync(services.Peers.AddressOfAsync(broker.Id), limit);
             return new BrokerState(
                 broker.Id, broker.Rack, endpoint?.Host, endpoint?.Port, StateOf(broker, reach), broker.Epoch, leads,
-                keeps, admin);
+                keeps, admin, DownSince(broker, reach));
         }));
+    }
+
+    private long? DownSince(BrokerRegistration broker, Reachability reach)
+    {
+        if (!broker.IsFenced || reach.Unreachable.FirstOrDefault(one => one.Node == broker.Id) is not { } lost)
+        {
+            return null;
+        }
+
+        // This node may have started after the broker's end, and then knows only the record of its fencing.
+        return services.Tail.Last(int.MaxValue, onlyDecisions: true, [nameof(BrokerRegistrationChangeRecord)])
+            .Where(entry => entry.Record is BrokerRegistrationChangeRecord { Fenced: 1 } change
+                && change.BrokerId == broker.Id)
+            .TakeLast(1).Select(entry => entry.TimestampMs).Append(lost.SinceMs).Min();
     }
 
     private static Dictionary<int, (int Leads, int Keeps)> Loads(MetadataImage image)

@@ -41,7 +41,7 @@ internal sealed class SearchQuery
             ],
             Key = Conditions("key", Encoding.UTF8.GetBytes, max: 1).FirstOrDefault(),
             Headers = Conditions("header", ParseHeader),
-            Fields = Conditions("where", text => new JsonCondition(text)),
+            Fields = JsonConditions(),
             FromMs = fromMs ?? long.MinValue,
             ToMs = Number("to_ms") ?? long.MaxValue,
         };
@@ -146,6 +146,11 @@ internal sealed class SearchQuery
             : throw AdminHttpException.BadRequest(
                 $"{name} is limited to {max} per search, and to {MaxConditionLength} characters");
     }
+
+    private JsonCondition[] JsonConditions() =>
+        Conditions("where", JsonCondition.ParseAll).SelectMany(one => one).ToArray() is { Length: <= MaxConditions } all
+            ? all
+            : throw AdminHttpException.BadRequest($"where is limited to {MaxConditions} per search");
 
     private static (byte[], byte[]?) ParseHeader(string text) => text.Split('=', 2) is [var name, var value]
         ? (Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(value))

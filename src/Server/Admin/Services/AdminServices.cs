@@ -1,7 +1,9 @@
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
@@ -31,13 +33,15 @@ internal sealed class AdminServices : IDisposable
         Listeners = listeners;
         Node = node;
         Time = time;
-        Kafka = new KafkaGateway(node.Peers, time, node.Config.NodeId, node.UserRequests, watch);
+        Kafka = new KafkaGateway(
+            node.Peers, time, node.Config.NodeId, node.UserRequests, watch,
+            new ControllerDryRun(NodeOptionsFactory.Controller(node.Config, node.ClusterId, []), time.WallClockMs));
         Effective = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId);
         Configs = new ConfigCalls(Kafka);
         Topics = new TopicCalls(Kafka);
         Offsets = new OffsetCalls(Kafka, time);
         Groups = new GroupCalls(Kafka);
-        Records = new RecordCalls(Kafka, time);
+        Records = new RecordCalls(Kafka, time, Effective);
         Peers = new PeerCalls(node, Configs, time, new PeerClient(options, logins.Security, Guard.Signatures), watch);
         Acls = new AclCalls(Kafka);
         Shares = new ShareOffsetCalls(Kafka);

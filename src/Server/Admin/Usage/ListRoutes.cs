@@ -1,16 +1,19 @@
-using KRaftSharp.Broker.Topics;
+using System.Globalization;
+using KRaftSharp.Log;
+using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
 /// <summary>Routes for filtered and sorted pages of topics and groups, with size, rate and lag.</summary>
-internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
+internal sealed class ListRoutes(AdminServices services, ClusterUsage usage, UnreadRecords unread)
 {
-    private static readonly TimeSpan MembersTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DetailsTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly AdminQuery[] Paging =
     [
@@ -71,7 +74,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         (int total, int offset, TopicImage[] page) = Page(
             call,
             call.Caller.VisibleTopics(image)
-                .Where(topic => isWanted(topic.Name) && (showsInternal || !TopicNames.IsInternal(topic.Name)))
+                .Where(topic => isWanted(topic.Name) && (showsInternal || !InternalTopics.Contains(topic.Name)))
                 .Where(topic => showsHealthy
                     || topic.Partitions.Values.Any(one => !one.HasLeader || one.IsUnderReplicated())),
             new()
@@ -90,12 +93,13 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                let sizes = Sizes(topic)
                let minIsr = services.Effective.MinInsyncReplicas(image.Configs, topic.Name)
                select new TopicRow(
-                   topic.Name, TopicNames.IsInternal(topic.Name), topic.Partitions.Count,
+                   topic.Name, InternalTopics.Contains(topic.Name), topic.Partitions.Count,
                    partitions.FirstOrDefault()?.Replicas.Length ?? 0, partitions.Count(one => !one.HasLeader),
                    partitions.Count(one => one.IsUnderReplicated()), partitions.Count(one => one.IsUnderMinIsr(minIsr)),
                    sizes?.Sum(one => one.SizeBytes), sizes?.Sum(one => one.DiskBytes), own.Sum(one => one.Records),
                    own.Sum(one => one.RecordsIn), sizes?.Sum(one => one.BytesIn), sizes?.Sum(one => one.BytesOut),
-                   readers[topic.Name].Count(), readers[topic.Name].Max(one => one.Lag)),
+                   readers[topic.Name].Count(), readers[topic.Name].Max(one => one.Lag),
+                   RetentionOf(call, image, topic.Name), InternalTopics.LossOf(topic.Name)),
         ];
         int[] missing = [.. nodes.Where(node => node.Topics is null || node.Groups is null).Select(node => node.Node)];
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageTopicRow);
@@ -109,17 +113,71 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         NodeUsage[] nodes = await usage.OfAllAsync();
         (string? topic, string? state) = (call.Query("topic"), call.Query("state"));
         Func<string, bool> isWanted = NameFilter(call);
-        (int total, int offset, GroupRow[] page) = Page(
+        (int total, int offset, (GroupUsage Group, GroupRow Row)[] page) = Page(
             call,
             VisibleGroups(call, nodes)
                 .Where(one => isWanted(one.Id) && state?.Equals(one.State, StringComparison.OrdinalIgnoreCase) != false)
-                .Select(one => GroupRow.Of(one, Array.FindAll(one.Topics, part => (topic ?? part.Topic) == part.Topic)))
-                .Where(row => topic is null || row.Topics.Length > 0)
-                .OrderBy(row => row.Id, StringComparer.Ordinal),
-            new() { ["size"] = row => row.Partitions, ["rate"] = row => row.Rate, ["lag"] = row => row.Lag });
-        GroupRow[] rows = await Task.WhenAll(page.Select(async row => row with { Members = await MembersAsync(row) }));
+                .Select(one => one with { Topics = [.. one.Topics.Where(part => (topic ?? part.Topic) == part.Topic)] })
+                .Where(one => topic is null || one.Topics.Length > 0)
+                .OrderBy(one => one.Id, StringComparer.Ordinal).Select(one => (Group: one, Row: GroupRow.Of(one))),
+            new()
+            {
+                ["size"] = one => one.Row.Partitions,
+                ["rate"] = one => one.Row.Rate,
+                ["lag"] = one => one.Row.Lag,
+            });
+        GroupRow[] rows = await Task.WhenAll(page.Select(one => CompleteAsync(one.Group, one.Row)));
         int[] missing = [.. nodes.Where(node => node.Groups is null).Select(node => node.Node)];
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageGroupRow);
+    }
+
+    private string? RetentionOf(AdminCall call, MetadataImage image, string topic)
+    {
+        if (!call.Caller.Allows(AclOperation.DescribeConfigs, AclResourceType.Topic, topic))
+        {
+            return null;
+        }
+
+        LogOptions log = services.Effective.LogOptionsOf(image.Configs, topic);
+        (string Key, long Value)[] limits =
+            [("retention.ms", log.RetentionMs), ("retention.bytes", log.RetentionBytes)];
+        string words = string.Join(" or ", limits.Where(one => log.IsDeleted && one.Value is >= 0 and < long.MaxValue)
+            .Select(one => ConfigUnits.InWords(one.Key, one.Value.ToString(CultureInfo.InvariantCulture))));
+        return (log.IsCompacted, words) switch
+        {
+            (true, "") => "compacted",
+            (true, _) => $"compacted, {words}",
+            (false, "") => "no limit",
+            _ => words,
+        };
+    }
+
+    /// <summary>Adds the figures that need requests, and so are taken only for one page.</summary>
+    private async Task<GroupRow> CompleteAsync(GroupUsage group, GroupRow row)
+    {
+        using CancellationTokenSource limit = new(DetailsTimeout, services.Time);
+        Task<int?> members = MembersAsync(row);
+        long nowMs = services.Time.GetUtcNow().ToUnixTimeMilliseconds(), emptyLag = 0;
+        long? stalledMs = null;
+        foreach ((string topic, StalledPartition stall) in group.Topics
+            .SelectMany(one => one.Stalled ?? [], (one, part) => (one.Topic, Stall: part))
+            .OrderBy(one => one.Stall.SinceMs))
+        {
+            UnreadRecord? record = await unread.FindAsync(topic, stall.Partition, stall.Offset, limit.Token);
+            emptyLag += record is { Exists: false } ? stall.Lag : 0;
+
+            // After a marker, the lag was there before the record.
+            long waitedMs = nowMs - Math.Max(stall.SinceMs, record?.TimestampMs is { } ms && ms <= nowMs ? ms : 0);
+            if (record is { Exists: true } && waitedMs >= GroupTracks.StallMs)
+            {
+                stalledMs = waitedMs;
+                break;
+            }
+        }
+
+        long? commitAgeMs = GroupRow.AgeOf(group.Topics.Max(one => one.LastCommitMs), nowMs);
+        return (row with { Members = await members, LastCommitAgeMs = commitAgeMs, StalledMs = stalledMs })
+            .Judge(emptyLag);
     }
 
     private async Task<int?> MembersAsync(GroupRow row)
@@ -128,7 +186,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         {
             ListedGroup listed = new(row.Id, row.Coordinator, "", row.State, row.Type);
             return row.State == "Empty" ? 0
-                : (await services.Groups.DescribeAsync(listed).WaitAsync(MembersTimeout, services.Time)).Members.Count;
+                : (await services.Groups.DescribeAsync(listed).WaitAsync(DetailsTimeout, services.Time)).Members.Count;
         }
         catch (Exception error) when (error is AdminHttpException or TimeoutException)
         {

@@ -89,7 +89,7 @@ internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDis
 
     private void Record(NodeSample node, NodeUsage usage)
     {
-        GroupRow[]? groups = usage.Groups?.Select(one => GroupRow.Of(one, one.Topics)).ToArray();
+        GroupRow[]? groups = usage.Groups?.Select(GroupRow.Of).ToArray();
         LatencyData? produce = node.Produce.Count > 0 ? node.Produce : null;
         LatencyData? fetch = node.Fetch.Count > 0 ? node.Fetch : null;
         lock (_lock)

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
@@ -45,7 +46,7 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
     private async ValueTask<AdminResponse> EmptyAsync(AdminCall call)
     {
         TopicImage topic = services.In(call).Topic(services.Image);
-        await CheckPolicyAsync(topic.Name);
+        CheckPolicy(topic.Name);
         (string Topic, int Partition)[] keys = [.. topic.Partitions.Keys.Select(partition => (topic.Name, partition))];
         var starts = await services.Offsets.ListAsync(keys, OffsetCalls.Earliest);
         var ends = await services.Offsets.ListAsync(keys, OffsetCalls.Latest);
@@ -67,13 +68,17 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
         return AdminResponse.Ok(new(ends.Values.Sum() - starts.Values.Sum()), UsageJson.Default.DeletedRecords);
     }
 
-    private async Task CheckPolicyAsync(string topic)
+    private void CheckPolicy(string topic)
     {
-        using IDisposable scope = AdminCaller.AsNode(); // the caller may lack DESCRIBE_CONFIGS
-        if (await services.Configs.DescribeAsync(ConfigResourceType.Topic, topic, ["cleanup.policy"])
-            is [{ Value: "compact" }])
+        if (TopicNames.IsInternal(topic))
         {
-            throw AdminHttpException.BadRequest($"Topic {topic} is compacted. Add delete to its cleanup.policy first");
+            throw AdminHttpException.Of(ErrorCode.InvalidTopic, $"Topic {topic} is internal, and cannot be emptied");
+        }
+
+        if (services.Effective.LogOptionsOf(services.Image.Configs, topic) is { IsDeleted: false } log)
+        {
+            string state = log.IsCompacted ? "is compacted" : "has no cleanup";
+            throw AdminHttpException.BadRequest($"Topic {topic} {state}. Add delete to its cleanup.policy first");
         }
     }
 }

@@ -11,38 +11,34 @@ internal sealed record NodeUsage(int Node, TopicUsage[]? Topics, GroupUsage[]? G
 internal sealed record TopicUsage(
     string Name, long SizeBytes, long DiskBytes, long Records, double RecordsIn, double BytesIn, double BytesOut);
 
-internal sealed record GroupUsage(string Id, string Type, string State, int Coordinator, GroupTopicUsage[] Topics);
+/// <param name="HasStopped">True if the last member has just left, so that the rates are outdated.</param>
+internal sealed record GroupUsage(
+    string Id, string Type, string State, int Coordinator, GroupTopicUsage[] Topics, bool HasStopped = false);
 
 /// <param name="Lag">Null if the end of a partition is unknown.</param>
-/// <param name="Rate">The growth of the committed offsets.</param>
+/// <param name="Rate">The growth of the committed offsets, without resets.</param>
 /// <param name="ProduceRate">The growth of the end offsets.</param>
-internal sealed record GroupTopicUsage(string Topic, int Partitions, long? Lag, double? Rate, double? ProduceRate);
+internal sealed record GroupTopicUsage(
+    string Topic, int Partitions, long? Lag, double? Rate, double? ProduceRate, long? LastCommitMs = null,
+    StalledPartition[]? Stalled = null);
+
+/// <summary>A partition with lag whose offset does not move, although the group has members.</summary>
+internal sealed record StalledPartition(int Partition, long Offset, long Lag, long SinceMs);
 
 internal sealed record ListPage<T>(int Total, int Offset, int[] MissingNodes, T[] Items);
 
 /// <param name="Lag">The largest lag of a group in the topic.</param>
+/// <param name="Retention">The cleanup in words. Null without DESCRIBE_CONFIGS.</param>
+/// <param name="Warning">The harm of deleting an internal topic.</param>
 internal sealed record TopicRow(
     string Name, bool IsInternal, int Partitions, int ReplicationFactor, int Offline, int UnderReplicated,
     int UnderMinIsr, long? SizeBytes, long? DiskBytes, long Records, double RecordsIn, double? BytesIn,
-    double? BytesOut, int Groups, long? Lag);
+    double? BytesOut, int Groups, long? Lag, string? Retention, string? Warning);
 
-internal sealed record GroupRow(
-    string Id, string Type, string State, int Coordinator, int? Members, string[] Topics, int Partitions, long? Lag,
-    double? Rate, double? ProduceRate)
-{
-    public double? CatchUpSeconds => Lag switch
-    {
-        0 => 0,
-        _ => Rate > ProduceRate ? Lag / (Rate - ProduceRate) : null,
-    };
+/// <param name="LagAgeMs">The age of the oldest unread record, by its timestamp. Null if there is none.</param>
+internal sealed record GroupAges(long? LastCommitAgeMs, long? LagAgeMs, PartitionAges[] Partitions);
 
-    public static GroupRow Of(GroupUsage group, GroupTopicUsage[] topics) => new(
-        group.Id, group.Type, group.State, group.Coordinator, null, [.. topics.Select(one => one.Topic)],
-        topics.Sum(one => one.Partitions),
-        topics.Length > 0 && topics.All(one => one.Lag is not null) ? topics.Sum(one => one.Lag) : null,
-        topics.Any(one => one.Rate is not null) ? topics.Sum(one => one.Rate) : null,
-        topics.Any(one => one.Rate is not null) ? topics.Sum(one => one.ProduceRate) : null);
-}
+internal sealed record PartitionAges(string Topic, int Partition, long? LastCommitAgeMs, long? LagAgeMs);
 
 /// <param name="Directory">Null without DESCRIBE on the cluster.</param>
 internal sealed record ReplicaSize(int Partition, int Broker, long? SizeBytes, string? Directory);
@@ -66,6 +62,7 @@ internal sealed record DiskHistoryData(
 [JsonSerializable(typeof(NodeUsage))]
 [JsonSerializable(typeof(ListPage<TopicRow>))]
 [JsonSerializable(typeof(ListPage<GroupRow>))]
+[JsonSerializable(typeof(GroupAges))]
 [JsonSerializable(typeof(ReplicaSize[]))]
 [JsonSerializable(typeof(DeletedRecords))]
 [JsonSerializable(typeof(NodeHistoryData[]))]

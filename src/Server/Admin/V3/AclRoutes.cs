@@ -75,10 +75,7 @@ internal sealed class AclRoutes(AdminServices services)
             }
         }
 
-        AclFilter filter = FilterOf(call);
-        IReadOnlyList<AclBinding> entries = call.IsDryRun
-            ? await services.Acls.DescribeAsync(filter)
-            : await services.Acls.DeleteAsync(filter);
+        IReadOnlyList<AclBinding> entries = await services.Acls.DeleteAsync(FilterOf(call), call.IsDryRun);
         return AdminResponse.Ok(
             new AclDeletedData([.. entries.Select(entry => View(scope, entry))]), AdminJson.Default.AclDeletedData);
     }

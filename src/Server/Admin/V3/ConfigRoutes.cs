@@ -5,6 +5,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.V3;
 
@@ -12,6 +13,9 @@ namespace KRaftSharp.Server.Admin.V3;
 internal sealed class ConfigRoutes(AdminServices services)
 {
     private static readonly AdminQuery[] Paging = [AdminQuery.PageSize, AdminQuery.PageToken];
+
+    private static readonly AdminQuery Estimate = new(
+        "estimate", "boolean", "In a dry run: return 200 with sentences, records and bytes if data can be deleted.");
 
     public IEnumerable<AdminRoute> Routes =>
     [
@@ -35,7 +39,7 @@ internal sealed class ConfigRoutes(AdminServices services)
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
         new("POST", V3Scope.Root + path + ":alter", change, $"Changes configs of {owner} atomically.",
             call => AlterAsync(call, resource))
-        { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [AdminQuery.DryRun] },
+        { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [AdminQuery.DryRun, Estimate] },
         new("GET", V3Scope.Root + path + "/{name}", read, $"A config of {owner}.",
             call => GetAsync(call, resource))
         { Response = AdminJson.Default.ConfigData },
@@ -75,8 +79,8 @@ internal sealed class ConfigRoutes(AdminServices services)
             await FindAsync(resource, call.Route("name"));
         }
 
-        await services.Configs.AlterAsync(
-            resource.Type, resource.Name, [new ConfigValueUpdate(call.Route("name"), value)], call.IsDryRun);
+        ConfigValueUpdate change = new(call.Route("name"), ConfigCalls.Resolve(call.Route("name"), value));
+        await services.Configs.AlterAsync(resource.Type, resource.Name, [change], call.IsDryRun);
         return AdminResponse.NoContent;
     }
 
@@ -85,18 +89,30 @@ internal sealed class ConfigRoutes(AdminServices services)
         services.Scope(call);
         Resource resource = of(call);
         AlterConfigsBody body = await call.ReadAsync(AdminJson.Default.AlterConfigsBody);
-        IEnumerable<ConfigValueUpdate> changes = body.Data.Select(change => change.Operation switch
+        ConfigValueUpdate[] changes = [.. body.Data.Select(change => change.Operation switch
         {
-            null or "SET" when change.Value is not null => new ConfigValueUpdate(change.Name, change.Value),
+            null or "SET" when change.Value is not null =>
+                new ConfigValueUpdate(change.Name, ConfigCalls.Resolve(change.Name, change.Value)),
             "DELETE" => new ConfigValueUpdate(change.Name, null),
             null or "SET" => throw AdminHttpException.BadRequest($"{change.Name}: SET needs a value"),
             var other =>
                 throw AdminHttpException.BadRequest($"{change.Name}: operation must be SET or DELETE, not {other}"),
-        });
-        await services.Configs.AlterAsync(
-            resource.Type, resource.Name, [.. changes], call.IsDryRun || body.ValidateOnly == true);
-        return AdminResponse.NoContent;
+        })];
+        bool isDryRun = call.IsDryRun || body.ValidateOnly == true;
+        await services.Configs.AlterAsync(resource.Type, resource.Name, changes, isDryRun);
+        return isDryRun && call.Flag(Estimate.Name) && await EstimateAsync(call, resource, changes) is { } loss
+            ? AdminResponse.Ok(loss, FormJson.Default.DataLoss)
+            : AdminResponse.NoContent;
     }
+
+    private Task<DataLoss?> EstimateAsync(AdminCall call, Resource resource, ConfigValueUpdate[] changes) =>
+        RetentionChange.EstimateAsync(
+            new RetentionCalls(services.Kafka, services.Configs, services.Offsets, call.Caller),
+            new Client.Admin.ConfigResource((Client.Admin.ConfigResourceType)resource.Type, resource.Name),
+            Array.ConvertAll(changes, change => change.Value is { } value
+                ? Client.Admin.ConfigChange.Set(change.Name, value)
+                : Client.Admin.ConfigChange.Delete(change.Name)),
+            services.Time.GetUtcNow());
 
     private async ValueTask<AdminResponse> OfAllTopics(AdminCall call)
     {
@@ -155,6 +171,7 @@ internal sealed class ConfigRoutes(AdminServices services)
         TopicName = resource.Type == ConfigResourceType.Topic ? resource.Name : null,
         BrokerId = resource.Type == ConfigResourceType.Broker && int.TryParse(resource.Name, out int id) ? id : null,
         ConfigType = resource.Name.Length == 0 ? "BROKER" : null,
+        InWords = ConfigUnits.InWords(config.Name, config.Value),
     };
 
     private static string SourceName(ConfigSource source) => source switch

@@ -117,15 +117,14 @@ internal sealed class RecordRoutes(AdminServices services)
             var (value, valueResult) = await EncodeAsync(call, topic, "value", body.Value);
             List<RecordHeader> headers = [.. (body.Headers ?? []).Select(header => new RecordHeader(
                 header.Name, header.Value is null ? null : FromBase64("headers", header.Value)))];
+            ProducedRecord produced = await services.Records.ProduceAsync(
+                topic, body.PartitionId, key, value, headers, body.Timestamp?.ToUnixTimeMilliseconds(), call.IsDryRun);
             if (call.IsDryRun)
             {
-                int target = services.Records.TargetOf(topic, body.PartitionId, key);
                 return new RecordResult(
-                    200, null, services.ClusterId, topic, target, null, null, keyResult, valueResult);
+                    200, null, services.ClusterId, topic, produced.Partition, null, null, keyResult, valueResult);
             }
 
-            ProducedRecord produced = await services.Records.ProduceAsync(
-                topic, body.PartitionId, key, value, headers, body.Timestamp?.ToUnixTimeMilliseconds());
             return new RecordResult(
                 200, null, services.ClusterId, topic, produced.Partition, produced.Offset,
                 DateTimeOffset.FromUnixTimeMilliseconds(produced.TimestampMs), keyResult, valueResult);

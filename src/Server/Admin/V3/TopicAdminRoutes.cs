@@ -4,6 +4,7 @@ using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.V3;
@@ -77,7 +78,7 @@ internal sealed class TopicAdminRoutes(AdminServices services)
             topic.Configs.Add(new CreateTopicsRequest.CreatableTopicConfig
             {
                 Name = config.Name,
-                Value = config.Value,
+                Value = ConfigCalls.Resolve(config.Name, config.Value),
             });
         }
 
@@ -118,9 +119,9 @@ internal sealed class TopicAdminRoutes(AdminServices services)
     {
         V3Scope scope = services.Scope(call);
         TopicImage topic = scope.Topic(services.Image);
+        await services.Topics.DeleteAsync(topic.Name, call.IsDryRun);
         if (!call.IsDryRun)
         {
-            await services.Topics.DeleteAsync(topic.Name);
             await services.WaitForAsync(image => image.Topics.TryGet(topic.Id, out _) ? null : topic);
         }
 

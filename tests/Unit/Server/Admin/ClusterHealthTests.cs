@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -69,6 +70,28 @@ public sealed class ClusterHealthTests
         var partitions = _cluster.Call<MetadataResponse>(new MetadataRequest { Topics = null }).Topics[0].Partitions;
         Assert.Equal([1], partitions[lost].OfflineReplicas);
         Assert.Empty(partitions[1 - lost].OfflineReplicas);
+    }
+
+    [Fact]
+    public void FullDisk_HeldTheOnlyReplica_IsNamedAndNeedsNoStart()
+    {
+        _cluster.WithOrders("flush.messages=1", partitions: 2, replicas: 1);
+        int lost = _cluster.Log(1).Directory.StartsWith("/b", StringComparison.Ordinal) ? 0 : 1;
+        _cluster.Disks[1].OnFlush = path => path.StartsWith("/b", StringComparison.Ordinal)
+            ? Task.FromException(new StorageException(StorageErrorKind.NoSpace, path))
+            : Task.CompletedTask;
+        _cluster.Connect().Produce(partition: lost);
+        _cluster.AdvanceUntil(() => Reasons().Any(reason => reason.Code == "leaderless"));
+        OfflinePartitionsData offline = new()
+        {
+            Partitions = [new() { Topic = Orders.Name, PartitionIndex = lost, AwaitedIds = [1] }],
+        };
+
+        string advice = ClusterHealth.Reasons(Image, PartitionCensus.Of(Image, Configs), offline)[0].Details![^1];
+
+        Assert.StartsWith("Node 1 runs, but a log directory is offline: free space", advice);
+        Assert.DoesNotContain("Start the", advice);
+        Assert.Equal(["/b"], _cluster.Nodes[1].Disks.Where(disk => disk.IsFull).Select(disk => disk.Path));
     }
 
     [Fact]

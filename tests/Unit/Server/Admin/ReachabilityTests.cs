@@ -39,8 +39,8 @@ public sealed class ReachabilityTests
         HealthResult health = View("123", "3", leader: 2).Health([Fenced], []);
 
         Assert.Equal((HealthStatus.Yellow, null), (health.Status, health.Outage));
-        Assert.Equal(Fenced, health.Reasons[0]);
-        Assert.Equal(["Node 3 does not respond, unreachable since 1970-01-01 00:01:03Z"], health.Reasons[1].Details!);
+        Assert.Equal(Fenced, health.Reasons[1]);
+        Assert.Equal(["Node 3 does not respond, unreachable since 1970-01-01 00:01:03Z"], health.Reasons[0].Details!);
     }
 
     [Fact]

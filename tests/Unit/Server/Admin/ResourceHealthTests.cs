@@ -24,6 +24,12 @@ public sealed class ResourceHealthTests
         Assert.Equal(["3:/a", "3:/b 4.9% free"], reasons.SelectMany(reason => reason.Examples));
     }
 
+    [Theory]
+    [InlineData(true, "is full. Enlarge it")]
+    [InlineData(false, "has failed. Repair")]
+    public void Health_OfflineDirectory_AdvisesByTheCause(bool isFull, string advice) => Assert.Contains(
+        advice, ResourceHealth.Reasons([Sample(new DiskState("/a", false, 0, 0, isFull))], null).First().Details![0]);
+
     [Fact]
     public void Health_VoterLagsTenSeconds_NamesIt()
     {

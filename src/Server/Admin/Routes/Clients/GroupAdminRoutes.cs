@@ -82,11 +82,9 @@ internal sealed class GroupAdminRoutes(AdminServices services)
         }
 
         bool isShare = listed?.IsShare == true;
-        if (call.IsDryRun && listed is not null && (await services.Groups.DescribeAsync(listed)).Members.Count > 0)
+        if (listed is not null)
         {
-            throw AdminHttpException.Of(
-                isShare ? ErrorCode.NonEmptyGroup : ErrorCode.UnknownMemberId,
-                $"Group {group} has members: stop them before changing its offsets");
+            await services.Groups.RequireEmptyAsync(listed);
         }
 
         var committed = isShare

@@ -72,7 +72,9 @@ internal sealed class TransactionRoutes(AdminServices services)
             InitProducerIdRequest request = new()
             {
                 TransactionalId = transaction.TransactionalId,
-                TransactionTimeoutMs = AbortTimeoutMs,
+
+                // transaction.max.timeout.ms can be lower than the usual timeout.
+                TransactionTimeoutMs = Math.Min(AbortTimeoutMs, transaction.TimeoutMs),
                 ProducerId = -1,
                 ProducerEpoch = -1,
             };

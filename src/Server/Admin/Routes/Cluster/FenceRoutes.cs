@@ -32,16 +32,15 @@ internal sealed class FenceRoutes(AdminServices services)
         BrokerRegistration broker = V3.ClusterRoutes.Broker(call, services.Image);
         HealthResult risk = HealthResult.Of(
             ClusterHealth.CheckRestart(services.Image, services.Effective, broker.Id));
-        bool isForced = call.Flag("force");
-        if (risk.Status == HealthStatus.Red && !isForced && !call.IsDryRun)
+        if (risk.Status == HealthStatus.Red && !call.Flag("force"))
         {
             throw new AdminHttpException(409, 40901, $"{risk.Reasons[0].Message}. Use force=true to fence anyway");
         }
 
-        if (!call.IsDryRun && broker.Id != services.Node.Config.NodeId)
+        await services.Kafka.RequireControllerAsync();
+        if (broker.Id != services.Node.Config.NodeId)
         {
-            return Respond(await services.Peers.PostAsync(
-                broker.Id, $"/v1/brokers/{broker.Id}:fence?force=true", AdminJson.Default.HealthResult));
+            return await ForwardAsync(call, broker.Id, "fence");
         }
 
         if (!call.IsDryRun)
@@ -57,11 +56,10 @@ internal sealed class FenceRoutes(AdminServices services)
     private async ValueTask<AdminResponse> UnfenceAsync(AdminCall call)
     {
         BrokerRegistration broker = V3.ClusterRoutes.Broker(call, services.Image);
+        await services.Kafka.RequireControllerAsync();
         if (broker.Id != services.Node.Config.NodeId)
         {
-            string query = call.IsDryRun ? "?dry_run=true" : "";
-            return Respond(await services.Peers.PostAsync(
-                broker.Id, $"/v1/brokers/{broker.Id}:unfence{query}", AdminJson.Default.HealthResult));
+            return await ForwardAsync(call, broker.Id, "unfence");
         }
 
         if (!services.Node.IsOperatorFenced)
@@ -78,6 +76,11 @@ internal sealed class FenceRoutes(AdminServices services)
 
         return Respond(HealthResult.Of([]));
     }
+
+    private async Task<AdminResponse> ForwardAsync(AdminCall call, int broker, string action) =>
+        Respond(await services.Peers.PostAsync(
+            broker, $"/v1/brokers/{broker}:{action}?force=true{(call.IsDryRun ? "&dry_run=true" : "")}",
+            AdminJson.Default.HealthResult));
 
     private static AdminResponse Respond(HealthResult response) =>
         AdminResponse.Ok(response, AdminJson.Default.HealthResult);

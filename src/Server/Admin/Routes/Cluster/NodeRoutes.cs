@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Config;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -5,6 +6,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Cluster;
 
@@ -38,7 +40,9 @@ internal sealed class NodeRoutes(AdminServices services)
     private static IEnumerable<ConfigSchemaData> Of(string resource, ConfigTable table) => table.All.Select(key =>
         new ConfigSchemaData(
             resource, key.Name, key.Type.ToString().ToUpperInvariant(), key.Default, key.Validator?.Describe(), key.Doc,
-            key.UpdateMode != UpdateMode.ReadOnly || resource != "broker", key.IsSensitive));
+            key.UpdateMode != UpdateMode.ReadOnly || resource != "broker", key.IsSensitive,
+            ConfigUnits.InWords(key.Name, key.Default),
+            IgnoredKeys.Find(key.Synonyms is [var inherited, ..] ? inherited.Name : key.Name)));
 
     private async ValueTask<AdminResponse> DirsAsync(AdminCall call)
     {

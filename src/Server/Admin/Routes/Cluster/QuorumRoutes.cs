@@ -47,55 +47,85 @@ internal sealed class QuorumRoutes(AdminServices services)
             });
         }
 
-        if (call.IsDryRun)
-        {
-            DryRunCheck(await QuorumCalls.DescribeAsync(services.Kafka), body);
-        }
-        else
+        QuorumData quorum = await DescribeDynamicAsync();
+        VoterEndpointBody controller = CheckCandidate(quorum, request.VoterDirectoryId, body);
+        if (!call.IsDryRun)
         {
             await services.Kafka.ChangeAsync(request, (AddRaftVoterResponse response) =>
                 (response.ErrorCode, response.ErrorMessage));
+        }
+        else if (await services.Watch.ProbeControllerAsync(new(body.VoterId, controller.Host, controller.Port))
+            is { } lost)
+        {
+            // The leader calls the new voter first, and gives up with this error.
+            throw AdminHttpException.Of(
+                ErrorCode.RequestTimedOut, $"Node {lost.Node} at {controller.Host}:{controller.Port} {lost.Cause}");
         }
 
         return AdminResponse.NoContent;
     }
 
-    /// <summary>Repeats the leader's check for a dry run: only an observer can become a voter.</summary>
-    private static void DryRunCheck(QuorumData quorum, AddVoterBody body)
+    /// <summary>Checks that a node can become a voter. Returns the endpoint at which the leader will call it.</summary>
+    private VoterEndpointBody CheckCandidate(QuorumData quorum, Uuid directory, AddVoterBody body)
     {
         if (quorum.Voters.Any(voter => voter.Id == body.VoterId))
         {
             throw AdminHttpException.Of(ErrorCode.DuplicateVoter, $"Node {body.VoterId} is already a voter");
         }
 
-        if (!quorum.Observers.Any(observer =>
-            observer.Id == body.VoterId && observer.DirectoryId == body.DirectoryId))
+        if (directory.IsZero || !quorum.Observers.Any(
+            one => one.Id == body.VoterId && one.DirectoryId == directory.ToString() && one.LastCaughtUpMs is not null))
         {
             throw AdminHttpException.BadRequest(
-                $"Node {body.VoterId} with directory {body.DirectoryId} is not an observer of the quorum");
+                $"Node {body.VoterId} with directory {body.DirectoryId} is not an observer that has caught up");
         }
+
+        string listener = services.Node.Config.ControllerListenerNames[0];
+        return body.Endpoints.FirstOrDefault(one => one.Name.Equals(listener, StringComparison.OrdinalIgnoreCase))
+            is { Host.Length: > 0, Port: > 0 and <= ushort.MaxValue } endpoint
+            ? endpoint
+            : throw AdminHttpException.BadRequest($"The endpoints must have a host and a port for {listener}");
     }
 
     private async ValueTask<AdminResponse> RemoveAsync(AdminCall call)
     {
         int voter = call.RouteInt("voter_id");
-        Uuid directory = call.Query("directory_id") is { } text ? ParseUuid(text) : default;
-        QuorumData quorum = await QuorumCalls.DescribeAsync(services.Kafka);
-        QuorumReplicaData found = quorum.Voters.FirstOrDefault(replica => replica.Id == voter)
-            ?? throw AdminHttpException.NotFound($"Node {voter} is not a voter");
+        Uuid given = call.Query("directory_id") is { } text ? ParseUuid(text) : default;
+        QuorumData quorum = await DescribeDynamicAsync();
+        Uuid directory = ParseUuid(quorum.Voters.FirstOrDefault(replica => replica.Id == voter)?.DirectoryId
+            ?? throw AdminHttpException.NotFound($"Node {voter} is not a voter"));
+        if (!given.IsZero && given != directory)
+        {
+            throw AdminHttpException.Of(
+                ErrorCode.VoterNotFound, $"Voter {voter} has the directory id {directory}, not {given}");
+        }
+
+        if (quorum.Voters.Count == 1)
+        {
+            throw AdminHttpException.Of(ErrorCode.VoterNotFound, $"Node {voter} is the only voter. Add another first");
+        }
+
         if (!call.IsDryRun)
         {
             RemoveRaftVoterRequest request = new()
             {
                 ClusterId = services.ClusterId,
                 VoterId = voter,
-                VoterDirectoryId = directory == default ? ParseUuid(found.DirectoryId) : directory,
+                VoterDirectoryId = directory,
             };
             await services.Kafka.ChangeAsync(request, (RemoveRaftVoterResponse response) =>
                 (response.ErrorCode, response.ErrorMessage));
         }
 
         return AdminResponse.NoContent;
+    }
+
+    private async Task<QuorumData> DescribeDynamicAsync()
+    {
+        QuorumData quorum = await QuorumCalls.DescribeAsync(services.Kafka);
+        return services.Node.Quorum.KRaftVersion > 0 ? quorum : throw AdminHttpException.BadRequest(
+            "The quorum is static: controller.quorum.voters names its voters. To change them, upgrade the feature "
+            + "kraft.version to 1 first");
     }
 
     private static Uuid ParseUuid(string text) => Uuid.TryParse(text, out Uuid id)

@@ -22,10 +22,11 @@ internal sealed class DrainRoutes(AdminServices services)
         MetadataImage image = services.Image;
         int broker = V3.ClusterRoutes.Broker(call, image).Id;
         IReadOnlyList<DrainMove> plan = Plan(image, broker);
-        if (!call.IsDryRun && plan.Any(move => move.To is not null))
+        if (plan.Any(move => move.To is not null))
         {
             IReadOnlyList<PartitionOpResult> results = await services.Topics.ReassignAsync(
-                plan.Where(move => move.To is not null).Select(move => (move.Topic, move.Partition, move.To)));
+                plan.Where(move => move.To is not null).Select(move => (move.Topic, move.Partition, move.To)),
+                call.IsDryRun);
             var errors = results.Where(result => result.ErrorCode != 0)
                 .ToDictionary(result => (result.Topic, result.Partition), result => result.Message);
             plan = [.. plan.Select(move =>

@@ -1,7 +1,5 @@
-using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
-using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
@@ -51,29 +49,7 @@ internal sealed class PlacementRoutes(AdminServices services)
               from partition in topic.Partitions
               where type == TopicCalls.Preferred ? !partition.Value.HasPreferredLeader : !partition.Value.HasLeader
               select (topic.Name, partition.Key)];
-        if (!call.IsDryRun)
-        {
-            return Respond(await services.Topics.ElectAsync(type, partitions));
-        }
-
-        return Respond([.. partitions.Select(partition => DryRunCheck(image, type, partition))]);
-    }
-
-    private static PartitionOpResult DryRunCheck(MetadataImage image, sbyte type, (string Topic, int Partition) key)
-    {
-        PartitionRegistration? partition = image.Topics.Partition(key.Topic, key.Partition);
-        ErrorCode error = partition switch
-        {
-            null => ErrorCode.UnknownTopicOrPartition,
-            _ when type == TopicCalls.Preferred && partition.HasPreferredLeader => ErrorCode.ElectionNotNeeded,
-            _ when type == TopicCalls.Preferred && !(image.Cluster.IsActive(partition.PreferredReplica)
-                && partition.Isr.Contains(partition.PreferredReplica)) => ErrorCode.PreferredLeaderNotAvailable,
-            _ when type == TopicCalls.Unclean && partition.HasLeader => ErrorCode.ElectionNotNeeded,
-            _ when type == TopicCalls.Unclean && !partition.Replicas.Any(image.Cluster.IsActive)
-                => ErrorCode.EligibleLeadersNotAvailable,
-            _ => ErrorCode.None,
-        };
-        return TopicCalls.ResultOf(key.Topic, key.Partition, error, null);
+        return Respond(await services.Topics.ElectAsync(type, partitions, call.IsDryRun));
     }
 
     private ValueTask<AdminResponse> List(AdminCall call)
@@ -91,28 +67,8 @@ internal sealed class PlacementRoutes(AdminServices services)
     private async ValueTask<AdminResponse> ReassignAsync(AdminCall call)
     {
         ReassignBody body = await call.ReadAsync(AdminJson.Default.ReassignBody);
-        if (!call.IsDryRun)
-        {
-            return Respond(await services.Topics.ReassignAsync(
-                body.Moves.Select(move => (move.Topic, move.Partition, move.Replicas))));
-        }
-
-        MetadataImage image = services.Image;
-        return Respond([.. body.Moves.Select(move => DryRunCheck(image, move))]);
-    }
-
-    private static PartitionOpResult DryRunCheck(MetadataImage image, MoveBody move)
-    {
-        PartitionRegistration? partition = image.Topics.Partition(move.Topic, move.Partition);
-        (ErrorCode error, string? message) = (partition, move.Replicas) switch
-        {
-            (null, _) => (ErrorCode.UnknownTopicOrPartition, null),
-            ({ IsReassigning: false }, null) => (ErrorCode.NoReassignmentInProgress, null),
-            (_, { } replicas) when ManualAssignment.Check(image.Cluster, replicas) is { } wrong =>
-                (ErrorCode.InvalidReplicaAssignment, wrong),
-            _ => (ErrorCode.None, (string?)null),
-        };
-        return TopicCalls.ResultOf(move.Topic, move.Partition, error, message);
+        return Respond(await services.Topics.ReassignAsync(
+            body.Moves.Select(move => (move.Topic, move.Partition, move.Replicas)), call.IsDryRun));
     }
 
     private async ValueTask<AdminResponse> UnregisterAsync(AdminCall call)
@@ -123,13 +79,9 @@ internal sealed class PlacementRoutes(AdminServices services)
             throw AdminHttpException.BadRequest($"Broker {broker.Id} is alive: stop it first");
         }
 
-        if (!call.IsDryRun)
-        {
-            UnregisterBrokerRequest request = new() { BrokerId = broker.Id };
-            await services.Kafka.ChangeAsync(request, (UnregisterBrokerResponse response) =>
-                (response.ErrorCode, response.ErrorMessage));
-        }
-
+        await services.Kafka.ChangeAsync(
+            new UnregisterBrokerRequest { BrokerId = broker.Id },
+            (UnregisterBrokerResponse response) => (response.ErrorCode, response.ErrorMessage), call.IsDryRun);
         return AdminResponse.NoContent;
     }
 

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -9,6 +8,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Records;
 
@@ -58,7 +58,7 @@ internal sealed class BrowseRoutes(AdminServices services)
                let partitions = topic.Partitions.Values
                let minIsr = services.Effective.MinInsyncReplicas(image.Configs, topic.Name)
                select new TopicSummary(
-                   topic.Name, topic.Id.ToString(), TopicNames.IsInternal(topic.Name), topic.Partitions.Count,
+                   topic.Name, topic.Id.ToString(), InternalTopics.Contains(topic.Name), topic.Partitions.Count,
                    partitions.FirstOrDefault()?.Replicas.Length ?? 0,
                    call.Caller.Allows(AclOperation.DescribeConfigs, AclResourceType.Topic, topic.Name) ? minIsr : null,
                    partitions.Count(one => !one.HasLeader),

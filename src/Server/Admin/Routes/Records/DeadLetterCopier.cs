@@ -37,12 +37,7 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
             ProducerRecord copy = letter.Restore(
                 letter.IsReference ? await ReadAsync(origin.Topic, origin.Partition, letter.OriginOffset) : record,
                 target);
-            int to = services.Records.TargetOf(copy.Topic, copy.Partition, copy.Key);
-            if (!_isDryRun)
-            {
-                await WriteAsync(copy, to, CompressionCodec.None);
-            }
-
+            await WriteAsync(copy, CompressionCodec.None);
             return result;
         }
         catch (AdminHttpException error) when (IsPermanent(error, letter))
@@ -61,16 +56,16 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
             : throw AdminHttpException.NotFound($"{topic}-{partition} has no record at offset {offset}");
     }
 
-    private async Task WriteAsync(ProducerRecord copy, int partition, CompressionCodec codec)
+    private async Task WriteAsync(ProducerRecord copy, CompressionCodec codec)
     {
         try
         {
             await services.Records.ProduceAsync(
-                copy.Topic, partition, copy.Key, copy.Value, copy.Headers!, null, codec);
+                copy.Topic, copy.Partition, copy.Key, copy.Value, copy.Headers!, null, _isDryRun, codec);
         }
         catch (AdminHttpException error) when (DeadLetter.NextCodec(error.Error, codec) is { } next)
         {
-            await WriteAsync(copy, partition, next);
+            await WriteAsync(copy, next);
         }
     }
 

@@ -130,7 +130,7 @@ internal sealed class DeadLetterRoutes(AdminServices services)
         return all.Values.Sum(progress => progress.Remaining);
 
         Task CommitAsync() => call.IsDryRun
-            ? Task.CompletedTask
+            ? services.Groups.CheckCommitAsync(group, call.Caller)
             : services.Groups.CommitAsync(group, all.Select(entry => (entry.Key, entry.Value.ToStore)));
     }
 

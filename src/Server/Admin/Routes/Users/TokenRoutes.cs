@@ -83,18 +83,18 @@ internal sealed class TokenRoutes(AdminServices services)
             call.Caller.Require(AclOperation.CreateTokens, AclResourceType.User, owner);
         }
 
-        if (call.IsDryRun)
-        {
-            return AdminResponse.NoContent;
-        }
-
         TokenData token = await services.Kafka.CallAnyAsync(request, (CreateDelegationTokenResponse response) =>
         {
             AdminHttpException.ThrowIf(response.ErrorCode);
             return new TokenData(
                 response.TokenId, owner, principal, body.Renewers ?? [], response.IssueTimestampMs,
                 response.ExpiryTimestampMs, response.MaxTimestampMs, Convert.ToBase64String(response.Hmac.Span));
-        });
+        }, call.IsDryRun);
+        if (call.IsDryRun)
+        {
+            return AdminResponse.NoContent;
+        }
+
         await services.WaitForAsync(image => image.DelegationTokens.Tokens.ContainsKey(token.TokenId) ? image : null);
         return AdminResponse.Of(201, token, SecurityJson.Default.TokenData);
     }
@@ -107,29 +107,25 @@ internal sealed class TokenRoutes(AdminServices services)
             Hmac = ScramAlgorithm.TokenHmac(Secret, token.TokenId),
             RenewPeriodMs = call.QueryLong("period_ms", -1, min: 1),
         };
-        if (!call.IsDryRun)
-        {
-            (ErrorCode error, long expiry) = await services.Kafka.CallAnyAsync(
-                request, (RenewDelegationTokenResponse response) => (response.ErrorCode, response.ExpiryTimestampMs));
-            AdminHttpException.ThrowIf(error);
-            token = token with { ExpiryMs = expiry };
-        }
-
-        return AdminResponse.Ok(token, SecurityJson.Default.TokenData);
+        (ErrorCode error, long expiry) = await services.Kafka.CallAnyAsync(
+            request, (RenewDelegationTokenResponse response) => (response.ErrorCode, response.ExpiryTimestampMs),
+            call.IsDryRun);
+        AdminHttpException.ThrowIf(error);
+        return AdminResponse.Ok(token with { ExpiryMs = expiry }, SecurityJson.Default.TokenData);
     }
 
     private async ValueTask<AdminResponse> ExpireAsync(AdminCall call)
     {
         string id = (await FindRenewableAsync(call)).TokenId;
+        ExpireDelegationTokenRequest request = new()
+        {
+            Hmac = ScramAlgorithm.TokenHmac(Secret, id),
+            ExpiryTimePeriodMs = -1,
+        };
+        AdminHttpException.ThrowIf(await services.Kafka.CallAnyAsync(
+            request, (ExpireDelegationTokenResponse response) => response.ErrorCode, call.IsDryRun));
         if (!call.IsDryRun)
         {
-            ExpireDelegationTokenRequest request = new()
-            {
-                Hmac = ScramAlgorithm.TokenHmac(Secret, id),
-                ExpiryTimePeriodMs = -1,
-            };
-            AdminHttpException.ThrowIf(await services.Kafka.CallAnyAsync(
-                request, (ExpireDelegationTokenResponse response) => response.ErrorCode));
             await services.WaitForAsync(image => image.DelegationTokens.Tokens.ContainsKey(id) ? null : image);
         }
 

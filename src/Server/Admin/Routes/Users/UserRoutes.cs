@@ -104,12 +104,12 @@ internal sealed class UserRoutes(AdminServices services)
 
     private async Task AlterAsync(AdminCall call, AlterUserScramCredentialsRequest request, ScramAlgorithm algorithm)
     {
+        string user = call.Route("name");
+        ScramCredential? before = Find(services.Image, algorithm, user);
+        await services.Kafka.ChangeAsync(request, (AlterUserScramCredentialsResponse all) =>
+            (all.Results[0].ErrorCode, all.Results[0].ErrorMessage), call.IsDryRun);
         if (!call.IsDryRun)
         {
-            string user = call.Route("name");
-            ScramCredential? before = Find(services.Image, algorithm, user);
-            await services.Kafka.ChangeAsync(request, (AlterUserScramCredentialsResponse all) =>
-                (all.Results[0].ErrorCode, all.Results[0].ErrorMessage));
             await services.WaitForAsync(image => Find(image, algorithm, user) == before ? null : image);
         }
     }

@@ -2,11 +2,12 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
 /// <summary>A condition on a field of a JSON document, such as <c>$.items[*].price > 100</c>. Thread-safe.</summary>
-internal sealed class JsonCondition
+internal sealed partial class JsonCondition
 {
     private const int MaxDepth = 256;
     private const int Any = -1;
@@ -60,8 +61,26 @@ internal sealed class JsonCondition
 
         if (!rest.IsEmpty)
         {
-            throw new FormatException($"unexpected '{rest}': quote the value, and give each condition separately");
+            throw new FormatException($"unexpected '{rest}': quote the value, and join conditions with and");
         }
+    }
+
+    /// <summary>Parses conditions that are joined by <c>and</c> or <c>&amp;&amp;</c>.</summary>
+    /// <exception cref="FormatException">A part is not a condition.</exception>
+    public static JsonCondition[] ParseAll(string text)
+    {
+        List<JsonCondition> conditions = [];
+        int start = 0;
+        foreach (Group joint in QuotesAndJoints().Matches(text).Select(match => match.Groups["joint"]))
+        {
+            if (joint.Success)
+            {
+                conditions.Add(new JsonCondition(text[start..joint.Index]));
+                start = joint.Index + joint.Length;
+            }
+        }
+
+        return [.. conditions, new JsonCondition(text[start..])];
     }
 
     /// <summary>Checks a document. A missing field, and bytes that are not JSON, never match.</summary>
@@ -147,6 +166,12 @@ internal sealed class JsonCondition
             _ => order == 0,
         };
     }
+
+    // A quote opens a string only at the start of a name or value. After an operator, "and" is a value.
+    [GeneratedRegex(
+        """(?<=^|[\s.\[=<>~])(?:"(?:[^"\\]|\\.)*"?|'[^']*'?)|[=<>~]\s*and\b|(?<joint>&&|(?<=\s)and(?=\s))""",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex QuotesAndJoints();
 
     private static (byte[]? Name, int Index) ReadStep(ref ReadOnlySpan<char> rest)
     {

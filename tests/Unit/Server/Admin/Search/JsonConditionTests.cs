@@ -25,22 +25,31 @@ public sealed class JsonConditionTests
     [InlineData("$..a", "a field name is missing")]
     [InlineData("$.a[1", "closing ]")]
     [InlineData("$.a = 'x", "closing quote")]
-    [InlineData("$.a = 1 and $.b = 2", "each condition separately")]
+    [InlineData("$.a = 1 or $.b = 2", "join conditions with and")]
     [InlineData("$.a is 1", "expected one of")]
     public void Parse_Malformed_NamesTheCause(string text, string cause) =>
         Assert.Contains(cause, Assert.Throws<FormatException>(() => new JsonCondition(text)).Message);
+
+    [Theory]
+    [InlineData("$.total > 100 and $.customer.id = 17", true, true)]
+    [InlineData("total>100&&customer.id=18 AND none", true, false, true)]
+    [InlineData("$.long != 'a and b' && $['x && y'] and $.long != \"\\\" and \"", true, false, true)]
+    [InlineData("$.long != and and $.long != O'Neil and $.and", true, true, false)]
+    public void ParseAll_JoinedConditions_SplitsOutsideQuotes(string text, params bool[] expected) => Assert.Equal(
+        expected, JsonCondition.ParseAll(text).Select(one => one.IsMatch(Encoding.UTF8.GetBytes(Order))));
 
     [Fact]
     public void ParseAndMatch_RandomInput_ThrowOnlyFormatErrorsWhileParsing()
     {
         Random random = new(1);
         string[] parts =
-            ["$", ".", "[", "]", "*", "\"", "'", "\\", "\\ud800", "=", ">", " ", "1", "e", "-", ".*", "id"];
+            ["$", ".", "[", "]", "*", "\"", "'", "\\", "\\ud800", "=", ">", " ", "1", "e", "-", ".*", "id", "&&"];
         for (int i = 0; i < 5000; i++)
         {
             JsonCondition condition = new("$.*.* ~ q");
             string text = string.Concat(random.GetItems(parts, random.Next(7)));
-            Assert.True(Record.Exception(() => condition = new(text)) is null or FormatException, text);
+            Exception? error = Record.Exception(() => condition = JsonCondition.ParseAll(text)[0]);
+            Assert.True(error is null or FormatException, text);
             byte[] json = Encoding.UTF8.GetBytes(Order);
             json[random.Next(json.Length)] = (byte)random.Next(256);
             condition.IsMatch(json);

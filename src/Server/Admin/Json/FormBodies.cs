@@ -1,0 +1,26 @@
+using System.Text.Json.Serialization;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Admin.Json;
+
+/// <param name="Value">The value as Kafka takes it.</param>
+/// <param name="InWords">Null if the key has no unit.</param>
+internal sealed record ConfigValueData(string Value, string? InWords);
+
+/// <param name="Messages">The messages of the registry's compatibility check.</param>
+internal sealed record SchemaMessagesBody(IReadOnlyList<string> Messages);
+
+/// <summary>The part of a client's config that depends on the listener.</summary>
+internal sealed record ClientListenerData(
+    string Name, string SecurityProtocol, string BootstrapServers, IReadOnlyList<string> SaslMechanisms);
+
+/// <summary>Source-generated serialization for the routes that help to fill in a form.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(ConfigValueData))]
+[JsonSerializable(typeof(DataLoss))]
+[JsonSerializable(typeof(SchemaMessagesBody))]
+[JsonSerializable(typeof(IReadOnlyList<SchemaReason>))]
+[JsonSerializable(typeof(List<ClientListenerData>))]
+internal sealed partial class FormJson : JsonSerializerContext;

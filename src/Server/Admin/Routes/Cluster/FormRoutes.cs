@@ -1,0 +1,59 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Admin.Routes.Cluster;
+
+/// <summary>Routes that give the console's forms the rules of the tool. They change nothing.</summary>
+internal sealed class FormRoutes(AdminServices services)
+{
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("GET", "/v1/config-value", Right.PerItem, "A config value with a unit, as a number and in words.", Value)
+        {
+            Response = FormJson.Default.ConfigValueData,
+            Query = [new("name", "string", "The config key."), new("value", "string", "A value such as 30d or 10GB.")],
+        },
+        new("POST", "/v1/schema-reasons", Right.OfRegistry,
+            "The messages of a failed compatibility check in plain words, with remedies.", ExplainAsync)
+        { Body = FormJson.Default.SchemaMessagesBody, Response = FormJson.Default.IReadOnlyListSchemaReason },
+        new("GET", "/v1/client-listeners", Right.DescribeCluster,
+            "The bootstrap servers, security protocol and SASL mechanisms of each listener.", Listeners)
+        { Response = FormJson.Default.ListClientListenerData },
+    ];
+
+    private static ValueTask<AdminResponse> Value(AdminCall call)
+    {
+        string name = call.Query("name") ?? "";
+        string value = ConfigCalls.Resolve(name, call.Query("value")) ?? "";
+        return new(AdminResponse.Ok(new(value, ConfigUnits.InWords(name, value)), FormJson.Default.ConfigValueData));
+    }
+
+    private static async ValueTask<AdminResponse> ExplainAsync(AdminCall call)
+    {
+        call.Caller.Require(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
+        SchemaMessagesBody body = await call.ReadAsync(FormJson.Default.SchemaMessagesBody);
+        return AdminResponse.Ok(
+            SchemaReasons.Explain(body.Messages.OfType<string>()), FormJson.Default.IReadOnlyListSchemaReason);
+    }
+
+    private ValueTask<AdminResponse> Listeners(AdminCall call)
+    {
+        var listeners =
+            from broker in services.Image.Cluster.Brokers.Values
+            from endpoint in broker.Listeners.Values
+            let host = endpoint.Host.Contains(':') ? $"[{endpoint.Host}]" : endpoint.Host
+            group $"{host}:{endpoint.Port}" by endpoint.Name into addresses
+            let config = new ListenerConfig(services.Node.Config, addresses.Key)
+            orderby config.Name == services.InterBrokerListener
+            select new ClientListenerData(
+                config.Name, config.Protocol, string.Join(',', addresses),
+                config.UsesSasl ? config.GetList("sasl.enabled.mechanisms") : []);
+        return new(AdminResponse.Ok(listeners.ToList(), FormJson.Default.ListClientListenerData));
+    }
+}

@@ -1,0 +1,90 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace KRaftSharp.Server.Admin.Usage;
+
+/// <summary>The movement of a group towards the end of its topics.</summary>
+[JsonConverter(typeof(GroupProgressJson))]
+internal enum GroupProgress
+{
+    NoOffsets,
+    Unknown,
+    CaughtUp,
+    KeepingUp,
+    CatchingUp,
+    FallingBehind,
+    Measuring,
+    NoProgress,
+
+    /// <summary>The group has members, but a partition's records have waited for a minute.</summary>
+    Stuck,
+}
+
+/// <summary>Writes a <see cref="GroupProgress"/> in snake case.</summary>
+internal sealed class GroupProgressJson() : JsonStringEnumConverter<GroupProgress>(JsonNamingPolicy.SnakeCaseLower);
+
+/// <summary>A group in the list, with the one judgement of its progress that the console and the tool show.</summary>
+/// <param name="StalledMs">The longest time for which a partition with unread records has not moved.</param>
+internal sealed record GroupRow(
+    string Id, string Type, string State, int Coordinator, int? Members, string[] Topics, int Partitions, long? Lag,
+    double? Rate, double? ProduceRate, long? LastCommitAgeMs = null, long? StalledMs = null)
+{
+    // A consumer commits only every few seconds, so a healthy one has some lag too.
+    private const int UsualLagSeconds = 10;
+
+    public double? CatchUpSeconds => Lag switch
+    {
+        0 => 0,
+        _ when HasStopped || StalledMs is not null => null,
+        _ => Rate > ProduceRate ? Lag / (Rate - ProduceRate) : null,
+    };
+
+    public GroupProgress Progress { get; init; }
+
+    public string? ProgressText { get; init; }
+
+    private bool HasStopped { get; init; }
+
+    public static long? AgeOf(long? timeMs, long nowMs) => timeMs is { } ms ? Math.Max(0, nowMs - ms) : null;
+
+    public static GroupRow Of(GroupUsage group) => new(
+        group.Id, group.Type, group.State, group.Coordinator, null, [.. group.Topics.Select(one => one.Topic)],
+        group.Topics.Sum(one => one.Partitions),
+        group.Topics is [_, ..] all && all.All(one => one.Lag is not null) ? all.Sum(one => one.Lag) : null,
+        group.Topics.Any(one => one.Rate is not null) ? group.Topics.Sum(one => one.Rate) : null,
+        group.Topics.Any(one => one.Rate is not null) ? group.Topics.Sum(one => one.ProduceRate) : null)
+    {
+        HasStopped = group.HasStopped,
+    };
+
+    /// <param name="emptyLag">The part of the lag that holds no record for the group.</param>
+    public GroupRow Judge(long emptyLag)
+    {
+        (GroupProgress progress, string text) = this switch
+        {
+            { StalledMs: { } ms } => (GroupProgress.Stuck, $"Stuck for {Roughly(ms / 1000.0)}"),
+            { Partitions: 0 } => (GroupProgress.NoOffsets, "No offsets"),
+            { Lag: null } => (GroupProgress.Unknown, "Unknown"),
+            _ when Lag <= emptyLag => (GroupProgress.CaughtUp, "Caught up"),
+            { HasStopped: true } or { Rate: 0 } => (GroupProgress.NoProgress, "No progress"),
+            { Rate: null } => (GroupProgress.Measuring, "Measuring"),
+            _ when Lag < Rate * UsualLagSeconds => (GroupProgress.KeepingUp, "Keeping up"),
+            { CatchUpSeconds: { } seconds } => (GroupProgress.CatchingUp, $"Catches up in {Roughly(seconds)}"),
+            _ => (GroupProgress.FallingBehind, "Falling behind"),
+        };
+        return this with { Progress = progress, ProgressText = text };
+    }
+
+    private static string Roughly(double seconds)
+    {
+        (double count, string unit) = seconds switch
+        {
+            < 60 => (Math.Max(1, seconds), "s"),
+            < 2 * 3600 => (seconds / 60, "min"),
+            < 48 * 3600 => (seconds / 3600, "h"),
+            _ => (seconds / (24 * 3600), "d"),
+        };
+        return string.Create(CultureInfo.InvariantCulture, $"{Math.Floor(count)} {unit}");
+    }
+}

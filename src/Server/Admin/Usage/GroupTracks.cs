@@ -1,0 +1,114 @@
+using KRaftSharp.Broker.Groups.Offsets;
+using KRaftSharp.Server.Admin.Kafka;
+
+namespace KRaftSharp.Server.Admin.Usage;
+
+/// <summary>Turns successive samples of the groups of one coordinator into rates and stalls. Not thread-safe.</summary>
+internal sealed class GroupTracks(TimeProvider time)
+{
+    /// <summary>The wait after which a partition is stalled. Kafka Streams commits only every 30 s.</summary>
+    public const long StallMs = 60_000;
+
+    private const int MaxStallsPerTopic = 32;
+
+    // Clients commit every five seconds, so a shorter period would give erratic rates.
+    private static readonly TimeSpan RatePeriod = TimeSpan.FromSeconds(19);
+
+    // The number of partitions is part of the key, because another partition adds its whole end offset.
+    private readonly RateWindow<(string Group, string Topic, int Partitions), (long Consumed, long End)> _window =
+        new(RatePeriod, time);
+
+    private Dictionary<string, Membership> _groups = [];
+    private Dictionary<(string Group, string Topic, int Partition), Track> _tracks = [];
+
+    public GroupUsage[] Add(
+        ListedGroup[] groups, IEnumerable<GroupPosition> positions, IReadOnlyDictionary<(string, int), long> ends)
+    {
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        _groups = groups.DistinctBy(one => one.Id).ToDictionary(one => one.Id, one => MembershipOf(one, nowMs));
+        _tracks = positions.Where(one => _groups.ContainsKey(one.Group)).ToDictionary(
+            one => (one.Group, one.Topic, one.Partition),
+            one => Follow(one, ends.TryGetValue((one.Topic, one.Partition), out long end) ? end : null, nowMs));
+        var topics = _tracks.Values.GroupBy(one => (one.Position.Group, one.Position.Topic))
+            .ToDictionary(topic => (topic.Key.Group, topic.Key.Topic, topic.Count()), topic => topic.ToArray());
+        _window.Add(topics.Where(topic => topic.Value.All(one => one.End is not null))
+            .ToDictionary(topic => topic.Key, topic => CountersOf(topic.Value)));
+        ILookup<string, GroupTopicUsage> usage = topics.ToLookup(
+            topic => topic.Key.Group, topic => Summarize(topic.Key, topic.Value, nowMs));
+        return Array.ConvertAll(groups, one => new GroupUsage(
+            one.Id, one.Type, one.State, one.Coordinator, [.. usage[one.Id]],
+            _groups[one.Id] is { IsEmpty: true } left && nowMs - left.SinceMs < 2 * RatePeriod.TotalMilliseconds));
+    }
+
+    // The sums may wrap around, because a client can commit any number.
+    private static (long Consumed, long End) CountersOf(Track[] tracks) => tracks.Aggregate(
+        (Consumed: 0L, End: 0L), (sum, one) => (sum.Consumed + one.Progress.Consumed, sum.End + (one.End ?? 0)));
+
+    private Membership MembershipOf(ListedGroup group, long nowMs)
+    {
+        bool isEmpty = group.State == "Empty";
+        return _groups.GetValueOrDefault(group.Id) switch
+        {
+            null => new Membership(isEmpty, group.IsShare, 0),
+            var known when known.IsEmpty == isEmpty => known,
+            _ => new Membership(isEmpty, group.IsShare, nowMs),
+        };
+    }
+
+    private Track Follow(GroupPosition position, long? end, long nowMs)
+    {
+        Membership group = _groups[position.Group];
+        Track? before = _tracks.GetValueOrDefault((position.Group, position.Topic, position.Partition));
+        long? lag = null;
+        if (end is { } known)
+        {
+            lag = position.Lag >= 0 ? position.Lag : Math.Max(0, known - position.Offset);
+        }
+
+        bool hadMembers = !group.IsEmpty && group.SinceMs < nowMs;
+        long done = position.Offset;
+        if (group.IsShare)
+        {
+            // Records after the start offset can be done. Lag and end are not read together, so this value jitters.
+            done = Math.Max(end - lag ?? done, hadMembers ? before?.Done ?? 0 : 0);
+        }
+
+        OffsetProgress progress = (position.Activity, before) switch
+        {
+            ({ } reported, _) => new(reported.Consumed, reported.MovedMs),
+            (_, null) => new(0, nowMs),
+            _ when group.IsShare && !hadMembers =>
+                before.Progress.BeforeReset().After(done - before.Done, nowMs, isOfConsumer: false),
+            _ => before.Progress.After(done - before.Done, nowMs, hadMembers),
+        };
+        long waitsSinceMs = lag > 0 ? Math.Max(before?.WaitsSinceMs ?? 0, progress.MovedMs) : nowMs;
+        return new Track(position, end, lag, done, progress, Math.Max(waitsSinceMs, group.SinceMs));
+    }
+
+    private GroupTopicUsage Summarize((string Group, string Topic, int Partitions) key, Track[] tracks, long nowMs)
+    {
+        long? lag = tracks.All(one => one.Lag is not null) ? tracks.Sum(one => one.Lag) : null;
+        (long consumed, long end) = CountersOf(tracks);
+        GroupTopicUsage usage = new(
+            key.Topic, key.Partitions, lag, null, null, tracks.Max(one => one.Position.Activity?.CommitMs),
+            [
+                .. tracks.Where(one => !_groups[key.Group].IsEmpty && nowMs - one.WaitsSinceMs >= StallMs)
+                    .OrderByDescending(one => one.Lag).Take(MaxStallsPerTopic).Select(one => new StalledPartition(
+                        one.Position.Partition, one.Position.Offset, one.Lag ?? 0, one.WaitsSinceMs)),
+            ]);
+        return lag is not null && _window.Baseline(key) is var (before, seconds)
+            ? usage with
+            {
+                Rate = Math.Max(0, consumed - before.Consumed) / seconds,
+                ProduceRate = Math.Max(0, end - before.End) / seconds,
+            }
+            : usage;
+    }
+
+    /// <param name="SinceMs">The sample at which <paramref name="IsEmpty"/> changed, or 0.</param>
+    private sealed record Membership(bool IsEmpty, bool IsShare, long SinceMs);
+
+    /// <param name="WaitsSinceMs">The last time at which the offset moved, had no lag, or got members.</param>
+    private sealed record Track(
+        GroupPosition Position, long? End, long? Lag, long Done, OffsetProgress Progress, long WaitsSinceMs);
+}

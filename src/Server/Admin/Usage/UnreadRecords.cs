@@ -1,0 +1,79 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.Usage;
+
+/// <summary>Finds the first record that a group has not read. Thread-safe.</summary>
+/// <remarks>It reads as the node: ListOffsets shows timestamps to every user who may describe the topic.</remarks>
+internal sealed class UnreadRecords(AdminServices services)
+{
+    private const int FetchBytes = 16 * 1024;
+    private const int MaxFetches = 8;
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<(string, int, long), Task<UnreadRecord?>> _found = new();
+    private long _clearedAt = services.Time.GetTimestamp();
+
+    /// <returns>Null if the partition's leader does not tell before the limit.</returns>
+    public async Task<UnreadRecord?> FindAsync(string topic, int partition, long offset, CancellationToken limit)
+    {
+        if (services.Time.GetElapsedTime(Volatile.Read(ref _clearedAt)) > MaxAge)
+        {
+            Volatile.Write(ref _clearedAt, services.Time.GetTimestamp());
+            _found.Clear();
+        }
+
+        if (limit.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        Task<UnreadRecord?> read =
+            _found.GetOrAdd((topic, partition, offset), _ => ReadAsync(topic, partition, offset));
+        await ((Task)read).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return read.IsCompleted ? await read : null;
+    }
+
+    private async Task<UnreadRecord?> ReadAsync(string topic, int partition, long offset)
+    {
+        using IDisposable scope = AdminCaller.AsNode();
+        bool onlyCommitted = true;
+        for (int fetches = 0; fetches < MaxFetches; fetches++)
+        {
+            try
+            {
+                RecordPage page =
+                    await services.Records.ReadAsync(topic, partition, offset, 1, onlyCommitted, FetchBytes);
+                if (page.Records is [var record])
+                {
+                    return new UnreadRecord(true, record.TimestampMs < 0 ? null : record.TimestampMs);
+                }
+
+                if (page.NextOffset >= page.HighWatermark)
+                {
+                    return new UnreadRecord(false, null);
+                }
+
+                // The records of an open transaction wait for the group too.
+                (offset, onlyCommitted) = (page.NextOffset, page.NextOffset < page.LastStableOffset);
+            }
+            catch (AdminHttpException error) when (error.Error == ErrorCode.OffsetOutOfRange)
+            {
+                var starts = await services.Offsets.ListAsync([(topic, partition)], OffsetCalls.Earliest);
+                offset = Math.Max(offset, starts.GetValueOrDefault((topic, partition)));
+            }
+            catch (AdminHttpException)
+            {
+                break;
+            }
+        }
+
+        return null;
+    }
+}
+
+/// <param name="Exists">False if the lag consists only of markers, and of aborted or deleted records.</param>
+internal sealed record UnreadRecord(bool Exists, long? TimestampMs);

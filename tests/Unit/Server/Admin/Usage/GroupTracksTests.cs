@@ -1,0 +1,80 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Usage;
+
+namespace KRaftSharp.Tests.Unit.Server.Admin.Usage;
+
+/// <summary>One group in a partition that ends at offset 6000, sampled every ten seconds.</summary>
+public sealed class GroupTracksTests
+{
+    private const long End = 6000;
+
+    private readonly ManualTime _time = new();
+    private readonly GroupTracks _tracks;
+
+    public GroupTracksTests() => _tracks = new GroupTracks(_time);
+
+    [Theory]
+    [InlineData("classic")]
+    [InlineData("share")]
+    public void Reset_CoordinatorReportsNoActivity_IsNoProgress(string type)
+    {
+        Sample("Empty", 0, type: type);
+
+        GroupRow row = Row(Sample("Empty", 5000, type: type));
+
+        Assert.Equal((1000, 0, null, "No progress"), (row.Lag, row.Rate, row.CatchUpSeconds, row.ProgressText));
+    }
+
+    [Fact]
+    public void Reset_MembersStartRightAfterIt_CountsOnlyTheirRecords()
+    {
+        Sample("Empty", 0, consumed: 0);
+
+        GroupRow row = Row(Sample("Stable", 5100, consumed: 100));
+
+        Assert.Equal((10, "Catches up in 1 min"), (row.Rate, row.ProgressText));
+    }
+
+    [Fact]
+    public void Members_Left_EndTheProgressAtOnce()
+    {
+        Sample("Stable", 0);
+        Assert.Equal(GroupProgress.KeepingUp, Row(Sample("Stable", 5000)).Progress);
+
+        GroupRow row = Row(Sample("Empty", 5000));
+
+        Assert.Equal((GroupProgress.NoProgress, null), (row.Progress, row.CatchUpSeconds));
+    }
+
+    [Fact]
+    public void Offset_StandsForAMinuteAfterMembersJoined_IsStalled()
+    {
+        Assert.All(Enumerable.Range(0, 10), _ => Assert.Empty(Sample("Empty", 7).Topics[0].Stalled!));
+        long joinedMs = _time.GetUtcNow().ToUnixTimeMilliseconds() + 10_000;
+        Assert.All(Enumerable.Range(0, 6), _ => Assert.Empty(Sample("Stable", 7).Topics[0].Stalled!));
+
+        Assert.Equal([new StalledPartition(0, 7, End - 7, joinedMs)], Sample("Stable", 7).Topics[0].Stalled!);
+        Assert.Empty(Sample("Stable", 8).Topics[0].Stalled!);
+    }
+
+    [Fact]
+    public void Judge_StalledOrOnlyMarkers_OverridesTheRates()
+    {
+        GroupRow row = new("g", "classic", "Stable", 1, 1, ["t"], 2, Lag: 2, Rate: 100, ProduceRate: 0);
+
+        Assert.Equal("Stuck for 4 min", (row with { StalledMs = 250_000 }).Judge(0).ProgressText);
+        Assert.Equal("Caught up", (row with { Rate = 0 }).Judge(emptyLag: 2).ProgressText);
+    }
+
+    private static GroupRow Row(GroupUsage usage) => GroupRow.Of(usage).Judge(0);
+
+    private GroupUsage Sample(string state, long offset, long? consumed = null, string type = "classic")
+    {
+        _time.Advance(10_000);
+        OffsetActivity? activity = consumed is { } count ? new OffsetActivity(0, 0, count) : null;
+        return _tracks.Add(
+            [new ListedGroup("g", 1, "", state, type)], [new GroupPosition("g", "t", 0, offset, Activity: activity)],
+            new Dictionary<(string, int), long> { [("t", 0)] = End })[0];
+    }
+}

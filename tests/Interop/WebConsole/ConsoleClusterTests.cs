@@ -146,6 +146,8 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
             await page.GoAsync($"topics?show=unhealthy&filter={console.Busy}");
             await page.ShowsAsync("6 under-replicated");
             await page.GoAsync("cluster");
+            await page.ShowsAsync($"Broker {victim} is down since", ".summary .note >> nth=0");
+            await page.ShowsAsync("Down", $".brokers [data-key='{victim}']");
             await page.ShowsAsync($"Broker {victim} is fenced", ".log");
             await page.ShowsAsync("is the active controller", ".log");
             await page.Expect(".chart:first-child path[d*=L] >> nth=0").ToBeAttachedAsync();
@@ -225,6 +227,9 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.ClickAsync("Log in");
         await page.BeginAsync("Create user", "Name", "bob", "Password", " p=1 ");
         await page.SubmitAsync("bob", "main");
+        await page.ShowsAsync("sasl.username=bob sasl.password=PASSWORD", "dialog");
+        await page.ClickAsync("Done");
+        await CreateServiceUserAsync(page, secure.Security.AuthorityPem);
         await page.GoAsync("security/acls");
         await page.BeginAsync("Create ACL", "Principal", "bob", "Resource name", "shared");
         await page.SubmitAsync("User:bobALLOWREAD", "main");
@@ -262,7 +267,27 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.ClickAsync("Log out");
         await page.FillAsync("Admin token", "look");
         await page.ClickAsync("Use token");
-        await Assertions.Expect(page.Button("Add voter")).ToBeDisabledAsync();
+        await page.GoAsync("topics");
+        await Assertions.Expect(page.Button("Create topic")).ToBeDisabledAsync();
         await secure.Nodes[0].StopAsync();
+    }
+
+    /// <summary>Creates a user with a generated password, and produces with the config that the page shows.</summary>
+    private static async Task CreateServiceUserAsync(ConsolePage page, string authority)
+    {
+        await page.BeginAsync("Create user", "Name", "mailer");
+        await page.SubmitAsync("Copy the password now", "body");
+        await page.AuditAsync("security login");
+        string properties = await page.Page.Locator("dialog pre").Nth(1).InnerTextAsync();
+        await page.BeginAsync("Give rights", "Topic", "shared", "Group", "mailer");
+        await page.SubmitAsync("Created 5 ACLs");
+        ProducerConfig config = new(properties.Split('\n').Select(line => line.Split('=', 2))
+            .ToDictionary(pair => pair[0], pair => pair[1]))
+        {
+            SslCaPem = authority,
+            MessageTimeoutMs = 60_000,
+        };
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(config).Build();
+        await producer.ProduceAsync("shared", new() { Value = "v" });
     }
 }

@@ -55,7 +55,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await using ConsolePage page = await console.OpenAsync("topics");
         await page.BeginAsync("Create topic", "Name", "console-life", "Partitions", "abc");
         await page.SubmitAsync("Partitions must be a whole number", "dialog");
-        await page.FillAsync("Partitions", "1", "Configs, one per line", "cleanup.policy=compact,delete");
+        await page.FillAsync("Partitions", "1", "Cleanup", "compact,delete");
         await page.SubmitAsync("This topic has no records", "main");
         await page.BeginAsync("Produce", "Key", "a", "Value", Exact, "Headers, one per line", "token=abc==");
         await page.SubmitAsync(Exact, ".records");
@@ -79,7 +79,8 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.ShowsAsync("many", "td [role=alert]");
         await page.FillAsync("retention.bytes", "9007199254740993");
         await page.ClickAsync("Save");
-        await page.ShowsAsync("9007199254740993", "[data-key='retention.bytes']");
+        await page.ShowsAsync("deletes no records now", "dialog");
+        await page.SubmitAsync("9007199254740993", "[data-key='retention.bytes']");
         await page.GoAsync("topics/console-life/configs?filter=min.insync&edit=min.insync.replicas");
         await page.FillAsync("min.insync.replicas", "1");
         await page.ClickAsync("Save");

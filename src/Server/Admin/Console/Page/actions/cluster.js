@@ -62,9 +62,10 @@ export const cancelReassignment = ({ topic, partition }) => ({
 export const throttle = {
   title: 'Throttle reassignments',
   about: 'Limits the traffic of each broker for the current reassignments.',
-  fields: [field('rate', 'Bytes per second', { type: 'integer', optional: true, placeholder: 'No limit' })],
+  fields: [field('rate', 'Bytes per second',
+    { unit: 'leader.replication.throttled.rate', optional: true, placeholder: 'No limit, or 50 MB' })],
   request: ({ rate }) => rate === undefined ? ['DELETE', '/v1/reassignments/throttle']
-    : ['PUT', '/v1/reassignments/throttle', { bytes_per_second: rate }],
+    : ['PUT', '/v1/reassignments/throttle', { bytes_per_second: integer('The rate', rate) }],
   preview: accepted,
   done: () => 'Changed the throttle.',
 };

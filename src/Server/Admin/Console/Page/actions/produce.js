@@ -1,9 +1,13 @@
 // Produces a new record, or an edited copy. Parts that were not edited keep their exact bytes.
 import { emit, get, url } from '../lib/api.js';
+import { exampleOf } from '../lib/example.js';
 import { storedBytes, toBase64, utf8 } from '../lib/format.js';
 import { RawJson } from '../lib/json.js';
 import { openAction } from '../ui/dialogs.js';
 import { field, lines, pair } from '../ui/forms.js';
+import { REGISTRY } from './schemas.js';
+
+const MAX_REFERENCES = 20;
 
 const stored = data => data && toBase64(storedBytes(data));
 const headerLine = ({ name, value }) => `${name}=${
@@ -19,11 +23,12 @@ function part(name, label, record, latest) {
   const format = isDecoded || (!record && schema) ? 'SCHEMA' : data?.schema || data?.format === 'base64' ? 'BINARY'
     : data === null && name === 'value' ? 'NULL' : 'STRING';
   // A text area normalizes line ends.
-  const text = format === 'BINARY' ? stored(data) : data?.text.replace(/\r\n?/g, '\n') ?? '';
+  const text = format === 'BINARY' ? stored(data)
+    : data?.text.replace(/\r\n?/g, '\n') ?? (!record && latest?.example || '');
   const isUnchanged = values => record && values[formatName] === format && values[name] === text;
   return {
-    text: field(name, label, { value: text, rows: name === 'key' ? 1 : 8, optional: true,
-      placeholder: name === 'key' && 'No key', when: values => values[formatName] !== 'NULL' }),
+    text: field(name, label, { value: text, rows: name === 'key' ? Math.min(4, text.split('\n').length) : 8,
+      optional: true, placeholder: name === 'key' && 'No key', when: values => values[formatName] !== 'NULL' }),
     format: field(formatName, `${label} format`, { value: format, half: true, choices: [
       ['STRING', 'Text or JSON, as typed'], ['BINARY', 'Base64'],
       ['NULL', name === 'key' ? 'Null' : 'Null (tombstone)'],
@@ -38,9 +43,22 @@ function part(name, label, record, latest) {
   };
 }
 
+async function withExample(schema, signal) {
+  const sources = [schema];
+  for (const { references = [] } of sources) {
+    for (const { name, subject, version } of references) {
+      if (sources.length > MAX_REFERENCES || sources.some(source => source.name === name)) continue;
+      sources.push({ ...await get(REGISTRY + url`/subjects/${subject}/versions/${version}`, signal), name });
+    }
+  }
+  return { ...schema, example: exampleOf(schema.schemaType, sources) };
+}
+
 export async function produce(topic, record) {
-  const path = url`/v1/schema-registry/schemas?latestOnly=true&subjectPrefix=${topic}-`;
-  const schemas = await get(path, AbortSignal.timeout(3000)).catch(() => []);
+  const signal = AbortSignal.timeout(3000);
+  const all = await get(REGISTRY + url`/schemas?latestOnly=true&subjectPrefix=${topic}-`, signal).catch(() => []);
+  const schemas = await Promise.all(all.filter(({ subject }) => /^-(key|value)$/.test(subject.slice(topic.length)))
+    .map(schema => withExample(schema, signal).catch(() => schema)));
   if (document.querySelector('dialog[open]')) return; // after a double click
   const [key, value] = [['key', 'Key'], ['value', 'Value']].map(([name, label]) =>
     part(name, label, record, schemas.find(schema => schema.subject === `${topic}-${name}`)));
@@ -52,6 +70,7 @@ export async function produce(topic, record) {
   openAction({
     title: record ? 'Produce again' : 'Produce a record',
     submit: 'Produce',
+    about: !record && schemas.some(schema => schema.example) && 'The form has an example from the schema.',
     fields: [
       key.text, value.text, key.format, value.format,
       field('headers', 'Headers, one per line',

@@ -1,35 +1,43 @@
 // Actions on the schema registry.
 import { call, url } from '../lib/api.js';
-import { RawJson, pretty, stringify } from '../lib/json.js';
+import { h } from '../lib/dom.js';
+import { pretty } from '../lib/json.js';
+import { codeEditor, referenceEditor } from '../ui/editor.js';
 import { field } from '../ui/forms.js';
 import { note } from '../ui/widgets.js';
 
 export const REGISTRY = '/v1/schema-registry';
 const LEVELS = [...['BACKWARD', 'FORWARD', 'FULL'].flatMap(level => [level, `${level}_TRANSITIVE`]), 'NONE'];
 
-const bodyOf = ({ schemaType, schema, references }) =>
-  ({ schemaType, schema, references: references && new RawJson(references) });
+const bodyOf = ({ schemaType, schema, references }) => ({ schemaType, schema, references });
+
+async function check(values) {
+  const { is_compatible, messages } =
+    await call('POST', REGISTRY + url`/compatibility/subjects/${values.subject}/versions?verbose=true`, bodyOf(values));
+  if (is_compatible) return;
+  const reasons = await call('POST', '/v1/schema-reasons', { messages });
+  throw Object.assign(new Error('The schema is not compatible.'),
+    { details: h('ul', reasons.map(({ text, remedy }) => h('li', text, remedy && [' ', h('b', remedy)]))) });
+}
+
+function chooseType({ name }, { elements }) {
+  elements.schemaType.value = { avsc: 'AVRO', proto: 'PROTOBUF' }[name.split('.').pop()] ?? elements.schemaType.value;
+}
 
 /** Registers a new subject, or a version that starts as a copy of `base`. */
 export const register = base => ({
+  style: 'large',
   title: base ? `New version of ${base.subject}` : 'Register a schema',
   submit: 'Register',
   fields: [
     field('subject', 'Subject', { value: base?.subject, placeholder: 'orders-value', half: true }),
     field('schemaType', 'Type', { value: base?.schemaType, choices: ['AVRO', 'JSON', 'PROTOBUF'], half: true }),
-    field('schema', 'Schema', { value: base && pretty(base.schema), rows: 14 }),
-    field('references', 'References', { value: stringify(base?.references), optional: true,
-      placeholder: '[{"name": "Address", "subject": "address", "version": 1}]' }),
+    field('schema', 'Schema', { custom: codeEditor('Schema', pretty(base?.schema ?? ''), chooseType) }),
+    field('references', 'References', { custom: referenceEditor(base?.references ?? []) }),
   ],
   request: values => ['POST', REGISTRY + url`/subjects/${values.subject}/versions`, bodyOf(values)],
-  check: values =>
-    call('POST', REGISTRY + url`/compatibility/subjects/${values.subject}/versions?verbose=true`, bodyOf(values)),
-  preview: ({ is_compatible, messages }) => {
-    if (is_compatible) return note('good', 'The schema is valid and compatible.');
-    const reasons = messages.filter(message => !/^\{(oldSchema:|validateFields)/.test(message)).join('\n');
-    throw new Error(`The schema is not compatible.\n${reasons}${reasons.includes('OPEN_CONTENT_MODEL')
-      ? '\nUse "additionalProperties": false from the first version, or set compatibilityPolicy to LENIENT.' : ''}`);
-  },
+  check,
+  preview: () => note('good', 'The schema is valid and compatible.'),
   done: ({ id }, { subject }) => {
     location.hash = url`#/schemas/${subject}`;
     return `Registered the schema with id ${id}.`;

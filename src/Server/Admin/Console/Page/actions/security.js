@@ -1,10 +1,10 @@
 // Actions on users, ACLs, delegation tokens and quotas.
-import { call, get, url, withQuery } from '../lib/api.js';
+import { call, get, session, url, withQuery } from '../lib/api.js';
 import { h } from '../lib/dom.js';
-import { dateTime, plural } from '../lib/format.js';
-import { openDialog } from '../ui/dialogs.js';
-import { field, list } from '../ui/forms.js';
-import { code, copyButton, note } from '../ui/widgets.js';
+import { dateTime, plural, toBase64 } from '../lib/format.js';
+import { openAction, openDialog } from '../ui/dialogs.js';
+import { field, integer, list } from '../ui/forms.js';
+import { button, code, copyButton, note, section } from '../ui/widgets.js';
 
 export const QUOTAS = [['producer_byte_rate', 'Produce bytes/s'], ['consumer_byte_rate', 'Fetch bytes/s'],
   ['request_percentage', 'Request time %'], ['controller_mutation_rate', 'Mutations/s'],
@@ -27,18 +27,47 @@ const accessFields = choices => [
   field('resource_name', 'Resource name', { half: true, when: values => values.resource_type !== 'CLUSTER' }),
 ];
 
+const newPassword = () => toBase64(crypto.getRandomValues(new Uint8Array(24))).replace(/[+/]/g, '');
+const jaas = (name, password, more = '') => 'sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule '
+  + `required username=${JSON.stringify(name)} password=${JSON.stringify(password)}${more};`.replaceAll('\\', '\\\\');
+const copyable = (title, text) => section([title, copyButton('Copy', () => text)], code(text));
+
+/** Shows a generated password, and the configs with which clients log in. */
+function showLogin({ name, generated, listeners }) {
+  const password = generated ?? 'PASSWORD', isScram = mechanism => mechanism.startsWith('SCRAM-');
+  const listener = listeners.find(one => one.sasl_mechanisms.some(isScram));
+  const common = listener && `bootstrap.servers=${listener.bootstrap_servers}\nsecurity.protocol=${
+    listener.security_protocol}\nsasl.mechanism=${listener.sasl_mechanisms.findLast(isScram)}\n`;
+  const dialog = openDialog(`Login of ${name}`, '',
+    generated && [note('warn', 'Copy the password now. The console does not show it again.'),
+      copyable('Password', generated)],
+    !listener ? note('warn', 'No listener offers SCRAM, so clients cannot log in with it yet.') : [
+      copyable('KRaftSharp and librdkafka', `${common}sasl.username=${name}\nsasl.password=${password}`),
+      copyable('Java', common + jaas(name, password)),
+      listener.security_protocol === 'SASL_SSL' && h('p.soft', "Clients must also trust the brokers' certificates.")],
+    h('div.footer', session.authorizer && button('Give rights', () => {
+      dialog.close();
+      openAction({ submit: 'Create ACLs', ...createAcl(name) });
+    }), button('Done', () => dialog.close(), 'primary')));
+}
+
 export const setPassword = user => ({
   title: user ? `Set the password of ${user}` : 'Create a user',
   about: 'Sets the credentials for SCRAM-SHA-256 and SCRAM-SHA-512.',
-  fields: [!user && field('name', 'Name'),
-    field('password', 'Password', { type: 'password', autocomplete: 'new-password' })],
+  fields: [!user && field('name', 'Name'), field('password', 'Password',
+    { type: 'password', autocomplete: 'new-password', optional: true, placeholder: 'Leave empty to generate one' })],
   run: async ({ name = user, password }) => {
     if (!user && (await get('/v1/users')).some(other => other.name === name)) {
       throw new Error(`User ${name} exists already.`);
     }
-    await call('PUT', url`/v1/users/${name}`, { password });
+    const generated = password ? null : newPassword(), listeners = await get('/v1/client-listeners');
+    await call('PUT', url`/v1/users/${name}`, { password: generated ?? password });
+    return { name, generated, listeners };
   },
-  done: (_, { name = user }) => `Saved user ${name}.`,
+  done: login => {
+    showLogin(login);
+    return `Saved user ${login.name}.`;
+  },
 });
 
 const removalNotes = ({ summary, failures, notes }) => [note(failures.length ? 'warn' : '', summary),
@@ -68,13 +97,14 @@ const resourcesOf = values => isSingle(values) ? [[values.resource_type, aclOf(v
   : [['TOPIC', values.topic], ['GROUP', values.group], ['TRANSACTIONAL_ID', values.transactional_id]];
 const [principalField, ...operationFields] = accessFields([...OPERATIONS, 'ALL']);
 
-export const createAcl = {
+/** For a `user`, the form starts with the rights of a service. */
+export const createAcl = user => ({
   title: 'Create ACLs',
   about: 'Give a client all that a producer or consumer needs, or allow or deny one operation.',
   fields: [
-    principalField,
-    field('role', 'Rights', { half: true, choices: [['single', 'One operation'], ['producer', 'Producer'],
-      ['consumer', 'Consumer'], ['both', 'Producer and consumer']] }),
+    { ...principalField, value: user && `User:${user}` },
+    field('role', 'Rights', { half: true, value: user && 'both', choices: [['single', 'One operation'],
+      ['producer', 'Producer'], ['consumer', 'Consumer'], ['both', 'Producer and consumer']] }),
     ...operationFields.map(onlyIfSingle),
     onlyIfSingle(field('permission', 'Permission', { choices: ['ALLOW', 'DENY'], half: true })),
     field('topic', 'Topic', { half: true, when: values => !isSingle(values) }),
@@ -93,7 +123,7 @@ export const createAcl = {
   preview: ({ acls, warnings }) =>
     [warnings.map(text => note('warn', text)), note('', acls.map(acl => h('div', aclText(acl))))],
   done: ({ acls }) => `Created ${plural(acls.length, 'ACL')}.`,
-};
+});
 
 export const deleteAcl = acl => ({
   title: 'Delete an ACL',
@@ -116,15 +146,15 @@ export const createToken = {
   title: 'Create a delegation token',
   fields: [
     field('owner', 'Owner', { optional: true, placeholder: 'You', half: true }),
-    field('hours', 'Maximum lifetime in hours', { type: 'integer', optional: true, half: true }),
+    field('lifetime', 'Maximum lifetime',
+      { unit: 'delegation.token.max.lifetime.ms', optional: true, placeholder: 'Default, or 12h', half: true }),
     field('renewers', 'Renewers', { optional: true, placeholder: 'User:alice, User:bob' }),
   ],
-  request: ({ owner, hours, renewers }) => ['POST', '/v1/tokens',
-    { owner: principalOf(owner), renewers: list(renewers).map(principalOf), max_lifetime_ms: hours
-      && hours * 3600000n }],
+  request: ({ owner, lifetime, renewers }) => ['POST', '/v1/tokens',
+    { owner: principalOf(owner), renewers: list(renewers).map(principalOf),
+      max_lifetime_ms: lifetime && integer('The lifetime', lifetime) }],
   done: token => {
-    const config = 'sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required '
-      + `username="${token.token_id}" password="${token.hmac}" tokenauth="true";`;
+    const config = jaas(token.token_id, token.hmac, ' tokenauth="true"');
     openDialog('New token', '', note('warn', 'Copy the secret now. The console does not show it again.'), code(config),
       copyButton('Copy', () => config));
   },
@@ -158,7 +188,8 @@ export const setQuota = quota => ({
   about: quota ? 'Clear a field to remove its limit.'
     : `Name a user, a client id, both, or an IP address. ${DEFAULT_ENTITY} applies to all without their own quota.`,
   fields: [...quota ? [] : ENTITIES, ...QUOTAS].map(([name, label]) =>
-    field(name, label, { value: quota?.values[name], optional: true, half: true })),
+    field(name, label, { value: quota?.values[name], optional: true, half: true,
+      unit: name.endsWith('byte_rate') && name })),
   request: values => ['POST', '/v1/quotas:alter', {
     entity: quota?.entity
       ?? Object.fromEntries(ENTITIES.map(([type]) => [type, values[type] === DEFAULT_ENTITY ? null : values[type]])),

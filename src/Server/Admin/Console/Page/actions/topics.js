@@ -1,12 +1,23 @@
 // Actions on topics and their dead letters.
-import { call, emit, url, withQuery } from '../lib/api.js';
+import { call, emit, get, url, withQuery } from '../lib/api.js';
 import { exact, plural } from '../lib/format.js';
 import { live } from '../lib/live.js';
+import { openAction } from '../ui/dialogs.js';
 import { field, lines, pair } from '../ui/forms.js';
 import { note, table } from '../ui/widgets.js';
 
 const REPLAY_BATCH = 100;
-const configsOf = text => lines(text).map(pair).map(([name, value]) => ({ name, value: value.trim() }));
+const POLICIES = [['', "The brokers' default"], ['delete', 'Delete old records'],
+  ['compact', 'Compact: keep the newest record of each key'], ['compact,delete', 'Compact, and delete old records']];
+const RETENTION =
+  [['retention.ms', 'Keep records for', '30d'], ['retention.bytes', 'Size limit per partition', '10 GB']];
+
+function configsOf(values) {
+  const chosen = Object.entries(values).filter(([name, value]) => name.includes('.') && value);
+  const typed = lines(values.configs).map(pair), twice = typed.find(([name]) => values[name] && name.includes('.'));
+  if (twice) throw new Error(`${twice[0]} is set twice: in its field and in the other configs.`);
+  return [...chosen, ...typed].map(([name, value]) => ({ name, value: value.trim() }));
+}
 
 export const createTopic = () => ({
   title: 'Create a topic',
@@ -14,13 +25,15 @@ export const createTopic = () => ({
     field('name', 'Name'),
     field('partitions', 'Partitions', { type: 'integer', value: 3, half: true }),
     field('factor', 'Replication factor', { type: 'integer', value: Math.min(3, live.brokerCount), half: true }),
-    field('configs', 'Configs, one per line',
-      { rows: 3, optional: true, placeholder: 'cleanup.policy=compact,delete' }),
+    field('cleanup.policy', 'Cleanup', { choices: POLICIES }),
+    ...RETENTION.map(([unit, label, example]) => field(unit, label, { unit, optional: true, half: true,
+      placeholder: `Default, or ${example}`, when: values => values['cleanup.policy'] !== 'compact' })),
+    field('configs', 'Other configs, one per line', { rows: 2, optional: true, placeholder: 'max.message.bytes=4MB' }),
   ],
-  request: ({ name, partitions, factor, configs }) => ['POST', url`~/topics`,
-    { topic_name: name, partitions_count: partitions, replication_factor: factor, configs: configsOf(configs) }],
-  command: ({ name, partitions, factor, configs }) => ['topics', 'create', name, '--partitions', partitions,
-    '--replication-factor', factor, ...configsOf(configs).map(item => ['--config', `${item.name}=${item.value}`])],
+  request: ({ name, partitions, factor, ...rest }) => ['POST', url`~/topics`,
+    { topic_name: name, partitions_count: partitions, replication_factor: factor, configs: configsOf(rest) }],
+  command: ({ name, partitions, factor, ...rest }) => ['topics', 'create', name, '--partitions', partitions,
+    '--replication-factor', factor, ...configsOf(rest).map(item => ['--config', `${item.name}=${item.value}`])],
   done: (_, { name }) => {
     location.hash = url`#/topics/${name}`;
     return `Created topic ${name}.`;
@@ -50,40 +63,61 @@ export const emptyTopic = topic => ({
   },
 });
 
-export const deleteTopic = topic => ({
+/** `warning` names the harm for an internal topic. */
+export const deleteTopic = (topic, warning) => ({
   title: `Delete ${topic}`,
   danger: true,
   confirm: topic,
   request: () => ['DELETE', url`~/topics/${topic}`],
   command: () => ['topics', 'delete', topic],
-  preview: () => note('warn', 'This permanently deletes the topic and all its records.'),
+  preview: () => [warning && note('bad', `${topic} is an internal topic. ${warning}`),
+    note('warn', 'This permanently deletes the topic and all its records.')],
   done: () => {
     location.hash = '#/topics';
     return `Deleted topic ${topic}.`;
   },
 });
 
+const headerOf = (record, suffix) => record?.headers.findLast(({ name }) => name === `__dlq.errors.${suffix}`);
+
+/** Moves the type of an exception behind its message. */
+const messageFirst = reason => reason?.replace(/^(?:\w+[.+])*(\w*(?:Exception|Error)): (.+)/s, '$2 ($1)');
+
 /** Returns the reason of a dead letter, or undefined for another record. Retry topics are consumed automatically. */
-export function deadLetterReason(topic, record) {
-  const header = suffix => record.headers.find(({ name }) => name === `__dlq.errors.${suffix}`);
-  return header('topic') && !/\.retry-\d+$/.test(topic) ? header('message')?.value?.text || 'Unknown' : undefined;
+export const deadLetterReason = (topic, record) => headerOf(record, 'topic') && !/\.retry-\d+$/.test(topic)
+  ? messageFirst(headerOf(record, 'message')?.value?.text) || 'Unknown' : undefined;
+
+/** Replays one record, or all that were not replayed before. Only the group that failed reads its first retry topic. */
+export async function openReplay(topic, record) {
+  const origin = ['topic', 'group'].map(suffix => headerOf(record, suffix)?.value?.text).join('.');
+  const name = `${topic.endsWith('.dlq') ? topic.slice(0, -4) : origin}.retry-1`;
+  const found = await get(url`/v1/lists/topics?name=${name}`, AbortSignal.timeout(5000)).catch(() => null);
+  if (!document.querySelector('dialog[open] form')) openAction(replay(topic, record, found?.total > 0 && name));
 }
 
-/** Replays one record, or all that were not replayed before. */
-export function replay(topic, record) {
-  const request = ({ to }, max = REPLAY_BATCH) => ['POST', withQuery(url`/v1/topics/${topic}/dead-letters:replay`,
-    { to, partition: record?.partition, offset: record?.offset, max_records: max })];
+function replay(topic, record, retryTopic) {
+  const request = ({ readers, to }, max = REPLAY_BATCH) => ['POST',
+    withQuery(url`/v1/topics/${topic}/dead-letters:replay`, { to: readers === 'group' ? retryTopic : to,
+      partition: record?.partition, offset: record?.offset, max_records: max })];
   return {
     title: `Replay ${record ? 'a dead letter' : 'dead letters'} of ${topic}`,
-    about: 'Every group that reads the target topic receives the records again.',
-    fields: [field('to', 'Target topic', { optional: true, placeholder: 'The original topic and partition' })],
+    submit: 'Replay',
+    style: 'large.letters.cards',
+    about: !retryTopic && 'No retry topic was found, so the records cannot be given to one group alone.',
+    fields: [
+      field('readers', 'Replay for', { choices: [
+        ...retryTopic ? [['group', `Only this group, through ${retryTopic}`]] : [],
+        ['all', 'All groups that read the original topic'], ['other', 'All groups that read another topic']] }),
+      field('to', 'Target topic', { when: ({ readers }) => readers === 'other' }),
+    ],
     request,
     preview: ({ letters, replayed, remaining }) => {
       if (!letters.length && !remaining) throw new Error('All dead letters were replayed already.');
       const more = remaining && !record ? `, and up to ${exact(remaining)} more` : '';
       return [note('', `This replays ${plural(replayed, 'record')}${more}.`), table('Dead letters', [
-        ['Partition', row => row.partition, 'num'], ['Offset', row => row.offset, 'num'],
-        ['Reason', row => row.reason, 'grow'], ['Target', row => row.to ?? `Skipped: ${row.error}`],
+        ['Partition', row => row.partition, 'num.partition'], ['Offset', row => row.offset, 'num.offset'],
+        ['Reason', row => messageFirst(row.reason), 'grow'],
+        ['Target', row => row.to ?? `Skipped: ${row.error}`, 'wrap'],
       ], letters)];
     },
     run: async (values, signal, show) => {

@@ -37,7 +37,7 @@ export function clusterPage(view) {
       hint('A broker leads some partitions and keeps replicas of others. A fenced broker leads none.'),
       sampled(now => brokerTable(now, now.brokers)))),
     h('div.pair',
-      section(['Quorum', actionButton('Add voter', addVoter, 'small')],
+      section(['Quorum', sampled(now => now.is_quorum_dynamic && actionButton('Add voter', addVoter, 'small'))],
         hint('The voters replicate the metadata log. Their leader is the active controller.'), sampled(quorum)),
       section('Events', view.panel(loadEvents, loaded => {
         events = [...loaded, ...live.events].sort((a, b) => a.ms - b.ms).slice(-100).reverse();
@@ -48,18 +48,24 @@ export function clusterPage(view) {
   ];
 }
 
-function summary({ partitions, brokers, nodes, health, controller }) {
+function summary({ partitions, brokers, nodes, health, controller, time_ms }) {
   const [, tone, sentence] = HEALTH[health.status], all = partitions.partitions;
   const share = (name, missing, total) =>
     [name, h(missing ? 'span.bad' : 'span', exact(total - missing)), `of ${exact(total)}`];
   const counted = (name, missing) => health.outage ? [name, soft('Unknown')] : share(name, missing, all);
+  const down = health.outage ? [] : brokers.filter(broker => broker.down_since_ms);
+  const since = ms => dateTime(ms).slice(dateTime(ms).slice(0, 10) === dateTime(time_ms).slice(0, 10) ? 11 : 0, 16);
+  const isSaid = ({ code, examples }) => ['fenced-brokers', 'unreachable-nodes'].includes(code)
+    && examples.every(id => down.some(broker => `${broker.id}` === id));
   return [
+    h('div', down.map(({ id, down_since_ms: ms }) => note('bad', h('b', `Broker ${id} is down since ${since(ms)}.`),
+      ` It ${health.unreachable?.find(lost => lost.node === id)?.cause}. Start it, or repair the network.`))),
     h('p.lead', dot(tone), health.outage
       ? [h('b', 'There is no active controller.'),
         ' Partitions cannot get new leaders, and changes are rejected.']
       : [h('b', sentence), ` ${plural(partitions.topics, 'topic')}, ${plural(all, 'partition')}. `,
         `Node ${controller} is the active controller.`]),
-    h('div', healthReasons(health)),
+    h('div', healthReasons({ reasons: health.reasons.filter(reason => !isSaid(reason)) })),
     figures(share('Brokers online', brokers.filter(broker => broker.state !== 'alive').length, brokers.length),
       counted('Partitions online', partitions.offline), counted('Fully in sync', partitions.under_replicated),
       ['Records in', rate(sum(nodes, node => node.messages_in))],
@@ -71,7 +77,7 @@ function summary({ partitions, brokers, nodes, health, controller }) {
 export function brokerTable(now, brokers) {
   const rows = brokers.map(broker => ({ ...now.nodes.find(sample => sample.node === broker.id), ...broker }));
   const state = row => row.is_held ? pill('Fenced by request', 'warn')
-    : row.state !== 'alive' ? pill(ABSENT[row.state], 'bad')
+    : row.state !== 'alive' ? pill(row.down_since_ms ? 'Down' : ABSENT[row.state], 'bad')
       : row.disks ? pill('Online', 'good') : pill('No figures', 'warn');
   return table('Brokers', [
     ['Broker', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Broker ${row.id}`)],
@@ -89,7 +95,7 @@ export function brokerTable(now, brokers) {
   ], rows, { key: row => row.id });
 }
 
-function quorum({ quorum, time_ms, nodes, health }) {
+function quorum({ quorum, time_ms, nodes, health, is_quorum_dynamic }) {
   if (!quorum) return note('bad', health.outage?.message ?? 'The leader has not described the quorum in time.');
   const isVoter = row => quorum.voters.includes(row);
   const latency = nodes.find(row => row.node === quorum.leader)?.commit_ms;
@@ -100,10 +106,12 @@ function quorum({ quorum, time_ms, nodes, health }) {
     ['Behind', row => row.log_end_offset < 0 ? '–' : exact(Math.max(0, row.lag)), 'num.wide'],
     ['Last fetch', ({ id, last_fetch_ms: ms }) => id === quorum.leader ? '–' : !ms ? 'never'
       : time_ms - ms > 3000 ? h('span.bad', `${duration(time_ms - ms)} ago`) : 'now'],
-    ['', row => isVoter(row) && actionButton('Remove', removeVoter(row.id))],
+    is_quorum_dynamic && quorum.voters.length > 1
+      && ['', row => isVoter(row) && actionButton('Remove', removeVoter(row.id))],
   ], [...quorum.voters, ...quorum.observers]),
   h('p.caption', `Epoch ${quorum.epoch}. A majority has all records below offset ${exact(quorum.high_watermark)}.`,
-    latency > 0 && ` A commit takes ${duration(latency)}.`)];
+    latency > 0 && ` A commit takes ${duration(latency)}.`,
+    !is_quorum_dynamic && ' The voters are static.')];
 }
 
 function fullOn({ full_at_ms: ms, growth_bytes_per_day: growth }) {
@@ -124,7 +132,8 @@ export function nodeHistory(nodes, events) {
   return [
     h('div.charts', CHARTS.map(([title, format, ...names]) => chart(title, format, axis,
       nodes.map(({ node, history }) =>
-        ({ name: `${node}:`, tone: colour(node), series: names.map(name => history.series[name] ?? []) })), events))),
+        ({ name: `Broker ${node}:`, tone: colour(node),
+          series: names.map(name => history.series[name] ?? []) })), events))),
     section('Disks', table('Disks', [
       ['Broker', disk => nodeTag(disk.node)], ['Log directory', disk => disk.path, 'mono.grow.wide'],
       ['Used', disk => [`${bytes(used(disk))} of ${bytes(disk.total_bytes)}`,

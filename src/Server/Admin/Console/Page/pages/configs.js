@@ -1,20 +1,22 @@
 // The configs of a topic or a broker, edited in place.
 import { fill, h } from '../lib/dom.js';
 import { call, get, getAll, url } from '../lib/api.js';
-import { bytes, duration } from '../lib/format.js';
-import { changeButton, changed } from '../ui/dialogs.js';
+import { changeButton, changed, openAction } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
+import { showWords } from '../ui/units.js';
 import { button, note, options, pill, soft, toolbar } from '../ui/widgets.js';
 
 const SOURCES = { DYNAMIC_TOPIC_CONFIG: 'Topic', DYNAMIC_BROKER_CONFIG: 'Broker',
   DYNAMIC_DEFAULT_BROKER_CONFIG: 'Cluster', STATIC_BROKER_CONFIG: 'Config file' };
+// The keys that people look for, without the "log." of the brokers' spelling.
+const IMPORTANT = ['retention.ms', 'retention.hours', 'retention.bytes', 'cleanup.policy', 'min.insync.replicas',
+  'max.message.bytes', 'message.max.bytes', 'compression.type', 'segment.ms', 'segment.bytes', 'delete.retention.ms',
+  'min.compaction.lag.ms', 'max.compaction.lag.ms', 'unclean.leader.election.enable'];
 let schema;
 
-function display(name, value) {
-  const format = name.endsWith('.ms') ? duration : name.endsWith('.bytes') && bytes;
-  const readable = format && value >= 1000 && h('small.nowrap', `(${value > 9e18 ? 'no limit' : format(value)})`);
-  return value ? [h('code', value), ' ', readable] : soft(value === '' ? 'empty' : 'none');
-}
+const rank = row => IMPORTANT.indexOf(row.name.replace(/^log\./, '')) + 1 || (row.ignored ? 200 : 100 + row.is_default);
+const display = (value, words) =>
+  value ? [h('code', value), ' ', words && h('small.nowrap', `(${words})`)] : soft(value === '' ? 'empty' : 'none');
 
 export function configsTab(view, resource, owner) {
   const path = url`~/${resource}s/${owner}/configs`, clusterPath = url`~/broker-configs`;
@@ -30,15 +32,41 @@ export function configsTab(view, resource, owner) {
 
   // A reload keeps the form that is on screen, so its elements are looked up through the event.
   async function save(row, form, value) {
-    try {
-      await call('POST', `${form.elements.scope?.value ?? path}:alter`,
-        { data: [{ name: row.name, value, operation: value === null ? 'DELETE' : 'SET' }] });
+    const target = `${form.elements.scope?.value ?? path}:alter`;
+    const body = { data: [{ name: row.name, value, operation: value === null ? 'DELETE' : 'SET' }] };
+    const done = () => {
       edit(row, false);
-      changed(`${value === null ? 'Reset' : 'Saved'} ${row.name}.`);
+      return `${value === null ? 'Reset' : 'Saved'} ${row.name}.`;
+    };
+    try {
+      const loss = await call('POST', `${target}?dry_run=true&estimate=true`, body);
+      if (document.querySelector('dialog[open]')) return; // after a double click
+      if (loss) {
+        return openAction({
+          title: `Change ${row.name}`, submit: 'Change', danger: true, done,
+          confirm: loss.records === 0 ? undefined : resource === 'topic' ? owner : row.name,
+          request: () => ['POST', target, body],
+          check: () => loss,
+          preview: () => loss.sentences.map(text => note('warn', text)),
+        });
+      }
+      await call('POST', target, body);
+      changed(done());
     } catch (error) {
       failure = error.message;
       fill(form.lastChild, note('bad', failure));
     }
+  }
+
+  function describeInput(form) {
+    const input = form?.elements.text;
+    if (input?.type === 'text') showWords(form.querySelector('output'), input.ariaLabel, input.value);
+  }
+
+  function oninput({ target: { form } }) {
+    describeInput(form);
+    failure = null;
+    fill(form.lastChild);
   }
 
   const editor = row => h('form.row', {
@@ -48,11 +76,13 @@ export function configsTab(view, resource, owner) {
       save(row, event.target, event.target.elements.text.value);
     },
   },
-  h('input', { name: 'text', 'aria-label': row.name, value: row.value, type: row.is_sensitive && 'password' }),
+  h('input', { name: 'text', 'aria-label': row.name, value: row.value, type: row.is_sensitive && 'password',
+    readonly: !!row.ignored, oninput }),
   resource === 'broker' && h('select', { name: 'scope', 'aria-label': 'Scope', value: isShared(row) && clusterPath },
     options([[path, 'This broker'], [clusterPath, 'All brokers']])),
-  h('button.primary', 'Save'),
+  !row.ignored && h('button.primary', 'Save'),
   (isOwn(row) || isShared(row)) && button('Reset', ({ target }) => save(row, target.form, null)),
+  h('output.words'),
   h('div.full', failure ? note('bad', failure) : row.allowed && soft(`Allowed: ${row.allowed}`)));
 
   // A reset leads to the next source, which need not be the default.
@@ -66,7 +96,7 @@ export function configsTab(view, resource, owner) {
     schema ??= new Map((await get('/v1/config-schema')).map(key => [`${key.resource} ${key.name}`, key]));
     return (await getAll(path)).map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config }))
       .filter(row => view.matches(row.name) && !(view.query.show && row.is_default))
-      .sort((a, b) => isOwn(b) - isOwn(a) || a.is_default - b.is_default);
+      .sort((a, b) => isOwn(b) - isOwn(a) || rank(a) - rank(b));
   }
 
   const isEdited = row => view.query.edit === row.name;
@@ -75,14 +105,15 @@ export function configsTab(view, resource, owner) {
       const target = focusTarget && panel.querySelector(focusTarget);
       target?.focus();
       if (target) focusTarget = null;
+      describeInput(panel.querySelector('form')); // a reload keeps the typed text
     });
     return pagedTable(view, 'Configs', [
-      ['Config', row => [h('b', row.name), h('p.soft', row.doc)], 'prose'],
-      ['Value', row => isEdited(row) ? editor(row) : row.is_sensitive ? soft('hidden') : display(row.name, row.value),
-        'wrap'],
-      ['Default', row => [display(row.name, row.default), inherited(row)], 'wrap.soft.default'],
+      ['Config', row => [h('b', row.name), h('p.soft', row.ignored ? `No effect: ${row.ignored}.` : row.doc)], 'prose'],
+      ['Value', row => isEdited(row) ? editor(row) : row.is_sensitive ? soft('hidden')
+        : display(row.value, row.in_words), 'wrap'],
+      ['Default', row => [display(row.default, row.default_in_words), inherited(row)], 'wrap.soft.default'],
       ['Set by', row => SOURCES[row.source] && pill(SOURCES[row.source], isOwn(row) ? 'accent' : '')],
-      ['', row => row.is_read_only ? soft('Read-only')
+      ['', row => row.is_read_only || (row.ignored && !isOwn(row) && !isShared(row)) ? soft('Read-only')
         : changeButton(isEdited(row) ? 'Cancel' : 'Edit', () => edit(row, !isEdited(row)))],
     ], rows, 'No configs.', row => row.name);
   }, { watch: [...LIST_QUERY, 'edit'] });

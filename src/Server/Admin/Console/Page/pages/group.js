@@ -1,7 +1,7 @@
 // One group: lag, offsets, and members with their partitions.
 import { h } from '../lib/dom.js';
 import { get, url } from '../lib/api.js';
-import { count, exact, partitionName, plural, rate, shorten, sum } from '../lib/format.js';
+import { count, duration, exact, partitionName, plural, rate, shorten, sum } from '../lib/format.js';
 import { seriesSection } from '../ui/charts.js';
 import { actionButton } from '../ui/dialogs.js';
 import { pagedTable } from '../ui/lists.js';
@@ -9,29 +9,33 @@ import {
   colour, dot, empty, figures, heading, hint, link, meter, section, soft, table, topicLink,
 } from '../ui/widgets.js';
 import { deleteGroup, resetOffsets } from '../actions/groups.js';
-import { catchUp, groupState } from './groups.js';
+import { groupState, progressOf } from './groups.js';
 
 const MAX_LINES = 24, LINE_HEIGHT = 17;
 
 const isKnown = row => row.current !== null && row.end !== null;
+const ago = ms => (ms ?? null) === null ? '–' : `${duration(Math.max(1, Math.round(ms / 1000)) * 1000)} ago`;
 
 export function groupPage(view, id) {
-  const load = () => Promise.all([get(url`/v1/groups/${id}`), get(url`/v1/lists/groups?name=${id}`)]);
+  const load = () => Promise.all([get(url`/v1/groups/${id}`), get(url`/v1/lists/groups?name=${id}`),
+    get(url`/v1/groups/${id}/ages`).catch(() => ({ partitions: [] }))]);
   return [
     heading(id, link('#/groups', 'Groups'),
       h('div.row', actionButton('Reset offsets', resetOffsets(id)), actionButton('Delete', deleteGroup(id)))),
-    view.panel(load, ([group, { items: [listed] }]) => {
+    view.panel(load, ([group, { items: [listed] }, ages]) => {
       const members = new Map(group.members.sort((a, b) => a.member_id.localeCompare(b.member_id))
         .map((member, i) => [member.member_id, () => [dot(colour(i + 1)), member.instance_id ?? member.client_id]]));
       const lag = group.lags.some(isKnown) ? group.total_lag : null;
       return [
-        h('p.lead', groupState(group), ' ', progress(group)),
-        figures(['Lag', exact(lag)], ['Consume rate', rate(listed?.rate)], ['Produce rate', rate(listed?.produce_rate)],
-          ['Catches up in', listed ? catchUp(listed) : '–'], ['Type', group.type.toLowerCase(), group.assignor],
-          ['Coordinator', `Broker ${group.coordinator}`, group.epoch !== null && `epoch ${group.epoch}`]),
+        h('p.lead', groupState(group), ' ', progress(group), ' ', soft(`A ${group.type.toLowerCase()} group on broker ${
+          group.coordinator}`, group.assignor && `, assignor ${group.assignor}`, group.epoch !== null
+          && `, epoch ${group.epoch}`, '.')),
+        figures(['Progress', listed ? progressOf(listed) : '–'], ['Lag', exact(lag)],
+          ['Oldest unread', duration(ages.lag_age_ms)], ['Last commit', ago(ages.last_commit_age_ms)],
+          ['Consume rate', rate(listed?.rate)], ['Produce rate', rate(listed?.produce_rate)]),
         section('Members', h('div.members', memberTable(group, members), diagram(group))),
         section('Offsets', hint('After a restart or a rebalance, a consumer continues at the committed offset.'),
-          offsetTable(view, group, members)),
+          offsetTable(view, group, members, new Map(ages.partitions.map(row => [partitionName(row), row])))),
       ];
     }, { every: 2000, watch: ['page'] }),
     seriesSection(view, url`/v1/groups/${id}/history`, [['Lag', 'lag', count], ['Consume rate', 'rate', rate]]),
@@ -73,7 +77,7 @@ function diagram({ members }) {
       h('text', { x: 230, y: y(i, members) }, shorten(member.instance_id ?? member.client_id, 16)))));
 }
 
-function offsetTable(view, group, members) {
+function offsetTable(view, group, members, ages) {
   const isShare = group.type.toLowerCase() === 'share';
   const largest = group.lags.reduce((max, row) => Math.max(max, Number(row.lag)), 0);
   return pagedTable(view, 'Offsets', [
@@ -84,6 +88,8 @@ function offsetTable(view, group, members) {
       href: url`#/topics/${row.topic}?partitions=${row.partition}&from_offset=${row.current}&order=oldest`,
     }, exact(row.current)), 'num'],
     ['High watermark', row => exact(row.end), 'num.wide'],
+    !isShare && ['Last commit', row => ago(ages.get(partitionName(row))?.last_commit_age_ms), 'num.extra'],
+    ['Oldest unread', row => duration(ages.get(partitionName(row))?.lag_age_ms), 'num.wide'],
     ['Lag', row => [isKnown(row) ? exact(row.lag) : '–', meter(Number(row.lag) / largest)], 'num'],
     ['', row => actionButton('Reset', resetOffsets(group.group_id, row.topic, row.partition))],
   ], group.lags, 'No committed offsets.', partitionName);

@@ -1,7 +1,7 @@
 // The list of all groups, or of those that read one topic.
 import { h } from '../lib/dom.js';
 import { url } from '../lib/api.js';
-import { duration, exact, rate } from '../lib/format.js';
+import { exact, rate } from '../lib/format.js';
 import { actionButton } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { heading, hint, link, pill, soft, toolbar, topicLink } from '../ui/widgets.js';
@@ -12,14 +12,9 @@ const STATES = [['', 'All states'], 'Stable', 'Empty', 'PreparingRebalance', 'Co
 
 export const groupState = ({ state }) => pill(state, { Stable: 'good', Empty: '', Dead: '' }[state] ?? 'warn');
 
-export function catchUp(group) {
-  if (group.lag === null) return soft(group.partitions ? 'Unknown' : 'No offsets');
-  if (group.lag === 0) return soft('Caught up');
-  // A consumer commits only every few seconds, so a healthy one has some lag too.
-  if (group.lag < group.rate * 10) return soft('Keeping up');
-  if (group.catch_up_seconds !== null) return duration(Math.max(1, group.catch_up_seconds) * 1000);
-  return group.rate === null ? soft('Measuring') : h('span.warn', group.rate ? 'Falling behind' : 'No progress');
-}
+const TONES = { stuck: 'b.bad', no_progress: 'span.warn', falling_behind: 'span.warn', catching_up: 'span' };
+
+export const progressOf = group => h(TONES[group.progress] ?? 'span.soft', group.progress_text);
 
 export const groupList = (view, topic) => [
   hint('The consumers of a group share the partitions. Lag counts the records after the committed offsets.'),
@@ -32,7 +27,7 @@ export const groupList = (view, topic) => [
     ['Members', group => exact(group.members), 'num.wide'],
     ['Partitions', group => exact(group.partitions), 'num.extra', 'size'],
     ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', group => exact(group.lag), 'num', 'lag'],
-    ['Catches up in', catchUp, 'num'],
+    ['Progress', progressOf, 'num'],
     ['', group => actionButton('Reset offsets', resetOffsets(group.id, topic)), 'wide'],
   ], page, topic ? 'No group has committed an offset in this topic.'
     : 'No groups yet. Start a consumer with a group.id.'),

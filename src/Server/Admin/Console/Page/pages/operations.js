@@ -2,23 +2,23 @@
 import { allows, get } from '../lib/api.js';
 import { byteRate, exact, partitionName, plural, rate } from '../lib/format.js';
 import { overview } from '../lib/live.js';
-import { actionButton } from '../ui/dialogs.js';
+import { actionButton, changeButton } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { empty, heading, hint, note, section, table, topicLink } from '../ui/widgets.js';
 import { cancelReassignment, elect, throttle } from '../actions/cluster.js';
-import { replay } from '../actions/topics.js';
+import { openReplay } from '../actions/topics.js';
 
 const MAX_MOVES = 200;
 
 export const operationsPage = view => [
   heading('Operations'),
   section('Dead letters',
-    hint('A dead letter is a record that a consumer failed to process. A replay writes it to its original topic.'),
+    hint('A dead letter is a record that a consumer failed to process. A replay delivers it again.'),
     view.panel(() => loadPage(view, 'topics', { filter: 'dlq' }), page => sortedTable(view, 'Dead letter topics', [
       ['Topic', topic => topicLink(topic.name), 'grow', 'name'],
       ['Records', topic => exact(topic.records), 'num', 'records'],
       ['Rate', topic => rate(topic.records_in), 'num', 'rate'],
-      ['', topic => actionButton('Replay', replay(topic.name))],
+      ['', topic => changeButton('Replay', () => openReplay(topic.name))],
     ], page, 'No topic has "dlq" in its name. Other dead letter topics offer the replay above their records.'),
     { every: 3000, watch: LIST_QUERY })),
   allows('DESCRIBE') && [

@@ -3,11 +3,11 @@ import { fill, h } from '../lib/dom.js';
 import { search, url } from '../lib/api.js';
 import { hex, hexDump, plural, storedBytes, timestamp, toBase64 } from '../lib/format.js';
 import { isJson } from '../lib/json.js';
-import { actionButton, changeButton, openDialog } from '../ui/dialogs.js';
+import { changeButton, openDialog } from '../ui/dialogs.js';
 import { button, code, copyButton, empty, facts, jsonCode, link, note, pill, section, soft } from '../ui/widgets.js';
 import { jsonLine } from '../actions/export.js';
 import { produce } from '../actions/produce.js';
-import { deadLetterReason, replay } from '../actions/topics.js';
+import { deadLetterReason, openReplay } from '../actions/topics.js';
 
 const FORMATS = {
   JSON: data => data.text,
@@ -31,17 +31,17 @@ function payload(title, data) {
   return element;
 }
 
-function details(topic, record, close) {
-  const { batch, headers } = record;
+function details(view, topic, record, close) {
+  const { batch, headers } = record, reason = deadLetterReason(topic, record);
   const headerValue = value => !value ? soft('null')
     : value.format === 'base64' ? [pill('hex'), ' ', hex(storedBytes(value))] : h('code', value.text);
   return h('div',
-    h('div.row', changeButton('Produce again', () => {
+    h('div.row', !view.isInternal && changeButton('Produce again', () => {
       close();
       produce(topic, record);
-    }, 'small'), deadLetterReason(topic, record) && actionButton('Replay', replay(topic, record), 'small'),
+    }, 'small'), reason && changeButton('Replay', () => openReplay(topic, record), 'small'),
     copyButton('Copy record', () => jsonLine(topic, record, true)), copyButton('Copy link', () => location.href)),
-    payload('Key', record.key), payload('Value', record.value),
+    reason && note('warn', reason), payload('Key', record.key), payload('Value', record.value),
     section('Headers', headers.length ? facts(...headers.map(({ name, value }) => [name, headerValue(value)]))
       : soft('None')),
     section('Producer', facts(
@@ -63,7 +63,7 @@ export async function openRecord(view, topic, id) {
   try {
     const { records: [record], progress } = await search(topic,
       { partitions, from_offset: offset, to_offset: offset, committed: 'false', raw: view.query.raw }, dialog.signal);
-    body.replaceChildren(record ? details(topic, record, () => dialog.close()) : note('warn',
+    body.replaceChildren(record ? details(view, topic, record, () => dialog.close()) : note('warn',
       progress.errors[0]?.message
         ?? 'There is no record at this offset. Retention or compaction may have removed it.'));
   } catch (error) {

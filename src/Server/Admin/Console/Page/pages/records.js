@@ -2,17 +2,17 @@
 import { fill, h } from '../lib/dom.js';
 import { Feed } from '../lib/feed.js';
 import { byteRate, bytes, duration, firstOf, fromBase64, hex, plural, timestamp } from '../lib/format.js';
-import { actionButton, openAction } from '../ui/dialogs.js';
+import { changeButton, openAction } from '../ui/dialogs.js';
 import { field, fieldSet, lines, list } from '../ui/forms.js';
 import { button, empty, hint, meter, note, options, pill, soft, table, toolbar } from '../ui/widgets.js';
 import { exportRecords } from '../actions/export.js';
-import { deadLetterReason, replay } from '../actions/topics.js';
+import { deadLetterReason, openReplay } from '../actions/topics.js';
 import { openRecord } from './record.js';
 
 const MODES = [
   ['text', 'Text', 'Search keys, values and headers, or $.total > 100'], ['regex', 'Regex', 'order-\\d+'],
   ['key', 'Key', 'The exact key'], ['header', 'Header', 'name or name=value'],
-  ['where', 'JSON field', '$.customer.id = 17'],
+  ['where', 'JSON field', '$.customer.id = 17 and $.total > 100'],
 ];
 const FILTERS = [
   field('from_ms', 'From time', { type: 'time' }), field('to_ms', 'To time', { type: 'time' }),
@@ -56,6 +56,15 @@ export function recordsTab(view, topic) {
   const tail = button('', () => view.query.live ? stop() : go({ live: true, order: null }), 'tail');
   const form = searchForm(view, go, tail, button('Export', () => openAction(exportRecords(topic, searchQuery(view)))));
 
+  function caseHint() {
+    const { text, regex, ignore_case } = searchQuery(view), ignore = () => {
+      form.elements.ignore_case.checked = true;
+      form.requestSubmit();
+    };
+    if (![text, regex].flat().some(Boolean)) return /\p{L}/u.test(view.query.q ?? '') && ' Letter case counts.';
+    return !ignore_case && [' Letter case counts. ', button('Ignore case', ignore, 'small')];
+  }
+
   function draw() {
     const { live, order, before, after, q } = view.query, { records, progress, isSearching } = feed;
     const step = (text, cursor, name) =>
@@ -66,11 +75,11 @@ export function recordsTab(view, topic) {
     fill(tail, live ? 'Pause' : 'Live tail');
     fill(status, h('span.soft', { role: 'status', 'aria-busy': String(isSearching) }, statusText(feed, live)),
       h('span', isSearching && [meter(progress?.scanned_bytes / progress?.total_bytes), button('Stop', stop, 'small')]),
-      h('div.row', hasLetters && actionButton('Replay dead letters', replay(topic), 'small'), steps()));
+      h('div.row', hasLetters && changeButton('Replay dead letters', () => openReplay(topic), 'small'), steps()));
     fill(messages, warnings(feed));
     fill(rows, records.length ? recordTable(view, records, open, hasLetters && topic)
       : progress?.type === 'end' && empty(before || after ? 'No more records in this direction.'
-        : q || activeFilters(view).length ? 'No record matches.'
+        : q || activeFilters(view).length ? ['No record matches.', caseHint()]
           : 'This topic has no records, or only uncommitted ones.'));
     fill(footer, records.length > 20 && steps());
   }
@@ -157,7 +166,7 @@ function recordTable(view, records, open, deadLetterTopic) {
       h('a', { href: view.address({ record: idOf(record), live: null }), onclick }, timestamp(record.timestamp_ms))],
     ['Partition', record => record.partition, 'num.partition'], ['Offset', record => record.offset, 'num.offset'],
     ['Key', record => preview(record.key, needle), 'mono.clip'],
-    deadLetterTopic && ['Reason', record => deadLetterReason(deadLetterTopic, record), 'clip'],
+    deadLetterTopic && ['Reason', record => deadLetterReason(deadLetterTopic, record), 'clip.reason'],
     ['Value', record => preview(record.value, needle), 'mono.clip.value'],
     ['Bytes', record => record.value?.size, 'num.soft.extra'],
   ], records, { key: idOf, onclick: open });

@@ -4,7 +4,7 @@ import { get, url } from '../lib/api.js';
 import { diff } from '../lib/diff.js';
 import { dateTime, plural } from '../lib/format.js';
 import { pretty, stringify } from '../lib/json.js';
-import { actionButton } from '../ui/dialogs.js';
+import { actionButton, changeButton, openAction } from '../ui/dialogs.js';
 import { LIST_QUERY, PAGE_SIZE, offsetOf, pagedTable } from '../ui/lists.js';
 import {
   code, copyButton, facts, figures, heading, hint, jsonCode, link, options, pill, section, soft, toolbar,
@@ -12,6 +12,8 @@ import {
 import { REGISTRY, deleteSchema, register, setCompatibility } from '../actions/schemas.js';
 
 const versionOf = (subject, version) => get(REGISTRY + url`/subjects/${subject}/versions/${version}`);
+// Each dialog needs its own editor.
+const registerButton = (text, base) => changeButton(text, () => openAction(register(base)), 'primary');
 
 export function schemasPage(view) {
   async function load() {
@@ -21,7 +23,7 @@ export function schemasPage(view) {
     return rows;
   }
   return [
-    heading('Schemas', null, actionButton('Register schema', register(), 'primary')),
+    heading('Schemas', null, registerButton('Register schema')),
     hint('A subject holds the versions of a schema. The values of the topic orders use the subject orders-value.'),
     toolbar(view.filter('Filter subjects'), view.panel(() => get(`${REGISTRY}/config`).catch(() => null), config =>
       config && actionButton(`Default: ${config.compatibilityLevel}`,
@@ -63,7 +65,7 @@ export function subjectPage(view, subject) {
       toolbar(select('Version', 'version', shown.version, versions.map(number => [number, `Version ${number}`])),
         select('Compare with', 'compare', other?.version,
           [['', 'No comparison'], ...versions.map(number => [number, `Compare with version ${number}`])]),
-        actionButton('New version', register(shown), 'primary'),
+        registerButton('New version', shown),
         actionButton('Set compatibility', setCompatibility(subject, compatibilityLevel)),
         versions.length > 1 && actionButton('Delete version', deleteSchema(subject, shown.version))),
       section([other ? 'Differences' : 'Schema', copyButton('Copy schema', () => shown.schema)],

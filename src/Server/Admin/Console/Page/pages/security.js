@@ -36,7 +36,7 @@ const acls = view => !session.authorizer
     hint('An ACL allows or denies one operation on a resource. DENY overrides ALLOW, and super users need no ACL.'),
     h('div.cards', list(view, 'ACLs', () => getAll(url`~/acls?page_size=10000`), aclText, [
       button('Check access', () => openAction(actions.checkAccess)),
-      actionButton('Create ACL', actions.createAcl, 'primary'),
+      actionButton('Create ACL', actions.createAcl(), 'primary'),
     ], [
       ['Principal', acl => acl.principal, 'wrap'],
       ['Permission', acl => pill(acl.permission, acl.permission === 'DENY' ? 'bad' : 'good')],

@@ -1,5 +1,5 @@
 // The page of one topic: its figures, actions and tabs.
-import { h } from '../lib/dom.js';
+import { fill, h } from '../lib/dom.js';
 import { allows, get, url } from '../lib/api.js';
 import { byteRate, bytes, exact, plural, rate } from '../lib/format.js';
 import { setTopicName } from '../lib/sentences.js';
@@ -23,7 +23,8 @@ function summary(page) {
   lastPage = page;
   const [topic] = page.items;
   return !topic ? note('warn', 'This topic does not exist, or you have no access to it.') : [figures(
-    ['Records', exact(topic.records)], ['Size', bytes(topic.size_bytes), `${bytes(topic.disk_bytes)} total`],
+    ['Records', exact(topic.records), topic.retention && `retention: ${topic.retention}`],
+    ['Size', bytes(topic.size_bytes), `${bytes(topic.disk_bytes)} total`],
     ['Rate', rate(topic.records_in), byteRate(topic.bytes_in)],
     ['Lag', exact(topic.lag), plural(topic.groups, 'group')],
     ['Partitions', exact(topic.partitions)],
@@ -36,12 +37,26 @@ async function loadStory(topic) {
   return records;
 }
 
+// A record from outside, or another partition, would corrupt an internal topic.
+const buttons = (name, topic) => [
+  topic?.is_internal ? pill('Internal') : [changeButton('Produce', () => produce(name), 'primary'),
+    actionButton('Add partitions', growTopic(name)), actionButton('Empty', emptyTopic(name))],
+  actionButton('Delete', deleteTopic(name, topic?.warning)),
+];
+
+function head(view, name) {
+  const row = h('div.row'), render = page => {
+    view.isInternal = page.items[0]?.is_internal;
+    fill(row, buttons(name, page.items[0]));
+    return summary(page);
+  };
+  return [heading(name, link('#/topics', 'Topics'), row),
+    h('div.strip', view.panel(() => get(url`/v1/lists/topics?name=${name}`), render,
+      { every: 2000, initial: lastPage?.items[0]?.name === name ? render(lastPage) : null }))];
+}
+
 export const topicPage = (view, topic, tab, partition) => [
-  heading(topic, link('#/topics', 'Topics'), h('div.row', changeButton('Produce', () => produce(topic), 'primary'),
-    actionButton('Add partitions', growTopic(topic)), actionButton('Empty', emptyTopic(topic)),
-    actionButton('Delete', deleteTopic(topic)))),
-  h('div.strip', view.panel(() => get(url`/v1/lists/topics?name=${topic}`), summary,
-    { every: 2000, initial: lastPage?.items[0]?.name === topic ? summary(lastPage) : null })),
+  head(view, topic),
   view.tabs(url`#/topics/${topic}`, tab, {
     Records: () => recordsTab(view, topic),
     Partitions: () => partition ? partitionDetail(view, topic, Number(partition)) : partitionsTab(view, topic),

@@ -36,10 +36,11 @@ export function topicsPage(view) {
       ['Name', title, 'grow', 'name'],
       ['Partitions', topic => exact(topic.partitions), 'num.wide', 'partitions'],
       ['Replicas', topic => topic.replication_factor, 'num.extra'],
+      ['Retention', topic => topic.retention ?? '–', 'clip.wide'],
       ['Records', topic => exact(topic.records), 'num.wide', 'records'],
       ['Size', topic => bytes(topic.size_bytes), 'num', 'size'],
       ['Rate', topic => rate(topic.records_in), 'num', 'rate'],
-      ['In', topic => byteRate(topic.bytes_in), 'num.wide'], ['Out', topic => byteRate(topic.bytes_out), 'num.extra'],
+      ['In', topic => byteRate(topic.bytes_in), 'num.extra'], ['Out', topic => byteRate(topic.bytes_out), 'num.extra'],
       ['Groups', topic => exact(topic.groups), 'num.wide'], ['Lag', topic => exact(topic.lag), 'num', 'lag'],
     ], page, NO_TOPICS), { every: 2000, watch: [...LIST_QUERY, 'layout'] }),
   ];

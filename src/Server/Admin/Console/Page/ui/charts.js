@@ -43,16 +43,16 @@ export function chart(title, format, axis, lines, events = []) {
   const path = values => values.map((value, i) => value === null ? ''
     : `${(values[i - 1] ?? null) === null ? 'M' : 'L'}${x(i)} ${(100 - Number(value) / top * 100).toFixed(1)}h0`);
   // The newest interval is incomplete, and can be empty.
-  const legend = i => lines.map(line => h('span', line.name && [dot(line.tone), line.name, ' '], h('b',
-    line.series.map(values => format(i === undefined ? values[last] ?? values[last - 1] : values[i])).join(' / '))));
+  const legend = i => [h('span', i === undefined ? 'Now' : `At ${clock(timeOf(i))}`),
+    lines.map(line => h('span', line.name && [dot(line.tone), line.name, ' '], h('b', line.series
+      .map(values => format(i === undefined ? values[last] ?? values[last - 1] : values[i])).join(' / '))))];
   const hover = ({ currentTarget: svg, clientX, type }) => {
     const box = svg.getBoundingClientRect(), figure = svg.closest('figure'), isInside = type === 'pointermove';
     const i = first + Math.round((clientX - box.left) / box.width * (last - first));
     svg.lastChild.setAttribute('d', isInside ? `M${x(i)} 0v100` : '');
     fill(figure.querySelector('.legend'), legend(isInside ? i : undefined));
-    fill(figure.querySelector('time'), isInside && clock(timeOf(i)));
   };
-  return h('figure.chart', h('figcaption', title, h('time')),
+  return h('figure.chart', h('figcaption', title),
     h('div.y', [top, top / 2, 0].map(value => h('span', format(value)))),
     h('svg', { viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img', onpointermove: hover,
       onpointerleave: hover, 'aria-label': `${title} since ${clock(timeOf(first))}, peak ${format(peak)}` },

@@ -49,7 +49,8 @@ function commands(action, values) {
 
 /** Opens the form of an action, which has a `title`, an `about` text, `fields`, and:
  *  - request(values): [method, path, body], or run(values, signal, show) for more than one request
- *  - preview(result, values): describes a dry run, which must succeed first; check(values) replaces the dry run
+ *  - preview(result, values): describes a dry run, which must succeed first; check(values) replaces the dry run,
+ *    and its error can have `details` to show
  *  - confirm: a name to type; command(values): the arguments of the tool; done(result, values): the final message */
 export function openAction(action) {
   const { confirm, preview } = action, status = h('div', { role: 'status' }), equivalent = h('div');
@@ -57,6 +58,7 @@ export function openAction(action) {
   const typed = fieldSet([confirm && field('typed', `Type ${confirm} to confirm`)]);
   const submit = h(`button.primary.${action.danger ? 'danger' : ''}`, action.submit);
   const show = (...content) => fill(status, content);
+  const again = button('Check again', check, 'small');
   let revision = 0, timer, isChecked = false, isRunning = false;
   const enable = () => {
     submit.disabled = isRunning || (!!preview && !isChecked) || typed.read().typed !== confirm;
@@ -66,7 +68,7 @@ export function openAction(action) {
     const current = revision;
     if (fields.element.querySelector(':invalid')) return show();
     try {
-      const values = fields.read(), [method, path, body] = action.request?.(values) ?? [];
+      const values = await fields.resolve(), [method, path, body] = action.request?.(values) ?? [];
       if (path) fill(equivalent, commands(action, values));
       const result = preview
         && await (action.check?.(values) ?? call(method, withQuery(path, { dry_run: true }), body));
@@ -74,7 +76,7 @@ export function openAction(action) {
       show(preview?.(result, values));
       isChecked = true;
     } catch (error) {
-      if (current === revision && preview) show(note('bad', error.message, ' ', button('Check again', check, 'small')));
+      if (current === revision && preview) show(note('bad', error.message, ' ', error.details ?? again));
     }
     enable();
   }
@@ -94,7 +96,7 @@ export function openAction(action) {
     isRunning = true;
     enable();
     try {
-      const values = fields.read();
+      const values = await fields.resolve();
       const result = await (action.run?.(values, dialog.signal, show) ?? call(...action.request(values)));
       changed(action.done(result, values));
       dialog.close();
@@ -106,7 +108,7 @@ export function openAction(action) {
     enable();
   }
 
-  const dialog = openDialog(action.title, '', h('form', { onsubmit },
+  const dialog = openDialog(action.title, action.style ?? '', h('form', { onsubmit },
     action.about && h('p.soft', action.about), h('div', { oninput: () => invalidate(250) }, fields.element), status,
     h('div', { oninput: enable }, typed.element),
     action.request && h('details', h('summary', 'Command line'), equivalent),

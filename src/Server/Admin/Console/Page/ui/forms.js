@@ -1,6 +1,8 @@
 // A field is { name, label, value, type, choices, optional, placeholder, when, half }.
+// `unit` is the config key whose units it takes. `custom` is { element, read } in place of an input.
 import { h } from '../lib/dom.js';
 import { timestamp } from '../lib/format.js';
+import { resolveUnit, showWords } from './units.js';
 import { options } from './widgets.js';
 
 export const field = (name, label, more) => ({ name, label, ...more });
@@ -20,8 +22,9 @@ export function pair(line) {
   return [line.slice(0, at).trim(), line.slice(at + 1)];
 }
 
-function control({ name, label, value, type, choices, optional, placeholder, rows, autocomplete = 'off' }) {
+function control({ name, label, value, type, choices, optional, placeholder, rows, unit, autocomplete = 'off' }) {
   const common = { name, value, placeholder, autocomplete, 'aria-label': label, spellcheck: 'false' };
+  if (unit) common.oninput = ({ target }) => showWords(target.nextSibling, unit, target.value);
   if (choices) return h('select', common, options(choices));
   if (type === 'checkbox') return h('input', { name, type, checked: !!value });
   common.required = !optional;
@@ -31,7 +34,8 @@ function control({ name, label, value, type, choices, optional, placeholder, row
     : { ...common, type: type === 'password' && type });
 }
 
-function valueOf({ label, type, rows }, input) {
+function valueOf({ label, type, rows, custom }, input) {
+  if (custom) return custom.read();
   if (input.disabled) return undefined;
   if (type === 'checkbox') return input.checked;
   if (rows || type === 'password' || type === 'verbatim') return input.value;
@@ -40,16 +44,29 @@ function valueOf({ label, type, rows }, input) {
     : type === 'time' ? new Date(text).getTime() : text;
 }
 
-/** Returns the element, and `read`, which returns the values by name or throws for an invalid one. */
+/** Returns the element, and `read`, which returns the values by name or throws for an invalid one.
+ *  `resolve` also replaces values with units by plain numbers. */
 export function fieldSet(fields) {
   fields = fields.filter(Boolean);
-  const inputs = fields.map(control);
+  const inputs = fields.map(item => item.custom?.element ?? control(item));
   const collect = convert => Object.fromEntries(fields.map((item, i) => [item.name, convert(item, inputs[i])]));
   const oninput = () => fields.forEach(({ when }, i) => {
     inputs[i].disabled = inputs[i].parentNode.hidden = when?.(collect((_, input) => input.value)) === false;
   });
-  const element = h('div.fields', { oninput }, fields.map(({ label, type, half }, i) => type === 'checkbox'
-    ? h(`label.check.${half ? 'half' : ''}`, inputs[i], label) : h(half ? 'label.half' : 'label', label, inputs[i])));
+  const wrap = ({ label, type, half, unit, custom }, i) => {
+    if (custom) return h('div.field', label, inputs[i]);
+    return type === 'checkbox' ? h(`label.check.${half ? 'half' : ''}`, inputs[i], label)
+      : h(half ? 'label.half' : 'label', label, inputs[i], unit && h('output.words'));
+  };
+  const element = h('div.fields', { oninput }, fields.map(wrap));
   oninput();
-  return { element, read: () => collect(valueOf) };
+  inputs.forEach((input, i) => fields[i].unit && input.value && input.dispatchEvent(new Event('input')));
+  async function resolve() {
+    const values = collect(valueOf);
+    for (const { name, unit } of fields) {
+      if (unit && values[name]) values[name] = (await resolveUnit(unit, values[name])).value;
+    }
+    return values;
+  }
+  return { element, read: () => collect(valueOf), resolve };
 }

@@ -11,7 +11,8 @@ const TERMS = new Map(Object.entries({
   Records: 'End offsets minus start offsets. Compaction and transactions make the real number lower.',
   Size: 'The size of one replica, after compression. The total includes all replicas.',
   'High watermark': 'All in-sync replicas have the records below this offset. Consumers read up to it.',
-  'Catches up in': 'The time until the lag is zero at the current rates.',
+  Progress: 'From the current rates. Stuck: records have waited for a minute, and the offset has not moved.',
+  'Oldest unread': 'The age of the first record that the group has not read, by its timestamp.',
 }));
 
 export const term = name => TERMS.has(name) ? h('span.term', { title: TERMS.get(name) }, name) : name;

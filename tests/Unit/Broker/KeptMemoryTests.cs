@@ -4,7 +4,6 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
 

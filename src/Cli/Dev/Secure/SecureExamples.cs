@@ -1,5 +1,4 @@
 using KRaftSharp.Cli.Input;
-using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Protocol;

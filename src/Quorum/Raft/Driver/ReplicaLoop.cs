@@ -224,7 +224,8 @@ internal sealed class ReplicaLoop
                 OnLeaderChanged(leader, epochStartOffset);
                 break;
             case RaftEffect.RoleChanged(var from, var to, var state, var reason):
-                _context.Logger.RoleChanged(LevelOf(from, to), _context.Options.NodeId, from, to, state.Epoch, reason);
+                LogLevel level = LevelOf(from, to);
+                _context.Logger.RoleChanged(level, _context.Options.NodeId, from, to, state.Epoch, reason);
                 _context.Stats.RoleChanged(to);
                 break;
             case RaftEffect.WakeAt(var atMs):

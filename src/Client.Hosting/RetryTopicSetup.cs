@@ -99,15 +99,14 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
         _ => throw new KafkaException(found.Error, $"cannot consume topic '{source}': {found.Text}"),
     };
 
-    /// <returns>Null without the right to describe the topic's configs.</returns>
+    /// <returns>Null if the cluster does not show the topic's configs, as without the right to describe them.</returns>
     private static long? Number(Outcome<IReadOnlyList<ConfigEntry>> entries, string key)
     {
-        if (entries.Error == ErrorCode.TopicAuthorizationFailed)
+        if (!entries.IsOk && !ErrorCodes.IsRetriable(entries.Error))
         {
             return null;
         }
 
-        entries.ThrowIfFailed();
         string? text = entries.Value.FirstOrDefault(entry => entry.Name == key)?.Value;
         return long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
     }

@@ -5,7 +5,8 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>The unfinished records of one assigned partition. Each starts after the previous one with its key.
 /// </summary>
 /// <remarks>Only the poll loop calls the public members. Records finish on any thread.</remarks>
-internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptions options) : IDisposable
+internal sealed class PendingRecords(RecordRunner runner, RetryStage stage, ResilientConsumerOptions options)
+    : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<long> _offsets = new();
@@ -15,6 +16,8 @@ internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptio
     private TaskCompletionSource? _room;
     private long _roomBytes;
     private long _bytes;
+
+    public RetryStage Stage => stage;
 
     public long Committed { get; set; } = -1;
 
@@ -67,7 +70,7 @@ internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptio
             LinkedListNode<long> entry = _offsets.AddLast(record.Offset);
             _bytes += size;
             Task<bool> previous = _lastByKey.GetValueOrDefault(key).Run ?? Task.FromResult(true);
-            _lastByKey[key] = (entry, RunAsync(record, key, entry, previous, _closed.Token, _aborted.Token));
+            _lastByKey[key] = (entry, RunAsync(record, size, key, entry, previous, _closed.Token, _aborted.Token));
         }
 
         return size;
@@ -109,12 +112,12 @@ internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptio
     }
 
     private async Task<bool> RunAsync(
-        ConsumerRecord record, int key, LinkedListNode<long> entry, Task<bool> previous, CancellationToken closed,
-        CancellationToken aborted)
+        ConsumerRecord record, long size, int key, LinkedListNode<long> entry, Task<bool> previous,
+        CancellationToken closed, CancellationToken aborted)
     {
         // Yielding keeps a synchronous handler out of the lock and out of the poll loop.
         if (!await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding)
-            || !await runner.RunAsync(record, closed, aborted) || aborted.IsCancellationRequested)
+            || !await runner.RunAsync(record, stage, closed, aborted) || aborted.IsCancellationRequested)
         {
             return false;
         }
@@ -122,7 +125,7 @@ internal sealed class PendingRecords(RecordRunner runner, ResilientConsumerOptio
         lock (_lock)
         {
             _offsets.Remove(entry);
-            _bytes -= PendingLimit.SizeOf(record);
+            _bytes -= size;
             if (_lastByKey[key].Entry == entry)
             {
                 _lastByKey.Remove(key);

@@ -78,7 +78,8 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
             Header(DeadLetterHeaders.Message, reason[..Math.Min(reason.Length, MaxReasonLength)]),
         ];
 
-        RecordHeader Origin(string name, string value) => Header(name, topics.Inherited(record, name) ?? value);
+        RecordHeader Origin(string name, string value) =>
+            Header(name, topics.Stages[record.Topic].Inherited(record, name) ?? value);
     }
 
     private async Task<bool> TrySendAsync(KafkaProducer through, ProducerRecord copy, CancellationToken cancellation)

@@ -52,7 +52,7 @@ internal sealed class RecordPump(
     {
         foreach (TopicPartition partition in partitions)
         {
-            _partitions[partition] = new PendingRecords(runner, topics.Options);
+            _partitions[partition] = new PendingRecords(runner, topics.Stages[partition.Topic], topics.Options);
         }
 
         await setup.SeekUncommittedAsync(consumer, partitions, runner.Halted);
@@ -88,7 +88,7 @@ internal sealed class RecordPump(
         PendingRecords pending = _partitions[record.TopicPartition];
 
         // A record with a timestamp in the future would begin its delay again with each fetch.
-        if (topics.RemainingDelay(record, time) is var delay && delay > 2 * FetchLead
+        if (pending.Stage.RemainingDelay(record, time) is { Ticks: > 0 } delay && delay > 2 * FetchLead
             && record.TimestampMs <= time.GetUtcNow().ToUnixTimeMilliseconds())
         {
             pending.Postponed = (time.GetTimestamp(), delay - FetchLead);

@@ -24,11 +24,12 @@ internal sealed class RecordRunner(
     /// <summary>Returns true if the record is finished and may be committed. Never throws.</summary>
     /// <param name="closed">Prevents further attempts.</param>
     /// <param name="aborted">Cancels the running attempt.</param>
-    public async Task<bool> RunAsync(ConsumerRecord record, CancellationToken closed, CancellationToken aborted)
+    public async Task<bool> RunAsync(
+        ConsumerRecord record, RetryStage stage, CancellationToken closed, CancellationToken aborted)
     {
         try
         {
-            await FinishAsync(record, closed, aborted);
+            await FinishAsync(record, stage, closed, aborted);
             return true;
         }
         catch (Exception error)
@@ -50,18 +51,29 @@ internal sealed class RecordRunner(
         _slots.Dispose();
     }
 
-    private async Task FinishAsync(ConsumerRecord record, CancellationToken closed, CancellationToken aborted)
+    private async Task FinishAsync(
+        ConsumerRecord record, RetryStage stage, CancellationToken closed, CancellationToken aborted)
     {
         // Only the record that began a pause probes the dependency. The others wait for it.
         TaskCompletionSource? own = null;
-        string stage = record.Topic;
-        TimeSpan delay = topics.RemainingDelay(record, time);
+        TimeSpan delay = stage.RemainingDelay(record, time);
         try
         {
-            for (int attempt = topics.EarlierAttempts(record) + 1; ;)
+            for (int attempt = stage.EarlierAttempts(record) + 1; ;)
             {
-                await (delay > TimeSpan.Zero ? Task.Delay(delay, time, closed) : Task.CompletedTask);
-                await TakeSlotAsync(own, closed);
+                if (delay > TimeSpan.Zero)
+                {
+                    await Task.Delay(delay, time, closed);
+                }
+
+                await _slots.WaitAsync(closed);
+                while (Volatile.Read(ref _pause) is { } pause && pause != own)
+                {
+                    _slots.Release();
+                    await pause.Task.WaitAsync(closed);
+                    await _slots.WaitAsync(closed);
+                }
+
                 Failure? failure;
                 try
                 {
@@ -92,17 +104,6 @@ internal sealed class RecordRunner(
         finally
         {
             EndPause(ref own);
-        }
-    }
-
-    private async ValueTask TakeSlotAsync(TaskCompletionSource? own, CancellationToken closed)
-    {
-        await _slots.WaitAsync(closed);
-        while (Volatile.Read(ref _pause) is { } pause && pause != own)
-        {
-            _slots.Release();
-            await pause.Task.WaitAsync(closed);
-            await _slots.WaitAsync(closed);
         }
     }
 
@@ -144,8 +145,8 @@ internal sealed class RecordRunner(
 
     /// <param name="stage">The record's topic, or the retry topic whose delay it has last waited for in place.</param>
     /// <returns>The stage and the delay of the next attempt; null if the record has moved to another topic.</returns>
-    private async Task<(string Stage, TimeSpan Delay)?> ApplyAsync(
-        ConsumerRecord record, string stage, Failure failure, int attempt, CancellationToken aborted)
+    private async Task<(RetryStage Stage, TimeSpan Delay)?> ApplyAsync(
+        ConsumerRecord record, RetryStage stage, Failure failure, int attempt, CancellationToken aborted)
     {
         (Exception error, RecordErrorAction action) = failure;
         if (action is not (RecordErrorAction.RetryLater or RecordErrorAction.DeadLetter))
@@ -153,14 +154,13 @@ internal sealed class RecordRunner(
             return (stage, retryPause);
         }
 
-        RetryStage from = topics.Stages[stage];
-        string topic = action == RecordErrorAction.DeadLetter ? from.DeadLetters : from.Next;
+        string topic = action == RecordErrorAction.DeadLetter ? stage.DeadLetters : stage.Next;
         if (!await copier.TryCopyAsync(record, topic, error, attempt, aborted))
         {
-            if (topics.Stages.GetValueOrDefault(topic)?.Delay is { } delay)
+            if (topics.Stages.GetValueOrDefault(topic) is { Delay: { } delay } skipped)
             {
                 ServiceLogMessages.RetriedInPlace(logger, record.TopicPartition, record.Offset, attempt, topic, error);
-                return (topic, delay);
+                return (skipped, delay);
             }
 
             ServiceLogMessages.TooLarge(logger, record.TopicPartition, record.Offset, topic);

@@ -49,7 +49,8 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
             if (NumberOf(stage.Next, MaxMessageBytes) is { } own && NumberOf(stage.Source, MaxMessageBytes) is { } max
                 && own < max)
             {
-                ServiceLogMessages.LimitTooLow(logger, stage.Next, own, stage.Source, max + CopyOverheadBytes);
+                long needed = max + CopyOverheadBytes;
+                ServiceLogMessages.LimitTooLow(logger, stage.Next, own, stage.Source, needed);
             }
         }
 

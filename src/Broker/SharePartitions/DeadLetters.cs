@@ -49,10 +49,11 @@ internal sealed class DeadLetters(
             IReadOnlyDictionary<long, OriginalRecord> originals = options.CopiesDeadLetters
                 ? Originals(from, next, records.LastOffset, maxBytes)
                 : new Dictionary<long, OriginalRecord>();
-            byte[] batch = letters.Write(next, originals, maxBytes, time.WallClockMs(), out next, out bool lacksCopy);
+            long first = next;
+            byte[] batch = letters.Write(first, originals, maxBytes, time.WallClockMs(), out next, out bool lacksCopy);
             if (lacksCopy)
             {
-                SharePartitionLogMessages.DeadLetterTooLarge(logger, from, next - 1, queue);
+                SharePartitionLogMessages.DeadLetterTooLarge(logger, from, first, queue);
             }
 
             if (await ProduceAsync(queue, from.Partition, batch) is { } error)

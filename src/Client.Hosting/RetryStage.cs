@@ -1,0 +1,31 @@
+using KRaftSharp.Client.Consumer;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>A topic that a service consumes, and the topics to which its failed records move.</summary>
+/// <param name="Delay">Null for a source topic.</param>
+internal sealed record RetryStage(string Source, TimeSpan? Delay, string Next, string DeadLetters)
+{
+    // A timer of the system can fire early by one tick of its clock.
+    private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(16);
+
+    /// <summary>Returns the time until a record is due. A timestamp in the future cannot extend the delay.</summary>
+    public TimeSpan RemainingDelay(ConsumerRecord record, TimeProvider time)
+    {
+        if (Delay is not { } delay)
+        {
+            return TimeSpan.Zero;
+        }
+
+        TimeSpan left = delay - TimeSpan.FromMilliseconds(
+            Math.Clamp(time.GetUtcNow().ToUnixTimeMilliseconds() - record.TimestampMs, 0, int.MaxValue));
+        return left > TimeSpan.Zero && time == TimeProvider.System ? left + TimerResolution : left;
+    }
+
+    public int EarlierAttempts(ConsumerRecord record) =>
+        ushort.TryParse(Inherited(record, DeadLetterHeaders.DeliveryCount), out ushort count) ? count : 0;
+
+    /// <summary>Returns a header of an earlier failure. In a source topic, it belongs to another application.</summary>
+    public string? Inherited(ConsumerRecord record, string name) =>
+        Delay is null ? null : DeadLetterHeaders.Read(record, name);
+}

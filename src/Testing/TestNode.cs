@@ -79,7 +79,7 @@ public sealed class TestNode
         {
             _life.Resume();
             await server.DisposeAsync();
-            _files!.ReleaseLocks();
+            _files!.CloseAll();
         }
     }
 
@@ -91,7 +91,7 @@ public sealed class TestNode
             _life.Kill();
             await server.CloseSocketsAsync();
             await Task.Delay(KillGracePeriod);
-            _files!.ReleaseLocks();
+            _files!.CloseAll();
         }
     }
 

@@ -42,10 +42,10 @@ internal static class FileDump
         {
             ".log" => SegmentDump.Write(path, IsMetadata(path), deep, output),
             ".checkpoint" => SegmentDump.Write(path, isMetadata: true, deep, output),
-            ".index" => IndexDump.WriteOffsets(File.ReadAllBytes(path), BaseOffset(name), output),
-            ".timeindex" => IndexDump.WriteTimes(File.ReadAllBytes(path), BaseOffset(name), output),
-            ".txnindex" => IndexDump.WriteTransactions(File.ReadAllBytes(path), output),
-            ".snapshot" => ProducerSnapshotDump.Write(File.ReadAllBytes(path), output),
+            ".index" => IndexDump.WriteOffsets(HeldFiles.ReadAllBytes(path), BaseOffset(name), output),
+            ".timeindex" => IndexDump.WriteTimes(HeldFiles.ReadAllBytes(path), BaseOffset(name), output),
+            ".txnindex" => IndexDump.WriteTransactions(HeldFiles.ReadAllBytes(path), output),
+            ".snapshot" => ProducerSnapshotDump.Write(HeldFiles.ReadAllBytes(path), output),
             _ => throw new InvalidDataException(
                 $"{path}: unknown file type (supported: {string.Join(' ', Extensions)} and Kafka's checkpoints)"),
         };

@@ -23,7 +23,8 @@ internal sealed partial class DirectoryLock : IDisposable
     {
         try
         {
-            _file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            _file = HeldFiles.Retry(
+                () => File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
         }
         catch (IOException error) when ((error.HResult & 0xFFFF) == Conflict)
         {

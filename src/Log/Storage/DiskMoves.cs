@@ -1,33 +1,55 @@
 namespace KRaftSharp.Log.Storage;
 
-/// <summary>Renames that also work while files are open.</summary>
-/// <remarks>Windows can rename or delete an open file, but cannot replace it or rename its directory. The fallbacks
-/// for these two cases take several steps, so they are not atomic.</remarks>
+/// <summary>Renames and deletions that also work while this process has the files open.</summary>
+/// <remarks>Windows can rename an open file, but cannot replace it or rename its directory. Except on recent NTFS, a
+/// deleted file also keeps its name until it is closed. The ways around take several steps, so they are not atomic.
+/// </remarks>
 internal static class DiskMoves
 {
-    public static void MoveFile(string from, string to)
+    public static void MoveFile(string from, string to, bool isTargetOpen)
     {
+        string? old = isTargetOpen && OperatingSystem.IsWindows() ? MoveAway(to) : null;
         try
         {
-            File.Move(from, to, overwrite: true);
+            HeldFiles.Retry(() => File.Move(from, to, overwrite: true));
         }
-        catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows() && File.Exists(to))
+        catch when (old is not null)
         {
-            File.Delete(to);
-            File.Move(from, to);
+            File.Move(old, to);
+            throw;
+        }
+
+        if (old is not null)
+        {
+            DeleteFile(old, isOpen: false);
         }
     }
 
-    public static void MoveDirectory(string from, string to)
+    public static void DeleteFile(string path, bool isOpen)
+    {
+        if ((isOpen && OperatingSystem.IsWindows() ? MoveAway(path) : path) is { } name)
+        {
+            HeldFiles.Retry(() => File.Delete(name));
+        }
+    }
+
+    public static void MoveDirectory(string from, string to, bool hasOpenFiles)
     {
         try
         {
-            Directory.Move(from, to);
+            if (hasOpenFiles)
+            {
+                Directory.Move(from, to); // a wait would not end our own use
+            }
+            else
+            {
+                HeldFiles.Retry(() => Directory.Move(from, to));
+            }
         }
         catch (Exception error) when (
             OperatingSystem.IsWindows() && DiskErrors.IsStorageError(error) && !Path.Exists(to))
         {
-            MoveFileByFile(from, to);
+            HeldFiles.Retry(() => MoveFileByFile(from, to));
         }
     }
 
@@ -37,9 +59,33 @@ internal static class DiskMoves
         // In this order partition.metadata follows the segments, so a remainder keeps its topic id.
         foreach (string file in Directory.GetFiles(from).Order(StringComparer.Ordinal))
         {
-            File.Move(file, Path.Combine(to, Path.GetFileName(file)));
+            TryMove(file, Path.Combine(to, Path.GetFileName(file)));
         }
 
         Directory.Delete(from);
+    }
+
+    /// <summary>Frees a name. The file leaves its directory too, which could otherwise not be deleted or moved.
+    /// Returns the new path, or null if there is no such file.</summary>
+    internal static string? MoveAway(string path)
+    {
+        string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        string away = Path.Combine(
+            Path.GetDirectoryName(folder) ?? folder, $"{Guid.NewGuid():N}{SegmentFiles.Deleted}");
+        return HeldFiles.Retry(() => TryMove(path, away)) ? away : null;
+    }
+
+    // The timer of a delayed deletion can remove a file at any moment.
+    private static bool TryMove(string from, string to)
+    {
+        try
+        {
+            File.Move(from, to);
+            return true;
+        }
+        catch (FileNotFoundException)
+        {
+            return false;
+        }
     }
 }

@@ -65,12 +65,12 @@ public sealed class DiskStorage : IStorage
         {
             _files.Rename(
                 [.. NamesIn(from).Select(name => ($"{from}/{name}", (string?)$"{to}/{name}"))],
-                () => DiskMoves.MoveDirectory(from, to));
+                hasOpenFiles => DiskMoves.MoveDirectory(from, to, hasOpenFiles));
         }
         else
         {
-            _files.Detach(to);
-            _files.Rename([(from, to)], () => DiskMoves.MoveFile(from, to));
+            bool isTargetOpen = _files.Detach(to);
+            _files.Rename([(from, to)], _ => DiskMoves.MoveFile(from, to, isTargetOpen));
         }
 
         return 0;
@@ -80,8 +80,7 @@ public sealed class DiskStorage : IStorage
     {
         try
         {
-            _files.Detach(path);
-            File.Delete(path);
+            DiskMoves.DeleteFile(path, _files.Detach(path));
         }
         catch (DirectoryNotFoundException)
         {
@@ -94,12 +93,12 @@ public sealed class DiskStorage : IStorage
     {
         try
         {
-            foreach (string name in NamesIn(path))
+            foreach (string file in NamesIn(path).Select(name => $"{path}/{name}").Where(_files.Detach))
             {
-                _files.Detach($"{path}/{name}");
+                DiskMoves.DeleteFile(file, isOpen: true);
             }
 
-            Directory.Delete(path, recursive: true);
+            HeldFiles.Retry(() => Directory.Delete(path, recursive: true));
         }
         catch (DirectoryNotFoundException)
         {
@@ -114,22 +113,10 @@ public sealed class DiskStorage : IStorage
         return 0;
     });
 
-    public (long TotalBytes, long UsableBytes) SpaceOf(string directory) => Guard(directory, () =>
-    {
-        var drive = new DriveInfo(Path.GetFullPath(directory));
-        return (drive.TotalSize, drive.AvailableFreeSpace);
-    });
+    public (long TotalBytes, long UsableBytes) SpaceOf(string directory) =>
+        Guard(directory, () => DiskSpace.Of(directory));
 
-    public byte[] ReadAllBytes(string path) => Guard(path, () =>
-    {
-        // On Windows, File.ReadAllBytes fails while the file is open for writing.
-        using FileStream file = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 0);
-        byte[] bytes = file.Length <= Array.MaxLength
-            ? new byte[file.Length]
-            : throw new IOException("the file is larger than 2 GB");
-        file.ReadExactly(bytes);
-        return bytes;
-    });
+    public byte[] ReadAllBytes(string path) => Guard(path, () => HeldFiles.ReadAllBytes(path));
 
     public void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true)
     {
@@ -145,8 +132,7 @@ public sealed class DiskStorage : IStorage
                 }
             }
 
-            _files.Detach(path);
-            File.Move(temporary, path, overwrite: true);
+            DiskMoves.MoveFile(temporary, path, _files.Detach(path));
         }
         catch (Exception error) when (DiskErrors.IsStorageError(error))
         {

@@ -84,11 +84,13 @@ internal sealed class OpenFiles(int maxOpen, int maxWithSockets)
         }
     }
 
-    /// <summary>Keeps the file at a path open for its users before it is replaced or deleted.</summary>
-    public void Detach(string path) => Rename([(path, null)], static () => { });
+    /// <summary>Keeps the file at a path open for its users before it is replaced or deleted. Returns false if
+    /// it has none.</summary>
+    public bool Detach(string path) => Rename([(path, null)], static _ => { });
 
-    /// <summary>Runs a rename and updates the paths of the tracked files.</summary>
-    public void Rename(IReadOnlyList<(string From, string? To)> names, Action rename)
+    /// <summary>Runs a rename and updates the paths of the tracked files. Passes and returns true if there are any.
+    /// </summary>
+    public bool Rename(IReadOnlyList<(string From, string? To)> names, Action<bool> rename)
     {
         List<(DiskFile File, string? To)> files = [];
         lock (_gate)
@@ -106,11 +108,13 @@ internal sealed class OpenFiles(int maxOpen, int maxWithSockets)
         files.RemoveAll(static moved => !moved.File.TryHold());
         try
         {
-            rename();
+            rename(files.Count > 0);
             lock (_gate)
             {
                 files.ForEach(moved => Renamed(moved.File, moved.To));
             }
+
+            return files.Count > 0;
         }
         finally
         {

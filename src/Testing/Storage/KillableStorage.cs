@@ -3,16 +3,18 @@ using KRaftSharp.Testing.Nodes;
 
 namespace KRaftSharp.Testing.Storage;
 
-/// <summary>A storage wrapper that rejects writes after its node is killed.</summary>
+/// <summary>A storage wrapper that rejects reads and writes after its node is killed.</summary>
 internal sealed class KillableStorage(IStorage inner, NodeLifetime life) : IStorage
 {
     private readonly Lock _gate = new();
-    private readonly List<IDisposable> _locks = [];
+    private readonly HashSet<IDisposable> _open = [];
+
+    private bool IsKilled => life.IsDead;
 
     public IStorageFile Open(string path, StorageOpenMode mode)
     {
         ThrowIfKilled(path);
-        return new OpenFile(inner.Open(path, mode), life);
+        return new OpenFile(Track(inner.Open(path, mode)), this);
     }
 
     public bool FileExists(string path) => inner.FileExists(path);
@@ -65,79 +67,73 @@ internal sealed class KillableStorage(IStorage inner, NodeLifetime life) : IStor
         inner.WriteAtomically(path, bytes, isDurable);
     }
 
-    public IDisposable LockDirectory(string directory)
+    public IDisposable LockDirectory(string directory) => Track(inner.LockDirectory(directory));
+
+    /// <summary>Closes the files and the directory locks, as the end of a process does.</summary>
+    public void CloseAll()
     {
-        IDisposable held = inner.LockDirectory(directory);
         lock (_gate)
         {
-            _locks.Add(held);
-        }
+            foreach (IDisposable open in _open)
+            {
+                open.Dispose();
+            }
 
-        return held;
+            _open.Clear();
+        }
     }
 
-    /// <summary>Releases the directory locks, so that the node can restart.</summary>
-    public void ReleaseLocks()
+    private T Track<T>(T open)
+        where T : IDisposable
     {
         lock (_gate)
         {
-            _locks.ForEach(held => held.Dispose());
-            _locks.Clear();
+            _open.Add(open);
         }
+
+        return open;
+    }
+
+    private void Close(IStorageFile file)
+    {
+        lock (_gate)
+        {
+            _open.Remove(file);
+        }
+
+        file.Dispose();
     }
 
     private void ThrowIfKilled(string path)
     {
-        if (life.IsDead)
+        if (IsKilled)
         {
             throw new StorageException(StorageErrorKind.Io, path);
         }
     }
 
-    private sealed class OpenFile(IStorageFile inner, NodeLifetime life) : IStorageFile
+    private sealed class OpenFile(IStorageFile inner, KillableStorage owner) : IStorageFile
     {
         public string Path => inner.Path;
 
-        public long Length => inner.Length;
+        public long Length => Alive.Length;
 
-        public int Read(Span<byte> target, long position) => inner.Read(target, position);
+        private IStorageFile Alive => owner.IsKilled ? throw new StorageException(StorageErrorKind.Io, Path) : inner;
 
-        public void Write(ReadOnlySpan<byte> bytes, long position)
-        {
-            ThrowIfKilled();
-            inner.Write(bytes, position);
-        }
+        public int Read(Span<byte> target, long position) => Alive.Read(target, position);
 
-        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position)
-        {
-            ThrowIfKilled();
-            inner.Write(buffers, position);
-        }
+        public void Write(ReadOnlySpan<byte> bytes, long position) => Alive.Write(bytes, position);
 
-        public void Truncate(long length)
-        {
-            ThrowIfKilled();
-            inner.Truncate(length);
-        }
+        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position) => Alive.Write(buffers, position);
 
-        public void Flush()
-        {
-            ThrowIfKilled();
-            inner.Flush();
-        }
+        public void Truncate(long length) => Alive.Truncate(length);
 
-        public ValueTask FlushAsync() => life.IsDead
+        public void Flush() => Alive.Flush();
+
+        public ValueTask FlushAsync() => owner.IsKilled
             ? ValueTask.FromException(new StorageException(StorageErrorKind.Io, Path))
             : inner.FlushAsync();
 
-        public void Dispose() => inner.Dispose();
-
-        private void ThrowIfKilled()
-        {
-            if (life.IsDead)
-            {
-                throw new StorageException(StorageErrorKind.Io, Path);
-            }
-        }
+        public void Dispose() => owner.Close(inner);
     }
 }

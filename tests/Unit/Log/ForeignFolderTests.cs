@@ -3,6 +3,7 @@ using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Tests.Unit.Log.Storage;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
@@ -55,7 +56,7 @@ public sealed class ForeignFolderTests : IDisposable
         Assert.Equal(new Uuid(5, 6), PartitionMetadata.Read(_node.Files.Storage, folder));
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Start_FolderIsALinkToAnotherDisk_LoadsIt()
     {
         await _node.FillAsync(highWatermark: 60);

@@ -76,6 +76,17 @@ public sealed class DiskStorageTests : IDisposable
     }
 
     [Fact]
+    public void SpaceOf_PathWithoutADriveLetter_IsThatOfItsVolume()
+    {
+        string path = OperatingSystem.IsWindows() ? $@"\\?\{_fixture.Root}" : _fixture.Root;
+
+        (long total, long usable) = _fixture.Storage.SpaceOf(path);
+
+        Assert.InRange(usable, 1, total);
+        Assert.Throws<StorageException>(() => _fixture.Storage.SpaceOf($"{_fixture.Root}/missing"));
+    }
+
+    [Fact]
     public async Task SealedIndex_CannotBeRead_TakesTheLogOffline()
     {
         await WriteLargeIndexAsync();

@@ -23,7 +23,7 @@ internal sealed class ListenerSockets : IDisposable
         {
             foreach (AdminEndpoint endpoint in AdminEndpoint.AllOf(config, key))
             {
-                Explain(key, $"{endpoint}", () => endpoint.Bind().Dispose());
+                Explain(key, $"{endpoint}", endpoint.Port, () => endpoint.Bind().Dispose());
             }
         }
     }
@@ -86,10 +86,18 @@ internal sealed class ListenerSockets : IDisposable
         }
     }
 
-    private static void Explain(ListenerAddress listener, Action action) =>
-        Explain("listeners", $"{listener.Name}://{listener.Host}:{listener.Port}", action);
+    internal static string DescribeDenial(int port, bool isWindows) => port switch
+    {
+        _ when isWindows => "Another program holds the port exclusively, or Windows has reserved it, as it does for "
+            + "Hyper-V and WSL. Choose a port that 'netsh interface ipv4 show excludedportrange tcp' does not list",
+        > 0 and < 1024 => "Ports below 1024 need privileges",
+        _ => "A security policy, such as SELinux, forbids the port. Allow it or choose another port",
+    };
 
-    private static void Explain(string key, string value, Action action)
+    private static void Explain(ListenerAddress listener, Action action) =>
+        Explain("listeners", $"{listener.Name}://{listener.Host}:{listener.Port}", listener.Port, action);
+
+    private static void Explain(string key, string value, int port, Action action)
     {
         try
         {
@@ -102,7 +110,7 @@ internal sealed class ListenerSockets : IDisposable
             {
                 SocketError.AddressAlreadyInUse => "The port is in use by another process, possibly a node that is "
                     + "still shutting down. Stop that process or choose another port",
-                SocketError.AccessDenied => "Ports below 1024 need privileges",
+                SocketError.AccessDenied => DescribeDenial(port, OperatingSystem.IsWindows()),
                 _ => "The host must resolve to an address of this machine"
                     + (key == "listeners" ? ". Put other names in advertised.listeners" : ""),
             };

@@ -104,6 +104,20 @@ public sealed class GuardTests
     }
 
     [Theory]
+    [InlineData("host.docker.internal:8080", HttpStatusCode.OK)]
+    [InlineData("host.containers.internal", HttpStatusCode.OK)]
+    [InlineData("LocalHost", HttpStatusCode.OK)]
+    [InlineData("host.docker.internal.example", HttpStatusCode.Forbidden)]
+    public async Task Scrape_WithoutTokens_NeedsANameOfThisMachine(string host, HttpStatusCode expected)
+    {
+        await using TestServer server = await TestServer.StartAsync(
+            ("kraftsharp.admin.listeners", "http://127.0.0.1:0"));
+        using HttpClient http = new() { BaseAddress = server.AdminAddress, DefaultRequestHeaders = { Host = host } };
+
+        Assert.Equal(expected, await StatusAsync(http, HttpMethod.Get, "/metrics", null));
+    }
+
+    [Theory]
     [InlineData("http://0.0.0.0:0", "", "is not loopback")]
     [InlineData("ftp://127.0.0.1:1", "", "http://host:port")]
     [InlineData("https://127.0.0.1:0", "", "https needs")]

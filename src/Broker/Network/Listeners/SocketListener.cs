@@ -56,6 +56,9 @@ internal sealed class SocketListener : IAsyncDisposable
     /// <summary>A listening socket for the same port on another address. This object disposes it.</summary>
     public Socket? SecondSocket { get; init; }
 
+    /// <summary>The call that accepts a connection. Tests replace it to fail as other systems do.</summary>
+    internal Func<Socket, Task<Socket>> Accept { get; init; } = static listening => listening.AcceptAsync();
+
     /// <summary>Returns the connections that are logged in as a principal, or with a token that it has requested.
     /// Thread-safe.</summary>
     public IEnumerable<SocketConnection> ConnectionsOf(string principal) => _connections.Values
@@ -94,17 +97,13 @@ internal sealed class SocketListener : IAsyncDisposable
             await Task.WhenAny(_services.Quota.WaitForSlotAsync(_listener.Name), _stopped.Task);
             try
             {
-                await AdmitAsync(await listening.AcceptAsync());
+                await AcceptOneAsync(listening);
             }
             catch (SocketException error) when (!_isStopped)
             {
                 // Too many open files, or the peer went away before it was accepted.
                 BrokerLogMessages.AcceptFailed(_services.Logger, _listener.Name, error.SocketErrorCode);
                 await Task.Delay(AcceptPause, _services.Time);
-            }
-            catch (ArgumentException) when (OperatingSystem.IsMacOS())
-            {
-                // There, a socket for both families reports in this way that the peer went away.
             }
             catch (Exception error) when (_isStopped && error is SocketException or ObjectDisposedException)
             {
@@ -113,16 +112,35 @@ internal sealed class SocketListener : IAsyncDisposable
         }
     }
 
-    /// <summary>Serves a connection unless its address exceeds the connection limit or creation rate
-    /// (KIP-612).</summary>
-    private async ValueTask AdmitAsync(Socket socket)
+    /// <summary>Makes the calls that can fail on macOS if the peer has already reset the connection, before it has a
+    /// place in the limits.</summary>
+    private async Task AcceptOneAsync(Socket listening)
     {
-        if (socket.RemoteEndPoint is not IPEndPoint remote)
+        Socket? socket = null;
+        IPEndPoint remote;
+        try
         {
-            socket.Dispose();
-            return;
+            socket = await Accept(listening);
+            Configure(socket, _services.Limits);
+            remote = socket.RemoteEndPoint as IPEndPoint ?? throw new SocketException((int)SocketError.NotConnected);
+        }
+        catch (ArgumentException) when (socket is null)
+        {
+            return; // a socket for both families reports the reset in this way
+        }
+        catch
+        {
+            socket?.Dispose();
+            throw;
         }
 
+        await AdmitAsync(socket, remote);
+    }
+
+    /// <summary>Serves a connection unless its address exceeds the connection limit or creation rate
+    /// (KIP-612).</summary>
+    private async ValueTask AdmitAsync(Socket socket, IPEndPoint remote)
+    {
         ConnectionQuota quota = _services.Quota;
         IPAddress address = remote.Address.IsIPv4MappedToIPv6 ? remote.Address.MapToIPv4() : remote.Address;
         long waitMs = quota.Rates.Admit(quota.Limits, _listener.Name, _services.Time.MonotonicMs());
@@ -178,7 +196,6 @@ internal sealed class SocketListener : IAsyncDisposable
 
     private void Serve(Socket socket, IPAddress address, int port)
     {
-        Configure(socket, _services.Limits);
         ConnectionContext context = new(
             _services.NextConnectionId(), _listener.Name, _listener.Kind, address.ToString())
         {

@@ -12,6 +12,9 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
 {
     private const string Bearer = "Bearer ";
 
+    // Containers of Docker Desktop and Podman reach the host by the last two. No web site can own a name in .internal.
+    private static readonly string[] LocalNames = ["", "localhost", "host.docker.internal", "host.containers.internal"];
+
     private readonly KnownToken[] _tokens =
         [.. options.Tokens.Select(token => new KnownToken(Hash(token.Key), token.Value))];
 
@@ -102,7 +105,7 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
     {
         string host = http.Request.Host.Host;
         // Browsers always send a host. Simple health probes may omit it.
-        if (!options.IsGuarded && host is not ("" or "localhost")
+        if (!options.IsGuarded && !LocalNames.Contains(host, StringComparer.OrdinalIgnoreCase)
             && !(IPAddress.TryParse(host.Trim('[', ']'), out IPAddress? address) && IPAddress.IsLoopback(address)))
         {
             // DNS rebinding: a foreign name that resolves to loopback would let its pages read this endpoint.

@@ -103,6 +103,9 @@ internal sealed class AdminListener : IAsyncDisposable
         {
             accepted.NoDelay = true;
 
+            // The socket remembers both. If the web server asked first after a reset, it would stop accepting.
+            _ = (accepted.LocalEndPoint, accepted.RemoteEndPoint);
+
             // The start is slow, and this can be the thread that serves the sockets of Kafka clients.
             if (await Task.Run(ensureStarted))
             {

@@ -21,7 +21,9 @@ public sealed class GssapiClient(string serviceName, string host) : ISaslClient,
                 RequireMutualAuthentication = true,
                 RequiredProtectionLevel = ProtectionLevel.Sign,
             });
-            return Kerberos.Step(_context, []);
+            byte[] token = Kerberos.Step(_context, []);
+            Kerberos.Identity.Keep();
+            return token;
         },
         cancellation));
 

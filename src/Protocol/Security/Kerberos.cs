@@ -13,22 +13,33 @@ public static partial class Kerberos
     private const string Library = "libkrb5.so.3";
     private const int KeyTabEntryBytes = 128; // at least the size of krb5_keytab_entry
 
+    /// <summary>The identity of this process's clients.</summary>
+    internal static KerberosIdentity Identity { get; } = new();
+
     /// <summary>The message of RFC 4752 that selects no security layer.</summary>
     public static ReadOnlySpan<byte> NoSecurityLayer => [1, 0, 0, 0];
 
     /// <summary>Makes clients get and renew their tickets with a key table.</summary>
     /// <param name="principal">Null for the first one in the table.</param>
-    /// <exception cref="SecurityConfigException">The file, the principal or the library is missing.</exception>
+    /// <exception cref="SecurityConfigException">The file, the principal or the library is missing, or the
+    /// process has another identity.</exception>
     public static void UseClientKeyTab(string path, string? principal = null)
     {
         string cache = $"MEMORY:{path}:{principal}"; // leaves the user's ticket cache alone
         SelectPrincipal(Checked(path), principal, cache);
+        Identity.ClaimKeyTab(Path.GetFullPath(path), principal);
         SetVariable("KRB5_CLIENT_KTNAME", Path.GetFullPath(path));
         SetVariable("KRB5CCNAME", cache);
     }
 
-    /// <exception cref="SecurityConfigException">The file or the library is missing.</exception>
-    public static void UseTicketCache(string path) => SetVariable("KRB5CCNAME", Checked(path));
+    /// <exception cref="SecurityConfigException">The file or the library is missing, or the process has another
+    /// identity.</exception>
+    public static void UseTicketCache(string path)
+    {
+        string cache = Checked(path);
+        Identity.ClaimTicketCache(cache);
+        SetVariable("KRB5CCNAME", cache);
+    }
 
     /// <exception cref="SecurityConfigException">The file, the principal or the library is missing.</exception>
     public static void UseServerKeyTab(string path, string? principal)
@@ -83,6 +94,11 @@ public static partial class Kerberos
         Check(context.Unwrap(token, output, out _));
         return output.WrittenSpan.ToArray();
     }
+
+    internal static string DescribeMissingLibrary(bool isLinux) => isLinux
+        ? $"GSSAPI needs {GssLibrary}; install MIT Kerberos: the package libgssapi-krb5-2, or krb5-libs"
+        : "a node's GSSAPI, and a client's keyTab, ticketCache and java.security.krb5.conf, work only on Linux; "
+            + "without these options, a client uses the ticket of the user who is logged in";
 
     private static void Check(NegotiateAuthenticationStatusCode status)
     {
@@ -147,7 +163,7 @@ public static partial class Kerberos
     {
         if (!NativeLibrary.TryLoad(GssLibrary, out _))
         {
-            throw new SecurityConfigException($"GSSAPI needs {GssLibrary}; install the package libgssapi-krb5-2");
+            throw new SecurityConfigException(DescribeMissingLibrary(OperatingSystem.IsLinux()));
         }
     }
 

@@ -56,6 +56,9 @@ public sealed class KerberosListenerTests : IDisposable
             listener.name.sasl_ssl.gssapi.sasl.jaas.config={jaas}
             """);
         Assert.Equal("User:kafka", await node.PrincipalAsync(node.LogInAsync(new GssapiClient("kafka", "127.0.0.1"))));
+        Assert.Contains("one principal", Assert.Throws<SecurityConfigException>(
+            () => Kerberos.UseClientKeyTab($"{_folder}/keytab", "first@TEST")).Message);
+        Assert.Equal("User:kafka", await node.PrincipalAsync(node.LogInAsync(new GssapiClient("kafka", "127.0.0.1"))));
         SaslException error = await Assert.ThrowsAsync<SaslException>(
             () => node.LogInAsync(new GssapiClient("other", "127.0.0.1")));
         Assert.Contains("invalid credentials with SASL mechanism GSSAPI", error.Message);

@@ -2,6 +2,7 @@ using KRaftSharp.Cli;
 using KRaftSharp.Cli.KafkaCommands;
 using KRaftSharp.Cli.Output;
 
+WindowsConsole.Prepare();
 ToolConfiguration invocation = ToolConfiguration.OfProcess();
 if (KafkaTools.Resolve(ProgramName.Read(), args) is { } kafka)
 {

@@ -12,7 +12,9 @@ internal static partial class StandardOutput
     public static bool IsClosed()
     {
         PollEntry entry = new() { Descriptor = 1, Events = PollOut, Returned = 0 };
-        return !OperatingSystem.IsWindows() && Poll(ref entry, 1, 0) > 0 && (entry.Returned & PollErrorOrHangUp) != 0;
+        return OperatingSystem.IsWindows()
+            ? WindowsConsole.IsOutputClosed()
+            : Poll(ref entry, 1, 0) > 0 && (entry.Returned & PollErrorOrHangUp) != 0;
     }
 
     [LibraryImport("libc", EntryPoint = "poll")]

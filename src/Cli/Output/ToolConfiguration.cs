@@ -33,7 +33,8 @@ internal sealed class ToolConfiguration : InvocationConfiguration
     public int Width { get; init; } = PipeWidth;
 
     // A dumb terminal cannot redraw a line.
-    private static bool IsDumb => Environment.GetEnvironmentVariable("TERM") == "dumb";
+    private static bool IsDumb =>
+        Environment.GetEnvironmentVariable("TERM") == "dumb" || !WindowsConsole.ShowsEscapeCodes;
 
     /// <summary>Returns the configuration of this process. <c>NO_COLOR</c> disables colours (no-color.org).</summary>
     public static ToolConfiguration OfProcess() => new()

@@ -10,7 +10,7 @@ prepare_soak() {
   work=$(mktemp -d "${TMPDIR:-/tmp}/kraftsharp-$1.XXXXXX")
   export KRAFTSHARP_DATA=${KRAFTSHARP_DATA:-$work/data}
   bootstrap=$(node_addresses 3)
-  lines=$(zcat "$input" | wc -l)
+  lines=$(gzip -dc "$input" | wc -l)
   {
     printf '%s\n' "group.consumer.session.timeout.ms=$SESSION_MS" group.consumer.min.session.timeout.ms=6000 \
       group.consumer.min.heartbeat.interval.ms=500 group.consumer.heartbeat.interval.ms=500
@@ -31,7 +31,7 @@ create_topic() {
 }
 
 produce() { "$root/scripts/kraftsharp" produce "$1" -b "$bootstrap" --key-separator '\t'; }
-produce_input() { zcat "$input" | produce "$1"; }
+produce_input() { gzip -dc "$input" | produce "$1"; }
 
 # group_lag ADMIN-URL GROUP: prints the total lag, or nothing if it is unavailable.
 group_lag() {
@@ -64,5 +64,5 @@ wait_for_members() {
 # same_as_input FILE [FILTER]: true if FILE has the filtered input lines, in the same order per key.
 same_as_input() {
   LC_ALL=C sort -s -t "$tab" -k1,1 "$1" >"$1.sorted"
-  zcat "$input" | "${2:-cat}" | LC_ALL=C sort -s -t "$tab" -k1,1 | diff - "$1.sorted" >"$1.diff"
+  gzip -dc "$input" | "${2:-cat}" | LC_ALL=C sort -s -t "$tab" -k1,1 | diff - "$1.sorted" >"$1.diff"
 }

@@ -55,6 +55,14 @@ public sealed partial class DocsTests
         Assert.Single(Missing(new("docs/page.md", text.Replace(right, wrong))));
     }
 
+    /// <summary>On macOS, zcat reads only .Z files, and the others are missing or take other options.</summary>
+    [Fact]
+    public void Commands_AlsoWorkOnMacOS() => Assert.Empty(
+        from page in Pages
+        where page.Name != "README.md"
+        from command in Matches(GnuCommand(), [.. page.CodeSpans, .. page.Lines("sh", "console")])
+        select $"{page.Name}: {command}");
+
     [Fact]
     public void Readme_IsShort_AndLinksEveryUserPage()
     {
@@ -170,6 +178,9 @@ public sealed partial class DocsTests
 
     private static IEnumerable<string> Matches(Regex pattern, string[] texts) =>
         texts.SelectMany(text => pattern.Matches(text)).Select(match => match.Value);
+
+    [GeneratedRegex(@"\b(zcat|sed -i|date -d|grep -P|stat -c|base64 -w|nproc|shuf|tac)\b")]
+    private static partial Regex GnuCommand();
 
     [GeneratedRegex(@"(?<![\w/.-])(src|tests|scripts|docs|samples|benchmarks)/[\w./-]*\w")]
     private static partial Regex RepositoryPath();

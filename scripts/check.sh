@@ -7,6 +7,7 @@
 #   rolling-restart   restarts each node under load; no client may see an error
 #   upgrade           rolls three nodes from the previous release to this one and back, under load
 #   install           installs and uses the packages, the image, the manifests and the .deb; runs the guides
+#   platforms         a node, the test cluster and the log's tests on win-x64 (Wine) and linux-arm64 (qemu)
 #   kafka-tools       Apache Kafka's command-line tools against our cluster
 #   commands          our commands with Kafka's names against all recordings of Kafka's tools
 #   lint              shellcheck for the scripts, and the TypeScript compiler for the console's JavaScript

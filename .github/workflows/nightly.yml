@@ -22,6 +22,8 @@ jobs:
           # Network namespaces and small file systems need root.
           - name: chaos
             command: sudo --preserve-env env "PATH=$PATH" scripts/check.sh chaos --minutes 30
+          - name: platforms
+            command: scripts/check.sh platforms
     runs-on: ubuntu-latest
     timeout-minutes: 240
     steps:
@@ -35,3 +37,8 @@ jobs:
         with:
           name: chaos
           path: artifacts/chaos
+      - uses: actions/upload-artifact@v4
+        if: failure() && matrix.name == 'platforms'
+        with:
+          name: platforms
+          path: artifacts/platforms/*/*/*.log

@@ -94,6 +94,16 @@ retrying() {
   return 1
 }
 
+# install_debian_packages PACKAGE...: installs those that are available. The caller looks for the others.
+install_debian_packages() {
+  local package apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=120)
+  [ "$EUID" = 0 ] || apt=(sudo -n "${apt[@]}")
+  "${apt[@]}" update || true
+  "${apt[@]}" install --no-install-recommends "$@" && return 0
+  # One by one, so that only the unavailable package is reported.
+  for package in "$@"; do "${apt[@]}" install --no-install-recommends "$package" || true; done
+}
+
 # run_tests PROJECT ARGUMENTS...: builds an executable test project and execs it.
 run_tests() {
   local name=$1

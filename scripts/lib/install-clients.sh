@@ -37,14 +37,9 @@ missing_of_npm() {
 }
 
 install_of_debian() {
-  local packages package apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=120)
+  local packages
   mapfile -t packages < <(missing_of_debian)
-  [ ${#packages[@]} -gt 0 ] || return 0
-  [ "$EUID" = 0 ] || apt=(sudo -n "${apt[@]}")
-  "${apt[@]}" update || true
-  "${apt[@]}" install --no-install-recommends "${packages[@]}" && return 0
-  # One by one, so that only the unavailable package is reported.
-  for package in "${packages[@]}"; do "${apt[@]}" install --no-install-recommends "$package" || true; done
+  [ ${#packages[@]} -eq 0 ] || install_debian_packages "${packages[@]}"
 }
 
 install_of_npm() {

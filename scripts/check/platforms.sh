@@ -1,0 +1,114 @@
+#!/usr/bin/env bash
+# Runs one portable build on the runtimes of other platforms: check.sh platforms [PLATFORM...] [STEP...] [--no-build]
+# Platforms (default: both): win-x64 under Wine, linux-arm64 under qemu-user. Steps (default: all):
+#   tests     the unit tests of log, storage, ports and signals
+#   node      a node under compaction, retention, deletions and kills; then every acknowledged record is read
+#   cluster   the same for the three nodes of KRaftSharp.Testing
+#   dev       kraftsharp dev up, status, kill, start and down; only on win-x64
+# It needs x64 Linux. It names missing packages of Debian, and installs them with CI=true.
+# Logs stay in artifacts/platforms/PLATFORM/STEP, after a failure with the data.
+set -euo pipefail
+# shellcheck source=scripts/lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+
+platforms=() steps=() builds=1
+for argument in "$@"; do
+  case $argument in
+    win-x64 | linux-arm64) platforms+=("$argument") ;;
+    tests | node | cluster | dev) steps+=("$argument") ;;
+    --no-build) builds='' ;;
+    -h | --help) usage; exit 0 ;;
+    *) fail "unknown platform or step $argument (see --help)" ;;
+  esac
+done
+[ ${#platforms[@]} -gt 0 ] || platforms=(win-x64 linux-arm64)
+[ ${#steps[@]} -gt 0 ] || steps=(tests node cluster dev)
+[ "$(uname -sm)" = 'Linux x86_64' ] || fail "needs Linux on x64"
+arm_root=/usr/aarch64-linux-gnu
+
+missing_packages() {
+  if [[ ${platforms[*]} == *win-x64* ]]; then command -v wine >/dev/null || echo wine wine64; fi
+  if [[ ${platforms[*]} == *linux-arm64* ]]; then
+    command -v qemu-aarch64-static >/dev/null || echo qemu-user-static
+    [ -e $arm_root/lib/libstdc++.so.6 ] || echo libc6-arm64-cross libstdc++6-arm64-cross
+  fi
+}
+
+require_packages() {
+  local packages
+  read -ra packages <<<"$(missing_packages | xargs)"
+  [ ${#packages[@]} -gt 0 ] || return 0
+  [ "${CI:-}" = true ] || fail "install these packages of Debian: ${packages[*]}"
+  install_debian_packages "${packages[@]}"
+  [ -z "$(missing_packages)" ] || fail "could not install ${packages[*]}"
+}
+
+# lay_out PLATFORM
+lay_out() {
+  local folder=$artifacts/platforms/$1
+  rm -rf "$folder/app" "$folder/dotnet"
+  mkdir -p "$folder"
+  cp -R "$root/tests/Platforms/bin/Release/net10.0" "$folder/app"
+  retrying "runtime of $1" dotnet msbuild "$root/scripts/check/platforms.proj" -restore -t:LayOut -nologo \
+    "-p:Rid=$1" "-p:Folder=$folder" || fail "the runtime of $1 could not be laid out"
+}
+
+# Runs a command in a network namespace of its own, where that is permitted, so that it meets no other program.
+isolated() {
+  if unshare --map-root-user --net ip link set lo up 2>/dev/null; then
+    unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' sh "$@"
+  else
+    "$@"
+  fi
+}
+
+# run_on_windows FOLDER STEP
+run_on_windows() {
+  export WINEPREFIX=$1/wine WINEDEBUG=-all WINEDLLOVERRIDES=winedbg.exe=d DOTNET_ROOT_X64=Z:$1/dotnet
+  # The server of this prefix belongs to the namespace. Its end also ends what a failed step has left.
+  isolated sh -c 'trap "wineserver -k; wineserver -w" EXIT; wine winecfg -v win10 && wine "$@"' sh \
+    "$1/app/KRaftSharp.Platforms.exe" "$2" "Z:$1/app/kraftsharp.exe"
+}
+
+# run_on_arm64 FOLDER STEP
+run_on_arm64() {
+  local qemu=(qemu-aarch64-static -L "$arm_root" -E "DOTNET_ROOT_ARM64=$1/dotnet"
+    -E DOTNET_EnableWriteXorExecute=0 -E DOTNET_GCHeapHardLimit=0x80000000)
+  if [ "$2" = node ]; then
+    # An emulated process cannot start another, so this machine's runtime drives the node.
+    isolated dotnet "$1/app/KRaftSharp.Platforms.dll" node "${qemu[@]}" "$1/app/kraftsharp"
+  else
+    isolated "${qemu[@]}" "$1/app/KRaftSharp.Platforms" "$2"
+  fi
+}
+
+# run_step PLATFORM STEP
+run_step() {
+  local folder=$artifacts/platforms/$1 begun=$SECONDS runner=run_on_arm64
+  [ "$1" != win-x64 ] || runner=run_on_windows
+  rm -rf "${folder:?}/$2"
+  mkdir "$folder/$2"
+  # Tests with Kafka's tools need a shell and Java.
+  if (cd "$folder/$2" && KRAFTSHARP_KAFKA_HOME='' "$runner" "$folder" "$2") >"$folder/$2/step.log" 2>&1 </dev/null; then
+    printf 'ok      %-11s  %-7s %4d s  %s\n' "$1" "$2" $((SECONDS - begun)) "$(tail -1 "$folder/$2/step.log" | tr -d '\r')"
+    rm -rf "$folder/$2/data"
+  else
+    tail -30 "$folder/$2/step.log"
+    printf 'FAILED  %-11s  %-7s %4d s  see %s\n' "$1" "$2" $((SECONDS - begun)) "$folder/$2"
+    return 1
+  fi
+}
+
+require_packages
+[ -z "$builds" ] || build_project tests/Platforms
+code=0 ran=''
+for platform in "${platforms[@]}"; do
+  lay_out "$platform"
+  for step in "${steps[@]}"; do
+    [ "$platform $step" != 'linux-arm64 dev' ] || continue
+    ran=1
+    run_step "$platform" "$step" || code=1
+  done
+done
+[ -n "$ran" ] || fail "the step dev runs only on win-x64"
+exit "$code"

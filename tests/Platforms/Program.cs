@@ -1,0 +1,34 @@
+using System.Runtime.InteropServices;
+
+namespace KRaftSharp.Platforms;
+
+/// <summary>One step of <c>scripts/check.sh platforms</c>: STEP [COMMAND OF THE TOOL...]. It keeps its files in the
+/// working directory.</summary>
+internal static class Program
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
+
+    private static async Task<int> Main(string[] arguments)
+    {
+        Progress.Say($"{RuntimeInformation.OSDescription}, {RuntimeInformation.ProcessArchitecture}");
+        using Tool tool = new([.. arguments.Skip(1)]);
+        try
+        {
+            Task<string> step = arguments.FirstOrDefault() switch
+            {
+                "tests" => Task.Run(UnitTests.Run),
+                "node" => new NodeStep(tool).RunAsync(),
+                "cluster" => ClusterStep.RunAsync(),
+                "dev" => new DevStep(tool).RunAsync(),
+                _ => throw new ArgumentException("the steps are tests, node, cluster and dev"),
+            };
+            Console.WriteLine(await step.WaitAsync(Limit));
+            return 0;
+        }
+        catch (Exception error)
+        {
+            Console.WriteLine(error);
+            return 1;
+        }
+    }
+}

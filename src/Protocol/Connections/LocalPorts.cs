@@ -92,9 +92,10 @@ public static class LocalPorts
             List<Socket> failed = [probe];
             Socket.Select(null, connected, failed, ProbeTimeout);
 
-            // A socket connects to itself if the system gives it the very port that it calls.
-            return connected.Count > 0 && !target.Equals(probe.LocalEndPoint)
-                && probe.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is 0;
+            // The error comes first, because reading the address clears it. A socket connects to itself if the system
+            // gives it the very port that it calls.
+            return connected.Count > 0 && probe.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is 0
+                && !target.Equals(probe.LocalEndPoint);
         }
         catch (SocketException)
         {

@@ -24,7 +24,7 @@ public sealed class FailingDiskTests : IDisposable
             Failed = (_, _) => reported++,
         });
         Assert.True(log.AppendAsLeader(_fixture.Batch(), 0).IsSuccess);
-        Directory.Delete(_fixture.LogPath, recursive: true);
+        Directory.CreateDirectory($"{_fixture.LogPath}/{1:D20}.log");
 
         // The next segment cannot be created.
         Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsLeader(_fixture.Batch(), 0).Error);
@@ -35,6 +35,5 @@ public sealed class FailingDiskTests : IDisposable
         Assert.Equal(ErrorCode.KafkaStorageError, log.Read(0, 100, 1, true).Error);
         Assert.Throws<StorageException>(() => log.TruncateTo(0));
         Assert.Throws<StorageException>(() => { _ = log.FlushAsync(); });
-        Directory.CreateDirectory(_fixture.LogPath);
     }
 }

@@ -37,7 +37,7 @@ public sealed class ForeignFolderTests : IDisposable
         Assert.Equal(60, _node.Log.LogEndOffset);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Create_LinkHasLostItsFolder_IsRefusedWithoutADiskFailure()
     {
         await FillAndLinkAsync();

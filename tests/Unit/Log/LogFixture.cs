@@ -21,7 +21,7 @@ internal sealed class LogFixture : IDisposable
 
     public LogOptions Options { get; set; } = new() { IndexIntervalBytes = 200 };
 
-    public string Root => _root.FullName;
+    public string Root => _root.FullName.Replace('\\', '/');
 
     /// <summary>The opened logs. Their flushes must finish before the directory is deleted.</summary>
     public List<PartitionLog> Opened { get; } = [];

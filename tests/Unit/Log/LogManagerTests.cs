@@ -67,7 +67,7 @@ public sealed class LogManagerTests : IDisposable
 
         Assert.Null(manager.Get(LogFixture.Partition));
         string doomed = Assert.Single(Directory.GetDirectories(_fixture.Root));
-        Assert.Matches(@"/topic-0\.[0-9a-f]{32}-delete$", doomed);
+        Assert.Matches(@"^topic-0\.[0-9a-f]{32}-delete$", Path.GetFileName(doomed));
         Assert.Equal(held.Length, held.ReadTo(new byte[held.Length]));
         Assert.Equal(0, manager.GetOrCreate(LogFixture.Partition, FirstId, _fixture.Options).LogEndOffset);
         _fixture.Clock.Advance(60_000);

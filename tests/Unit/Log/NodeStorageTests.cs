@@ -58,7 +58,7 @@ public sealed class NodeStorageTests : IDisposable
         keys["log.dirs"] = $"{Path.GetRelativePath(".", $"{Root}/a")},{Root}//b";
 
         using NodeStorage storage = NodeStorage.Open(_fixture.Storage, NodeConfig.Parse(keys), new Prng(1));
-        Assert.Equal([$"{Root}/a", $"{Root}/b"], storage.LogDirectories);
+        Assert.Equal([Path.GetFullPath($"{Root}/a"), Path.GetFullPath($"{Root}/b")], storage.LogDirectories);
     }
 
     [Fact]

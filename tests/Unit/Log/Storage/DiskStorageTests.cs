@@ -78,7 +78,7 @@ public sealed class DiskStorageTests : IDisposable
     [Fact]
     public void SpaceOf_PathWithoutADriveLetter_IsThatOfItsVolume()
     {
-        string path = OperatingSystem.IsWindows() ? $@"\\?\{_fixture.Root}" : _fixture.Root;
+        string path = OperatingSystem.IsWindows() ? $@"\\?\{Path.GetFullPath(_fixture.Root)}" : _fixture.Root;
 
         (long total, long usable) = _fixture.Storage.SpaceOf(path);
 

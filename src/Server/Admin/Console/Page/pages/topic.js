@@ -23,7 +23,7 @@ function summary(page) {
   lastPage = page;
   const [topic] = page.items;
   return !topic ? note('warn', 'This topic does not exist, or you have no access to it.') : [figures(
-    ['Records', exact(topic.records), topic.retention && `retention: ${topic.retention}`],
+    ['Records', exact(topic.records), topic.retention?.replace(/^\d/, 'up to $&')],
     ['Size', bytes(topic.size_bytes), `${bytes(topic.disk_bytes)} total`],
     ['Rate', rate(topic.records_in), byteRate(topic.bytes_in)],
     ['Lag', exact(topic.lag), plural(topic.groups, 'group')],

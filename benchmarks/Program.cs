@@ -2,6 +2,7 @@ using System.Globalization;
 using BenchmarkDotNet.Running;
 using KRaftSharp.Benchmarks.Clients;
 using KRaftSharp.Benchmarks.Greedy;
+using KRaftSharp.Benchmarks.Http;
 using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Benchmarks.Partitions;
 using KRaftSharp.Benchmarks.Registry;
@@ -97,6 +98,12 @@ if (args is ["soak", ..])
 if (args is ["greedy", ..])
 {
     return await GreedyRun.RunAsync(args[1..]);
+}
+
+// "http TOOL SECONDS [PATTERN...]": a producer's latency beside the heaviest HTTP requests, for scripts/bench.sh http.
+if (args is ["http", ..])
+{
+    return await HttpRun.RunAsync(args[1..]);
 }
 
 BenchmarkSwitcher.FromAssembly(typeof(LoadCommand).Assembly).Run(args);

@@ -5,6 +5,7 @@
 #   acls         produce and fetch with 10,000 ACLs, beside a node without an authorizer
 #   client       our client compared with Confluent.Kafka and the Java client
 #   cost         CPU per GB beside the least possible or another checkout; flush.messages=1
+#   http         a producer's p99 beside the heaviest HTTP requests, on a node with a heap of 256 MB
 #   registry     the schema registry: lookups, registrations, failover, memory and start
 #   scale        very many partitions, groups and connections: memory, failover and start
 #   secure       SASL_SSL: throughput, CPU per GB, logins per second

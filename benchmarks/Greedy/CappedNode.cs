@@ -5,14 +5,19 @@ using KRaftSharp.Benchmarks.Quorum;
 
 namespace KRaftSharp.Benchmarks.Greedy;
 
-/// <summary>A node in a child process on loopback, with the heap that .NET takes in a container of 1 GB.</summary>
-internal sealed class CappedNode : IDisposable
+/// <summary>A node in a child process on loopback, with a limit for its heap.</summary>
+/// <param name="heapMegabytes">In a container of 1 GB, .NET takes 768.</param>
+internal sealed class CappedNode(int heapMegabytes) : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kraftsharp-greedy-");
-    private readonly int[] _ports = FreePorts.Take(2);
+    private readonly int[] _ports = FreePorts.Take(4);
     private Process? _process;
     private int _fencings;
     private int _failedAllocations;
+
+    public int AdminPort => _ports[2];
+
+    public int RegistryPort => _ports[3];
 
     public int Fencings => _fencings;
 
@@ -25,7 +30,7 @@ internal sealed class CappedNode : IDisposable
     public double PeakMegabytes => Read(static process => process.PeakWorkingSet64 >> 20);
 
     /// <param name="tool">The command of the tool, with its leading arguments.</param>
-    public async Task StartAsync(string[] tool)
+    public async Task StartAsync(string[] tool, bool servesHttp = false)
     {
         string file = Path.Combine(_directory.FullName, "server.properties");
         await File.WriteAllLinesAsync(file,
@@ -34,6 +39,8 @@ internal sealed class CappedNode : IDisposable
             $"controller.quorum.voters=1@127.0.0.1:{_ports[1]}", $"log.dirs={_directory.FullName}/data",
             $"listeners=PLAINTEXT://127.0.0.1:{_ports[0]},CONTROLLER://127.0.0.1:{_ports[1]}",
             "auto.create.topics.enable=false",
+            servesHttp ? $"kraftsharp.admin.listeners=http://127.0.0.1:{AdminPort}" : "",
+            servesHttp ? $"schema.registry.listeners=http://127.0.0.1:{RegistryPort}" : "",
         ]);
         using Process format = Run(tool, "storage", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qk", "-c", file);
         await format.WaitForExitAsync();
@@ -55,6 +62,17 @@ internal sealed class CappedNode : IDisposable
         return socket;
     }
 
+    /// <summary>Keeps the rest of a greedy client's work out of the next measurement.</summary>
+    public void WaitUntilIdle()
+    {
+        double before = double.MinValue;
+        for (int i = 0; i < 100 && CpuSeconds - before > 0.03; i++)
+        {
+            before = CpuSeconds;
+            Thread.Sleep(200);
+        }
+    }
+
     public void Dispose()
     {
         _process?.Kill(entireProcessTree: true);
@@ -63,11 +81,11 @@ internal sealed class CappedNode : IDisposable
         _directory.Delete(recursive: true);
     }
 
-    private static Process Run(string[] tool, params string[] arguments) => Process.Start(
+    private Process Run(string[] tool, params string[] arguments) => Process.Start(
         new ProcessStartInfo(tool[0], [.. tool[1..], .. arguments])
         {
             RedirectStandardOutput = true,
-            Environment = { ["DOTNET_GCHeapHardLimit"] = "0x30000000" },
+            Environment = { ["DOTNET_GCHeapHardLimit"] = $"0x{(long)heapMegabytes << 20:X}" },
         })!;
 
     private void OnLogLine(string? line, TaskCompletionSource started)

@@ -1,9 +1,8 @@
-using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Net.Sockets;
-using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Messages;
+using static KRaftSharp.Benchmarks.Greedy.ProducerProbe;
 
 namespace KRaftSharp.Benchmarks.Greedy;
 
@@ -11,7 +10,6 @@ namespace KRaftSharp.Benchmarks.Greedy;
 /// as much CPU. Runs against a node of its own only.</summary>
 internal sealed class GreedyRun(CappedNode node)
 {
-    private const int ProbesPerSecond = 200;
     private const int PoliteConnections = 8;
 
     private volatile bool _isOverCpuTarget;
@@ -28,7 +26,7 @@ internal sealed class GreedyRun(CappedNode node)
             return 2;
         }
 
-        using CappedNode node = new();
+        using CappedNode node = new(heapMegabytes: 768);
         try
         {
             await node.StartAsync(args[0].Split(' ', StringSplitOptions.RemoveEmptyEntries));
@@ -54,7 +52,7 @@ internal sealed class GreedyRun(CappedNode node)
             byte[] bytes = pattern.Bytes();
             GC.Collect();
             var greedy = Measure(seconds, clients: 1, new GreedyClient(node, pattern, bytes).Run);
-            WaitUntilIdle();
+            node.WaitUntilIdle();
             var polite = Measure(seconds, PoliteConnections, RunPolite, greedy.Cores);
             allGreedy.AddRange(greedy.Ms);
             allPolite.AddRange(polite.Ms);
@@ -68,41 +66,18 @@ internal sealed class GreedyRun(CappedNode node)
         return ratio <= 2 && node.Fencings == 0 && node.PeakMegabytes < 1024;
     }
 
-    private static string Summary(List<double> ms) =>
-        $"{Percentile(ms, 0.5),8:F2}{Percentile(ms, 0.99),8:F2}{ms.Max(),8:F1}";
-
-    private static double Percentile(List<double> ms, double part) => ms.Order().ElementAt((int)(ms.Count * part));
-
-    /// <summary>Probes at a fixed rate while clients run. A late probe counts from the time when it was due.</summary>
+    /// <summary>Probes while clients run.</summary>
     private (List<double> Ms, double Cores) Measure(
         double seconds, int clients, Action<CancellationToken> client, double targetCores = double.MaxValue)
     {
         using Socket socket = node.Connect();
         using CancellationTokenSource stop = new(TimeSpan.FromSeconds(seconds));
         CancellationToken token = stop.Token;
-        byte[] probe = GreedyPattern.Produce("probe", 0, GreedyPattern.Batch(1000));
         Thread[] threads = [.. Enumerable.Range(0, clients).Select(_ => StartThread(() => client(token)))];
         double cpuBefore = node.CpuSeconds;
         Stopwatch clock = Stopwatch.StartNew();
-        List<double> ms = [];
-        for (double dueMs = 0; dueMs < seconds * 1000; dueMs += 1000.0 / ProbesPerSecond)
-        {
-            double startMs = dueMs;
-            if (dueMs - clock.Elapsed.TotalMilliseconds is > 0 and double waitMs)
-            {
-                _isOverCpuTarget = (node.CpuSeconds - cpuBefore) / clock.Elapsed.TotalSeconds > targetCores;
-                Thread.Sleep((int)waitMs);
-                startMs = clock.Elapsed.TotalMilliseconds;
-            }
-
-            if (Produce(socket, probe) is not ErrorCode.None and var error)
-            {
-                throw new IOException($"a probe failed with {error}");
-            }
-
-            ms.Add(clock.Elapsed.TotalMilliseconds - startMs);
-        }
-
+        List<double> ms = ProducerProbe.Measure(
+            socket, seconds, elapsed => _isOverCpuTarget = (node.CpuSeconds - cpuBefore) / elapsed > targetCores);
         double cores = (node.CpuSeconds - cpuBefore) / clock.Elapsed.TotalSeconds;
         stop.Cancel();
         Array.ForEach(threads, static thread => thread.Join());
@@ -126,22 +101,11 @@ internal sealed class GreedyRun(CappedNode node)
         }
     }
 
-    /// <summary>Keeps the rest of a greedy client's work out of the next measurement.</summary>
-    private void WaitUntilIdle()
-    {
-        double before = double.MinValue;
-        for (int i = 0; i < 100 && node.CpuSeconds - before > 0.03; i++)
-        {
-            before = node.CpuSeconds;
-            Thread.Sleep(200);
-        }
-    }
-
     private void CreateTopics()
     {
         CreateTopicsRequest request = new() { TimeoutMs = 60_000 };
         string[] names = [GreedyPattern.WideTopic, GreedyPattern.GzipTopic, GreedyPattern.StoredTopic, "polite"];
-        foreach (string name in names.Concat(Enumerable.Range(0, 2000).Select(static i => $"idle-{i}")).Append("probe"))
+        foreach (string name in names.Concat(Enumerable.Range(0, 2000).Select(static i => $"idle-{i}")).Append(Topic))
         {
             request.Topics.Add(new() { Name = name, NumPartitions = 1, ReplicationFactor = 1 });
         }
@@ -150,36 +114,12 @@ internal sealed class GreedyRun(CappedNode node)
         request.Topics[1].Configs.Add(new() { Name = "compression.type", Value = "gzip" });
         using Socket socket = node.Connect();
         Call(socket, GreedyPattern.Encode(request, 4), new byte[1 << 20]);
-        Fill(socket, "probe", 0, GreedyPattern.Batch(1));
+        Fill(socket, Topic, 0, GreedyPattern.Batch(1));
         Fill(socket, GreedyPattern.StoredTopic, 0, GreedyPattern.Batch(400 << 20, CompressionCodec.Zstd));
         for (int partition = 0; partition < GreedyPattern.WidePartitions; partition++)
         {
             Fill(socket, GreedyPattern.WideTopic, partition, GreedyPattern.Batch(200_000));
         }
-    }
-
-    private static void Fill(Socket socket, string topic, int partition, byte[] batch)
-    {
-        byte[] request = GreedyPattern.Produce(topic, partition, batch);
-        for (int attempt = 0; Produce(socket, request) is not ErrorCode.None and var error; attempt++)
-        {
-            Thread.Sleep(attempt < 600 ? 100 : throw new IOException($"producing to {topic} failed with {error}"));
-        }
-    }
-
-    private static ErrorCode Produce(Socket socket, byte[] request) =>
-        ResponseFrame.TryDecode(Call(socket, request, new byte[256]), ApiKey.Produce, 7, out _, out var body, out _)
-            ? ((ProduceResponse)body!).Responses[0].PartitionResponses[0].ErrorCode
-            : ErrorCode.CorruptMessage;
-
-    private static Memory<byte> Call(Socket socket, byte[] request, byte[] buffer)
-    {
-        using NetworkStream stream = new(socket);
-        stream.Write(request);
-        stream.ReadExactly(buffer, 0, sizeof(int));
-        Memory<byte> response = buffer.AsMemory(0, BinaryPrimitives.ReadInt32BigEndian(buffer));
-        stream.ReadExactly(response.Span);
-        return response;
     }
 
     private static Thread StartThread(Action action)

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using System.Text;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry;
 
@@ -11,36 +11,45 @@ public sealed record DecodedRecord(int Id, string Type, string Subject, int Vers
 /// <summary>Decodes keys and values in the registry's wire format. Thread-safe.</summary>
 public sealed class RecordDecoder
 {
-    private readonly RegistryState _state;
-    private readonly ConcurrentDictionary<VersionKey, Lazy<ParsedSchema>> _parsed = new();
+    // Records without a schema can start with any number of different ids.
+    private const int MaxKnownIds = 1024;
 
-    internal RecordDecoder(RegistryState state) => _state = state;
+    private readonly RegistryState _state;
+    private readonly SchemaCache _cache;
+    private readonly int _maxJsonBytes;
+    private readonly ConcurrentDictionary<(string Topic, bool IsKey, SchemaFrame Frame), Known?> _known = new();
+    private int _lookups;
+
+    internal RecordDecoder(RegistryState state, SchemaCache cache, int maxJsonBytes) =>
+        (_state, _cache, _maxJsonBytes) = (state, cache, maxJsonBytes);
 
     /// <summary>Returns the name of the record header that can hold the schema's guid.</summary>
     public static ReadOnlySpan<byte> HeaderName(bool isKey) => SchemaFrame.HeaderName(isKey);
 
-    /// <summary>Returns null if the bytes name no known schema, or do not match it.</summary>
-    public DecodedRecord? Decode(string topic, bool isKey, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader)
+    /// <summary>Returns null if the bytes name no known schema, do not match it, or exceed a limit.</summary>
+    /// <param name="check">Runs after about 50 microseconds of work. It may pause the work, or throw to end it.</param>
+    public DecodedRecord? Decode(
+        string topic, bool isKey, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader, Action? check = null)
     {
-        if (SchemaFrame.Read(bytes, idHeader) is not { } frame)
-        {
-            return null;
-        }
-
-        string subject = topic + (isKey ? "-key" : "-value");
-        SchemaVersion? version = frame.Guid is { } guid
-            ? _state.WithGuid(guid).MaxBy(one => one.Subject == subject)
-            : _state.FindById(frame.Id, subject);
-        if (version is null)
+        if (SchemaFrame.Read(bytes, idHeader) is not { } frame || Find(topic, isKey, frame) is not { } known)
         {
             return null;
         }
 
         try
         {
-            int start = frame.PayloadStart(bytes, idHeader, version.Content.IsProtobuf, out int[] path);
-            byte[] json = Encoding.UTF8.GetBytes(SchemaOf(version).Decode(bytes[start..], path));
-            return new DecodedRecord(version.Id, version.Content.Type, version.Subject, version.Version, json);
+            if (SchemaOf(known, check) is not { } schema)
+            {
+                return null;
+            }
+
+            SchemaVersion version = known.Version;
+            int start = frame.PayloadStart(bytes, idHeader, known.IsProtobuf, out int[] path);
+            long steps = Math.Min(WorkLimit.StepsFor(bytes.Length), WorkLimit.RequestSteps);
+            JsonOutput json = new(_maxJsonBytes);
+            schema.Decode(bytes[start..], path, json, new WorkLimit(steps, 2L * _maxJsonBytes) { Check = check });
+            return new DecodedRecord(
+                version.Id, version.Content.Type, version.Subject, version.Version, json.Written.ToArray());
         }
         catch (FormatException)
         {
@@ -48,6 +57,42 @@ public sealed class RecordDecoder
         }
     }
 
-    private ParsedSchema SchemaOf(SchemaVersion version) =>
-        _parsed.GetOrAdd(version.Key, _ => new(() => _state.Parse(version.Subject, version.Content))).Value;
+    private Known? Find(string topic, bool isKey, SchemaFrame frame)
+    {
+        if (_known.TryGetValue((topic, isKey, frame), out Known? known))
+        {
+            return known;
+        }
+
+        string subject = topic + (isKey ? "-key" : "-value");
+        SchemaVersion? version = frame.Guid is { } guid
+            ? _state.WithGuid(guid).MaxBy(one => one.Subject == subject)
+            : _state.FindById(frame.Id, subject);
+        if (Interlocked.Increment(ref _lookups) % MaxKnownIds == 0)
+        {
+            _known.Clear();
+        }
+
+        return _known[(topic, isKey, frame)] = version is null ? null : new Known(version);
+    }
+
+    private ParsedSchema? SchemaOf(Known known, Action? check)
+    {
+        if (known.Parsed is not { } parsed || !parsed.TryGetTarget(out CachedSchema? cached))
+        {
+            known.Parsed = new WeakReference<CachedSchema>(cached = _cache.Get(_state, known.Version, check));
+        }
+
+        return cached.Schema;
+    }
+
+    private sealed class Known(SchemaVersion version)
+    {
+        public SchemaVersion Version => version;
+
+        public bool IsProtobuf { get; } = version.Content.IsProtobuf;
+
+        /// <summary>Weak, so that a long search keeps no schema that has left the cache.</summary>
+        public WeakReference<CachedSchema>? Parsed { get; set; }
+    }
 }

@@ -1,11 +1,8 @@
-using System.Buffers;
-using System.Text;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Registry.Rules;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Registry.Storage;
 using KRaftSharp.Schemas.Core;
-using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry;
 
@@ -19,11 +16,20 @@ public sealed class RegistryNode(
     private const double ClockMargin = 1.2;
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ReadWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxWorkInTurn = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(20);
 
     private readonly StateLoader _loader = new(log, time, onSkipped);
+    private readonly SchemaCache _cache = new(options.Limits.MaxCachedBytes);
     private Task _lastWrite = Task.CompletedTask;
 
+    /// <summary>An estimate of the memory of the state.</summary>
+    public long StoredBytes => _loader.Current?.Bytes ?? 0;
+
+    /// <summary>An estimate of the memory of the parsed schemas that are kept for records.</summary>
+    public long CachedBytes => _cache.Bytes;
+
+    /// <exception cref="OperationCanceledException">The caller is gone.</exception>
     public async ValueTask<RegistryResponse> HandleAsync(RegistryRequest request)
     {
         try
@@ -43,19 +49,25 @@ public sealed class RegistryNode(
             string type = MediaTypes.Choose(request.Accept)
                 ?? throw RegistryError.NotAcceptable.With("HTTP 406 Not Acceptable");
             request = request.ReadBody is { } read ? request with { Body = await read() } : request;
-            Attempt Run(RegistryState state) => Evaluate(route, type, new RegistryCall(
-                request, target, route.ArgumentsOf(target.Path),
-                new RegistryChange(state, options, time.GetUtcNow().ToUnixTimeMilliseconds())));
+            RequestWork work = new(request.Budget);
+            async ValueTask<Attempt> RunAsync(RegistryState state)
+            {
+                long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+                Attempt attempt = await work.RunAsync(limit => Attempt.Run(route, type, new RegistryCall(
+                    request, target, route.ArgumentsOf(target.Path), new(state, options, nowMs, limit))));
+                work.Keep(attempt.Bytes);
+                return attempt;
+            }
 
             // With several contexts, a subject that is new here can change the meaning of an id.
             if (route.IsStable && _loader.Recent(options.ReadLease) is { } recent
                 && target.Query["subject"].All(recent.Subjects.ContainsKey)
-                && Run(recent).Response is { Status: 200 } hit)
+                && (await RunAsync(recent)).Response is { Status: 200 } hit)
             {
                 return hit;
             }
 
-            return await ServeAsync(Run, route.IsStable ? TimeSpan.Zero : ReadWait);
+            return await ServeAsync(RunAsync, route.IsStable ? TimeSpan.Zero : ReadWait, work.Cancellation);
         }
         catch (RegistryException error)
         {
@@ -67,55 +79,48 @@ public sealed class RegistryNode(
     public async Task<RecordDecoder> CreateDecoderAsync()
     {
         await RefreshAsync();
-        return new RecordDecoder(_loader.Current ?? new RegistryState());
+        return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, options.Limits.MaxDecodedBytes);
     }
 
-    /// <summary>Converts JSON to the wire format of a schema. Protobuf uses the first message.</summary>
+    /// <summary>Converts JSON in UTF-8 to the wire format of a schema.</summary>
+    /// <param name="work">The same for all records that share one limit.</param>
     /// <exception cref="FormatException">The id is unknown, or the JSON does not match the schema.</exception>
-    public async Task<(byte[] Bytes, string Type)> EncodeAsync(int id, string subject, string json)
+    public async Task<(byte[] Bytes, string Type)> EncodeAsync(
+        int id, string subject, ReadOnlyMemory<byte> json, RequestWork work)
     {
+        if (work.LongSteps > WorkLimit.RequestSteps)
+        {
+            throw new FormatException($"too complex: earlier records took more than {WorkLimit.RequestSteps} steps");
+        }
+
         Exception? error = await RefreshAsync();
         RegistryState state = _loader.Current ?? new RegistryState();
         SchemaVersion version = state.FindById(id, subject) ?? throw new FormatException(
             error is null ? $"schema {id} does not exist" : $"cannot load schema {id}: {error.Message}");
-        int[] path = version.Content.IsProtobuf ? [0] : [];
-        ArrayBufferWriter<byte> output = new();
-        output.Write<byte>(new SchemaFrame(id, null).ToBytes(path));
-        state.Parse(version.Subject, version.Content).Encode(JsonInput.ToUtf8(json), path, output);
-        return (output.WrittenSpan.ToArray(), version.Content.Type);
-    }
-
-    private static Attempt Evaluate(RegistryRoute route, string contentType, RegistryCall call)
-    {
-        try
-        {
-            object? value = route.Handle(call);
-            byte[] body = value is null ? [] : Encoding.UTF8.GetBytes(value as string ?? JsonText.Print(value));
-            return new Attempt(
-                new RegistryResponse(value is null ? 204 : 200, contentType, body),
-                call.Change.Records.Count > 0 ? call.Change : null);
-        }
-        catch (Exception error) when (error is RegistryException or FormatException)
-        {
-            RegistryException rejection = error as RegistryException ?? RegistryError.BadRequest.With(error.Message);
-            return new Attempt(RegistryResponse.Of(rejection, call.Request.Accept), null);
-        }
+        byte[] bytes = await work.RunAsync(
+            limit => RecordEncoder.Encode(version, _cache.Get(state, version, limit.Check), json, limit));
+        work.Keep(Attempt.CopiesOfRecords * (long)bytes.Length);
+        return (bytes, version.Content.Type);
     }
 
     /// <param name="freshWait">The time after which a read accepts the last known state.</param>
-    private async Task<RegistryResponse> ServeAsync(Func<RegistryState, Attempt> run, TimeSpan freshWait)
+    private async Task<RegistryResponse> ServeAsync(
+        Func<RegistryState, ValueTask<Attempt>> run, TimeSpan freshWait, CancellationToken cancellation)
     {
         long start = time.GetTimestamp();
         while (true)
         {
             Exception? error = await RefreshAsync();
+            cancellation.ThrowIfCancellationRequested();
             if (error is null && _loader.Current is { } state)
             {
-                Attempt attempt = run(state);
-                attempt = attempt.Change is null ? attempt : await WriteAsync(run, state, attempt, start);
+                Attempt attempt = await run(state);
+                attempt = attempt.Change is null
+                    ? attempt
+                    : await WriteAsync(run, state, attempt, start, cancellation);
                 if (attempt.Change is { HasRemovals: true })
                 {
-                    await Task.Delay(options.ReadLease * ClockMargin, time);
+                    await Task.Delay(options.ReadLease * ClockMargin, time, CancellationToken.None);
                 }
 
                 return attempt.Response;
@@ -123,7 +128,7 @@ public sealed class RegistryNode(
 
             // Known schemas stay readable during an outage. "Not found" could be wrong, so it is never guessed.
             if (time.GetElapsedTime(start) >= freshWait && _loader.Current is { } stale
-                && run(stale) is { Change: null, Response.Status: 200 } known)
+                && await run(stale) is { Change: null, Response.Status: 200 } known)
             {
                 return known.Response;
             }
@@ -133,19 +138,30 @@ public sealed class RegistryNode(
     }
 
     private async Task<Attempt> WriteAsync(
-        Func<RegistryState, Attempt> run, RegistryState state, Attempt attempt, long start)
+        Func<RegistryState, ValueTask<Attempt>> run, RegistryState state, Attempt attempt, long start,
+        CancellationToken cancellation)
     {
-        // The writes of one node take turns; otherwise all but one would conflict.
-        TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Interlocked.Exchange(ref _lastWrite, turn.Task);
+        TaskCompletionSource turn = await TakeTurnAsync();
         try
         {
             while (true)
             {
+                cancellation.ThrowIfCancellationRequested();
                 CheckDeadline(null, start);
                 if (IsOutdated(state))
                 {
-                    attempt = run(state = _loader.Current!);
+                    Task<Attempt> again = run(state = _loader.Current!).AsTask();
+                    if (!again.IsCompleted
+                        && await Task.WhenAny(again, Task.Delay(MaxWorkInTurn, time, CancellationToken.None)) != again)
+                    {
+                        // Other writers must not wait for a long check, even if they outdate it once more.
+                        turn.SetResult();
+                        attempt = await again;
+                        turn = await TakeTurnAsync();
+                        continue;
+                    }
+
+                    attempt = await again;
                 }
 
                 if (attempt.Change is not { } change)
@@ -168,8 +184,16 @@ public sealed class RegistryNode(
         }
         finally
         {
-            turn.SetResult();
+            turn.TrySetResult();
         }
+    }
+
+    // The writes of one node take turns; otherwise all but one would conflict.
+    private async Task<TaskCompletionSource> TakeTurnAsync()
+    {
+        TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Interlocked.Exchange(ref _lastWrite, turn.Task);
+        return turn;
     }
 
     private bool IsOutdated(RegistryState state) =>
@@ -240,7 +264,4 @@ public sealed class RegistryNode(
                 $"Timed out on the topic _schemas: {error?.Message ?? "earlier writes are pending"}");
         }
     }
-
-    /// <param name="Change">The records that must be committed before the response is sent, if any.</param>
-    private sealed record Attempt(RegistryResponse Response, RegistryChange? Change);
 }

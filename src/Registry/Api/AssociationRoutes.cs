@@ -21,7 +21,8 @@ internal static class AssociationRoutes
 
     private static IEnumerable<Association> Matching(RegistryCall call, Func<Association, bool> isWanted)
     {
-        return call.State.Associations.Values.Where(one => isWanted(one) && Allows("resourceType", one.Resource.Type)
+        return call.Counted(call.State.Associations.Values).Where(one => isWanted(one)
+            && Allows("resourceType", one.Resource.Type)
             && Allows("associationType", one.Type) && Allows("lifecycle", one.Lifecycle?.Text));
 
         bool Allows(string filter, string? value) =>
@@ -68,7 +69,7 @@ internal static class AssociationRoutes
         }
 
         call.Change.RequireVersions(subject, withDeleted: false);
-        IEnumerable<Association> all = call.State.Associations.Values;
+        IEnumerable<Association> all = call.Counted(call.State.Associations.Values);
         Association? old = all.FirstOrDefault(one => one.Resource.Id == resource.Id && one.Type == type);
         if (old is not null && old.Subject != subject)
         {

@@ -66,7 +66,7 @@ internal sealed record RegistryCall(
 
     public bool Flag(string name) => "true".Equals(Query(name), StringComparison.OrdinalIgnoreCase);
 
-    public JsonMap ReadBody() => (Request.Body.IsEmpty ? null : JsonText.Parse(Request.Body.Span)) switch
+    public JsonMap ReadBody() => (Request.Body.IsEmpty ? null : Change.Limit.ParseJson(Request.Body.Span)) switch
     {
         JsonMap body => body,
         null => throw RegistryError.EmptyBody.With("The request body must not be empty"),
@@ -79,10 +79,20 @@ internal sealed record RegistryCall(
         string prefix = Query("subjectPrefix") ?? defaultPrefix;
         prefix = SubjectNames.Qualify(
             Target.Context, Target.NamesContext ? prefix.Replace(SubjectNames.AnyContext, "") : prefix);
-        return names.Where(subject => SubjectNames.HasPrefix(subject, prefix));
+        return Counted(names).Where(subject => SubjectNames.HasPrefix(subject, prefix));
     }
 
-    public IEnumerable<T> Page<T>(IEnumerable<T> items, int max = int.MaxValue) => items
+    /// <summary>Charges for each item of a walk through the state.</summary>
+    public IEnumerable<T> Counted<T>(IEnumerable<T> items)
+    {
+        foreach (T item in items)
+        {
+            Change.Limit.Step();
+            yield return item;
+        }
+    }
+
+    public IEnumerable<T> Page<T>(IEnumerable<T> items, int max = int.MaxValue) => Counted(items)
         .Skip(Query("offset") is { Length: > 0 } offset ? Number(offset) : 0)
         .Take(Query("limit") is { Length: > 0 } text && Number(text) is > 0 and int limit ? Math.Min(limit, max) : max);
 
@@ -90,12 +100,12 @@ internal sealed record RegistryCall(
         ? SubjectNames.Qualify(SubjectNames.ContextOf(subject), alias)
         : subject;
 
-    public ParsedSchema Parse(SchemaVersion version) =>
-        RegistryErrors.IfInvalid(() => State.Parse(version.Subject, version.Content));
+    /// <summary>Parses a version, and returns a JSON value that is made of it.</summary>
+    public T FromParsed<T>(SchemaVersion version, Func<ParsedSchema, T> make) =>
+        Change.Built(RegistryErrors.IfInvalid(() => Change.WithParsed(version.Subject, version.Content, make)));
 
     public string TextOf(SchemaVersion version) => Query("format")?.ToLowerInvariant() is { Length: > 0 } name
-        ? RegistryErrors.IfInvalid(() => Parse(version).Format(EnumNames.FromLower<SchemaFormat>(name)))
-            ?? version.Content.Text
+        ? FromParsed(version, schema => schema.Format(EnumNames.FromLower<SchemaFormat>(name))) ?? version.Content.Text
         : version.Content.Text;
 
     /// <summary>Builds the JSON for a version, as the query's format options ask.</summary>
@@ -105,6 +115,8 @@ internal sealed record RegistryCall(
             .AddTo(new JsonMap().Set("subject", version.Subject).Set("version", version.Version).Set("id", version.Id)
                 .Set("guid", version.Guid))
             .Set("schema", TextOf(version));
+        Change.Built(json.Get("references"));
+        Change.Limit.Scan(version.Content.ContractBytes);
         foreach (JsonMap reference in Query("referenceFormat") == "qualified" ? json.Maps("references") : [])
         {
             reference["subject"] = SubjectNames.Qualify(version.Context, reference.String("subject")!);
@@ -112,7 +124,8 @@ internal sealed record RegistryCall(
 
         if (Target.Query.Contains("findTags"))
         {
-            json.SetList("schemaTags", SchemaTags.Find(Parse(version), [.. Target.Query["findTags"]]));
+            HashSet<string> tags = [.. Target.Query["findTags"]];
+            json.SetList("schemaTags", FromParsed(version, schema => SchemaTags.Find(schema, tags).ToList()));
         }
 
         return withStatus ? json.Set("ts", version.TimestampMs).Set("deleted", version.IsDeleted) : json;

@@ -16,10 +16,16 @@ public sealed record RegistryRequest(string Method, string Target, ReadOnlyMemor
 
     /// <summary>Reads a body that has not arrived yet. Called only for an allowed request.</summary>
     public Func<ValueTask<byte[]>>? ReadBody { get; init; }
+
+    /// <summary>Null does all work on the calling thread, and returns a large response whole.</summary>
+    public IRequestBudget? Budget { get; init; }
 }
 
 public sealed record RegistryResponse(int Status, string ContentType, byte[] Body)
 {
+    /// <summary>Replaces the body of a large response. Each piece is valid until the next is taken.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>>? Pieces { get; init; }
+
     public static RegistryResponse Of(RegistryException error, string? accept) => new(
         error.Status, MediaTypes.Choose(accept) ?? MediaTypes.V1,
         JsonText.ToBytes(new JsonMap { ["error_code"] = error.Code, ["message"] = error.Message }));

@@ -57,7 +57,7 @@ internal static class SchemaRoutes
             from subject in call.WithPrefix(call.State.Subjects.Keys, "").Union(aliases.Select(target => target.Key))
                 .Order(StringComparer.Ordinal)
             let all = call.State.VersionsOf(subject, call.WithDeleted)
-            from version in call.Flag("latestOnly") ? all.TakeLast(1) : all
+            from version in call.Flag("latestOnly") ? call.Counted(all).TakeLast(1) : call.Counted(all)
             where string.IsNullOrEmpty(ruleType)
                 || DataContracts.RulesOf(version.Content.RuleSet).Any(rule => rule.String("type") == ruleType)
             select version;

@@ -60,8 +60,10 @@ internal static class SubjectRoutes
         IEnumerable<string> subjects = string.IsNullOrWhiteSpace(body.String("schema"))
             ? []
             : call.State.Namesakes(call.Subject).Where(call.State.Subjects.ContainsKey).DefaultIfEmpty(call.Subject);
+        long held = call.Change.Limit.HeldBytes;
         foreach (string subject in subjects)
         {
+            call.Change.Limit.ReleaseTo(held);
             SchemaCandidate candidate = new(call.Change, subject, body, call.Flag("normalize"));
             if (candidate.Find(call.WithDeleted) is { } found)
             {
@@ -85,13 +87,13 @@ internal static class SubjectRoutes
 
         if (body.Bool("propagateSchemaTags") == true && call.State.Latest(call.Subject) is { } latest)
         {
-            additions.AddRange(SchemaTags.Find(call.Parse(latest), ["*"]));
+            additions.AddRange(call.FromParsed(latest, schema => SchemaTags.Find(schema, ["*"]).ToList()));
         }
 
         if (additions.Count + removals.Count > 0)
         {
-            body["schema"] = RegistryErrors.IfInvalid(() =>
-                SchemaTags.Apply(call.State.Parse(call.Subject, SchemaContent.From(body)), additions, removals));
+            body["schema"] = RegistryErrors.IfInvalid(() => call.Change.WithParsed(
+                call.Subject, SchemaContent.From(body), schema => SchemaTags.Apply(schema, additions, removals)));
         }
 
         return Register(call, body);
@@ -108,8 +110,8 @@ internal static class SubjectRoutes
     {
         JsonMap edits = call.ReadBody();
         SchemaVersion version = Version(call, withDeleted: false);
-        string text = RegistryErrors.IfInvalid(() =>
-            SchemaTags.Apply(call.Parse(version), edits.Maps("tagsToAdd"), edits.Maps("tagsToRemove")));
+        string text = call.FromParsed(
+            version, schema => SchemaTags.Apply(schema, edits.Maps("tagsToAdd"), edits.Maps("tagsToRemove")));
         int next = call.Change.RequireVersions(call.Subject, withDeleted: true)[^1].Version + 1;
         JsonMap? rules = edits.Map("rulesToMerge") is null && edits.List("rulesToRemove") is null
             ? edits.Map("ruleSet")

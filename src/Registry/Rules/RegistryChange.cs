@@ -1,11 +1,14 @@
 using KRaftSharp.Registry.State;
+using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry.Rules;
 
 /// <summary>The records that one request wants to append, and the state that they would lead to.</summary>
-internal sealed class RegistryChange(RegistryState state, RegistryOptions options, long nowMs)
+internal sealed class RegistryChange(RegistryState state, RegistryOptions options, long nowMs, WorkLimit limit)
 {
+    private const int StepsPerRecord = 50;
+
     public static readonly StoredName<SubjectMode> DefaultMode = new(SubjectMode.Readwrite.Upper());
 
     public RegistryState State { get; private set; } = state;
@@ -13,6 +16,9 @@ internal sealed class RegistryChange(RegistryState state, RegistryOptions option
     public RegistryOptions Options => options;
 
     public long NowMs => nowMs;
+
+    /// <summary>The limit for all work of the request on this state.</summary>
+    public WorkLimit Limit => limit;
 
     public List<SchemaRecord> Records { get; } = [];
 
@@ -28,8 +34,36 @@ internal sealed class RegistryChange(RegistryState state, RegistryOptions option
 
     public void Add(SchemaRecord record)
     {
+        limit.Step(StepsPerRecord);
+        limit.Scan(record.Bytes);
         Records.Add(record with { TimestampMs = nowMs });
+        long before = State.Bytes;
         State = State.Apply(Records[^1]);
+        limit.Hold(Footprint.EntryBytes + record.Bytes + Math.Max(0, State.Bytes - before));
+    }
+
+    /// <summary>Parses a stored or new schema for one use. Its memory counts only until the use ends.</summary>
+    /// <exception cref="FormatException">The schema is invalid, or the limit is exceeded.</exception>
+    public T WithParsed<T>(string subject, SchemaContent content, Func<ParsedSchema, T> use, bool isStrict = false)
+    {
+        long held = limit.HeldBytes;
+        try
+        {
+            return use(State.Parse(subject, content, limit, isStrict));
+        }
+        finally
+        {
+            limit.ReleaseTo(held);
+        }
+    }
+
+    /// <summary>Charges for building a JSON value, and returns it.</summary>
+    public T Built<T>(T value)
+    {
+        long bytes = Footprint.Of(value);
+        limit.Scan(bytes);
+        limit.Hold(bytes);
+        return value;
     }
 
     /// <summary>Deletes versions permanently.</summary>

@@ -13,6 +13,8 @@ public sealed record RegistryOptions(string ClusterId)
 
     public Action? OnRuleSetDropped { get; init; }
 
+    public RegistryLimits Limits { get; init; } = new();
+
     /// <summary>The time for which a node serves known ids without reading the log. A permanent deletion waits that
     /// long before it responds, so that no node serves the id afterwards.</summary>
     public TimeSpan ReadLease { get; init; } = TimeSpan.FromMilliseconds(100);

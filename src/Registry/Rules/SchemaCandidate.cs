@@ -15,6 +15,7 @@ internal sealed class SchemaCandidate
     private readonly SchemaContent _given;
     private readonly SchemaContent _inherited;
     private readonly ParsedSchema _parsed;
+    private readonly long _checksum;
     private readonly int? _id;
     private readonly int? _version;
 
@@ -34,6 +35,7 @@ internal sealed class SchemaCandidate
 
         normalize = !IsImport && (normalize || _config.Normalizes is true);
         (_parsed, _given) = RegistryErrors.IfInvalid(() => Canonical(given, normalize));
+        _checksum = SchemaContent.ChecksumOf(_given.Text);
         _inherited = IsImport ? _given : _given with
         {
             Metadata = DataContracts.MergeMetadata(
@@ -41,6 +43,8 @@ internal sealed class SchemaCandidate
             RuleSet = DataContracts.MergeRules(
                 _config.DefaultRuleSet, given.RuleSet ?? latest?.RuleSet, _config.OverrideRuleSet),
         };
+        change.Built(_inherited.Metadata);
+        change.Built(_inherited.RuleSet);
     }
 
     private RegistryState State => _change.State;
@@ -65,7 +69,7 @@ internal sealed class SchemaCandidate
         }
 
         // This also proves that the canonical text can be read back.
-        return State.Parse(_subject, _given, isStrict);
+        return _change.WithParsed(_subject, _given, static _ => true, isStrict);
     });
 
     /// <summary>Returns the reasons why the schema violates the subject's compatibility level.</summary>
@@ -145,44 +149,50 @@ internal sealed class SchemaCandidate
 
     private SchemaVersion? Match(SchemaContent wanted, IEnumerable<SchemaVersion> versions)
     {
-        SchemaVersion? literal = versions.LastOrDefault(one => one.Content.IsSame(wanted));
+        SchemaVersion? literal = versions.LastOrDefault(one => IsSimilar(one) && one.Content.IsSame(wanted));
         IsLooseMatch = literal is null;
         string? number = wanted.Property(DataContracts.VersionProperty);
         return literal ?? versions.Reverse().FirstOrDefault(one => (number is null || number == $"{one.Version}")
             && HasSameMeaning(one) && Numbered(one.Content, null).HasSameContract(Numbered(wanted, null)));
     }
 
+    /// <summary>Returns false if the texts differ by more than their order. Otherwise charges for a comparison.
+    /// </summary>
+    private bool IsSimilar(SchemaVersion version)
+    {
+        bool isSimilar = version.Checksum == _checksum;
+        _change.Limit.Scan(isSimilar ? version.Bytes + _inherited.ContractBytes : 0);
+        return isSimilar;
+    }
+
     /// <summary>Avro also matches with its properties in another order, or with its references embedded.</summary>
     private bool HasSameMeaning(SchemaVersion version)
     {
-        SchemaContent stored = version.Content;
-        bool isWorthParsing = stored.Type == _given.Type && (stored.References.SequenceEqual(_given.References)
-            ? stored.Text.Length == _given.Text.Length && Checksum(stored.Text) == Checksum(_given.Text)
-            : _given.References.Count == 0);
+        (SchemaContent stored, bool isSimilar) = (version.Content, IsSimilar(version));
+        bool isWorthParsing = stored.Type == _given.Type
+            && (stored.References.SequenceEqual(_given.References) ? isSimilar : _given.References.Count == 0);
         try
         {
-            return stored.HasSameText(_given) || (isWorthParsing && _parsed.Meaning() is { } meaning
-                && State.Parse(_subject, stored).Meaning() == meaning);
+            return (isSimilar && stored.HasSameText(_given)) || (isWorthParsing && _parsed.Meaning() is { } meaning
+                && _change.Limit.Charge(meaning) == _change.WithParsed(_subject, stored, schema => schema.Meaning()));
         }
-        catch (FormatException)
+        catch (FormatException error) when (error is not LimitException)
         {
             return false; // an imported version may be unreadable
         }
-
-        static long Checksum(string text) => text.Sum(letter => (long)letter * letter);
     }
 
     private (ParsedSchema, SchemaContent) Canonical(SchemaContent given, bool normalize)
     {
         List<StoredReference> references = [.. given.References.Select(one =>
             one with { Version = State.Resolve(_subject, one, withDeleted: true).Version })];
-        ParsedSchema parsed = State.Parse(_subject, given with { References = references });
+        ParsedSchema parsed = State.Parse(_subject, given with { References = references }, _change.Limit);
         if (normalize)
         {
             references = [.. references.Distinct().OrderBy(one => one.Name, StringComparer.Ordinal)];
         }
 
-        return (parsed, given with { Text = parsed.Print(normalize), References = references });
+        return (parsed, given with { Text = _change.Limit.Charge(parsed.Print(normalize)), References = references });
     }
 
     private IEnumerable<string> CheckReservedFields(SchemaVersion? latest, SchemaContent content) =>
@@ -192,19 +202,18 @@ internal sealed class SchemaCandidate
             .Concat(ReservedFields(content).Intersect(_parsed.TopLevelFields)
                 .Select(name => $"The new schema has field that conflicts with the reserved field {name}."));
 
-    private List<string> Compare(SchemaVersion old)
-    {
-        if (old.Content.Type != _given.Type)
-        {
-            return ["Incompatible because of different schema type"];
-        }
+    private List<string> Compare(SchemaVersion old) => old.Content.Type == _given.Type
+        ? _change.WithParsed(old.Subject, old.Content, before => Compare(old, before))
+        : ["Incompatible because of different schema type"];
 
-        ParsedSchema before = State.Parse(old.Subject, old.Content);
+    private List<string> Compare(SchemaVersion old, ParsedSchema before)
+    {
+        WorkLimit limit = _change.Limit;
         bool checksForward = _config.Direction != CompatibilityLevel.Backward;
         bool checksBack = _config.Direction != CompatibilityLevel.Forward;
         bool isLenient = _config.Policy?.Known == CompatibilityPolicy.Lenient;
-        IReadOnlyList<string> forward = checksForward ? before.CheckReads(_parsed, new(true, isLenient)) : [];
-        IReadOnlyList<string> back = checksBack ? _parsed.CheckReads(before, new(false, isLenient)) : [];
+        IReadOnlyList<string> forward = checksForward ? before.CheckReads(_parsed, new(true, isLenient, limit)) : [];
+        IReadOnlyList<string> back = checksBack ? _parsed.CheckReads(before, new(false, isLenient, limit)) : [];
         string text = old.Content.Text;
         string quoted = text.Length <= MaxQuotedLength ? $"'{text}'" : $"<truncated> '{text[..MaxQuotedLength]}...'";
         return (checksBack ? back : forward).Count == 0

@@ -1,3 +1,5 @@
+using KRaftSharp.Schemas.Text;
+
 namespace KRaftSharp.Registry.State;
 
 /// <summary>Confluent's error codes. The first three digits are the HTTP status.</summary>
@@ -8,6 +10,7 @@ public enum RegistryError
     NoRoute = 404,
     MethodNotAllowed = 405,
     NotAcceptable = 406,
+    TooLarge = 413,
     UnsupportedMediaType = 415,
     EmptyBody = 422,
     SubjectNotFound = 40401,
@@ -73,7 +76,7 @@ public static class RegistryErrors
         {
             return operation();
         }
-        catch (FormatException error)
+        catch (FormatException error) when (error is not LimitException { Kind: LimitKind.Memory })
         {
             const string Prefix = "Invalid schema";
             bool hasPrefix = error.Message.StartsWith(Prefix, StringComparison.Ordinal);

@@ -19,6 +19,9 @@ internal sealed record RegistryState
 
     public long NextOffset { get; init; }
 
+    /// <summary>An estimate of the memory of the versions, configs, modes and associations.</summary>
+    public long Bytes { get; private init; }
+
     public ImmutableSortedDictionary<string, ImmutableSortedDictionary<int, SchemaVersion>> Subjects { get; init; } =
         ByName<ImmutableSortedDictionary<int, SchemaVersion>>();
 
@@ -74,22 +77,31 @@ internal sealed record RegistryState
         bool namesOneSubject = SubjectNames.IsQualified(subject) && SubjectNames.ScopeOf(subject) != subject;
         IEnumerable<SchemaVersion> inContext = namesOneSubject ? [] : WithId(SubjectNames.ContextOf(subject), id);
         return (subject.Length == 0 ? [] : Namesakes(subject))
-            .Select(name => VersionsOf(name, true).LastOrDefault(one => one.Id == id))
+            .Select(name => NewestWithId(name, id))
             .FirstOrDefault(one => one is not null)
             ?? inContext.FirstOrDefault(one => !one.IsDeleted) ?? inContext.FirstOrDefault();
     }
 
     /// <summary>Parses a schema together with everything that it references.</summary>
     /// <exception cref="FormatException">The schema is invalid, or a reference does not exist.</exception>
-    public ParsedSchema Parse(string subject, SchemaContent content, bool isStrict = false)
+    public ParsedSchema Parse(string subject, SchemaContent content, WorkLimit limit, bool isStrict = false)
+    {
+        List<SchemaImport> imports = ImportsOf(subject, content, limit);
+        return SchemaLanguages.Parse(content.Type, content.Text, imports, isStrict, limit);
+    }
+
+    /// <summary>Returns all direct and indirect references, each after those that it uses.</summary>
+    /// <exception cref="FormatException">A reference does not exist, or there are too many.</exception>
+    public List<SchemaImport> ImportsOf(string subject, SchemaContent content, WorkLimit? limit = null)
     {
         List<SchemaImport> imports = [];
         HashSet<string> names = [];
         Collect(subject, content);
-        return SchemaLanguages.Parse(content.Type, content.Text, imports, isStrict);
+        return imports;
 
         void Collect(string referrer, SchemaContent from)
         {
+            limit?.Step(from.References.Count);
             foreach (StoredReference reference in from.References.Where(one => names.Add(one.Name)))
             {
                 SchemaVersion target = names.Count <= SchemaLanguages.MaxImports
@@ -121,16 +133,11 @@ internal sealed record RegistryState
                 .Aggregate(this, (state, one) => state.Update(one with { IsDeleted = true }, true)),
             RecordType.ClearSubject when value is not null => VersionsIn(subject).Where(one => one.IsDeleted)
                 .Aggregate(this, (state, one) => state.Update(one, false)),
-            RecordType.Config =>
-                this with { Configs = Put(Configs, subject, value is null ? null : SubjectConfig.From(value)) },
-            RecordType.Mode =>
-                this with { Modes = Put(Modes, subject, StoredName<SubjectMode>.From(value?.String("mode"))) },
+            RecordType.Config => ApplyConfig(subject, value is null ? null : SubjectConfig.From(value)),
+            RecordType.Mode => ApplyMode(subject, StoredName<SubjectMode>.From(value?.String("mode"))),
             RecordType.Context when key.String("context") is { } context and not SubjectNames.DefaultContext =>
                 this with { Contexts = value is null ? Contexts.Remove(context) : Contexts.Add(context) },
-            RecordType.Assoc => this with
-            {
-                Associations = Put(Associations, JsonText.Print(key), value is null ? null : Association.From(value)),
-            },
+            RecordType.Assoc => ApplyAssociation(JsonText.Print(key), value is null ? null : Association.From(value)),
             _ => this,
         };
         return ids.Keys.Aggregate(next, (state, context) => state.WithUsedId(context, Number(ids, context)));
@@ -143,6 +150,9 @@ internal sealed record RegistryState
         ImmutableSortedDictionary<string, T> map, string key, T? value)
         where T : class => value is null ? map.Remove(key) : map.SetItem(key, value);
 
+    private static long EntryBytes(string key, object? value) =>
+        value is null ? 0 : Footprint.EntryBytes + Footprint.Of(key) + Footprint.Of(value);
+
     private static JsonMap ObjectOf(byte[] bytes) =>
         JsonText.Parse(bytes) as JsonMap ?? throw new FormatException("it is not a JSON object");
 
@@ -151,6 +161,40 @@ internal sealed record RegistryState
 
     private IEnumerable<SchemaVersion> Indexed(object key) =>
         Index.GetValueOrDefault(key)?.Select(one => Subjects[one.Subject][one.Version]) ?? [];
+
+    private SchemaVersion? NewestWithId(string subject, int id)
+    {
+        if (!Subjects.TryGetValue(subject, out var versions)
+            || Index.GetValueOrDefault((SubjectNames.ContextOf(subject), id)) is not { } keys)
+        {
+            return null;
+        }
+
+        int found = keys.IndexOf(new VersionKey(subject, int.MaxValue));
+        int last = found >= 0 ? found : ~found - 1;
+        return last >= 0 && keys[last].Subject == subject ? versions[keys[last].Version] : null;
+    }
+
+    private long BytesAfter(string key, object? old, object? value) =>
+        Bytes + EntryBytes(key, value) - EntryBytes(key, old);
+
+    private RegistryState ApplyConfig(string subject, SubjectConfig? config) => this with
+    {
+        Configs = Put(Configs, subject, config),
+        Bytes = BytesAfter(subject, Configs.GetValueOrDefault(subject)?.ToJson(), config?.ToJson()),
+    };
+
+    private RegistryState ApplyMode(string subject, StoredName<SubjectMode>? mode) => this with
+    {
+        Modes = Put(Modes, subject, mode),
+        Bytes = BytesAfter(subject, Modes.GetValueOrDefault(subject)?.Text, mode?.Text),
+    };
+
+    private RegistryState ApplyAssociation(string key, Association? association) => this with
+    {
+        Associations = Put(Associations, key, association),
+        Bytes = BytesAfter(key, Associations.GetValueOrDefault(key)?.Stored, association?.Stored),
+    };
 
     private RegistryState WithUsedId(string context, int id) =>
         id > MaxIds.GetValueOrDefault(context) ? this with { MaxIds = MaxIds.SetItem(context, id) } : this;
@@ -182,7 +226,9 @@ internal sealed record RegistryState
         }
 
         var all = Subjects.GetValueOrDefault(version.Subject) ?? ImmutableSortedDictionary<int, SchemaVersion>.Empty;
+        long bytes = Bytes - (all.GetValueOrDefault(version.Version)?.Bytes ?? 0) + (exists ? version.Bytes : 0);
         all = exists ? all.SetItem(version.Version, version) : all.Remove(version.Version);
-        return this with { Index = index, Subjects = Put(Subjects, version.Subject, all.IsEmpty ? null : all) };
+        var subjects = Put(Subjects, version.Subject, all.IsEmpty ? null : all);
+        return this with { Index = index, Subjects = subjects, Bytes = bytes };
     }
 }

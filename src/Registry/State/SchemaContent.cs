@@ -19,6 +19,21 @@ internal sealed record SchemaContent(
 
     public bool IsProtobuf => Type == SchemaLanguage.Protobuf.Upper();
 
+    /// <summary>The memory of the metadata and the rules.</summary>
+    public long ContractBytes => Footprint.Of(Metadata) + Footprint.Of(RuleSet);
+
+    /// <summary>Returns a number that is the same for texts with the same characters in any order.</summary>
+    public static long ChecksumOf(string text)
+    {
+        long sum = text.Length;
+        foreach (char letter in text)
+        {
+            sum += (long)letter * letter;
+        }
+
+        return sum;
+    }
+
     public string? Property(string name) => Metadata?.Map("properties")?.String(name);
 
     public bool HasSameText(SchemaContent other) =>
@@ -92,6 +107,13 @@ internal sealed record SchemaVersion(
     string Subject, int Version, int Id, Guid Guid, SchemaContent Content, bool IsDeleted, long TimestampMs)
 {
     public VersionKey Key { get; } = new(Subject, Version);
+
+    public long Checksum { get; } = SchemaContent.ChecksumOf(Content.Text);
+
+    /// <summary>An estimate of the memory in the state.</summary>
+    public long Bytes { get; } = Footprint.EntryBytes + Footprint.Of(Subject) + Footprint.Of(Content.Type)
+        + Footprint.Of(Content.Text) + Content.ContractBytes + Content.References.Sum(
+            one => (Footprint.EntryBytes / 2) + Footprint.Of(one.Name) + Footprint.Of(one.Subject));
 
     public string Context => SubjectNames.ContextOf(Subject);
 }

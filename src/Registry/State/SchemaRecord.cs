@@ -24,6 +24,8 @@ public sealed record SchemaRecord(byte[] Key, byte[]? Value)
     /// <summary>A JSON object with used ids by context. Stored as a header, which Confluent ignores.</summary>
     public byte[]? MaxIds { get; init; }
 
+    internal long Bytes => Key.Length + (Value?.Length ?? 0);
+
     internal static SchemaRecord Version(string subject, int version, int id, SchemaContent content, bool isDeleted)
     {
         JsonMap key = new() { ["subject"] = subject, ["version"] = version };

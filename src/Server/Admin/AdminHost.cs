@@ -25,10 +25,11 @@ internal sealed class AdminHost : IAsyncDisposable
         AdminServices services, IReadOnlyList<IMetricsSource> metrics,
         IReadOnlyList<AdminListener> listeners, AdminOptions options, NodeHistory history, ILogger logger)
     {
-        AdminDispatcher dispatcher = new(services.Guard, services.Node.Config.NodeId, logger);
+        AdminDispatcher dispatcher = new(services.Guard, services.Budget, services.Node.Config.NodeId, logger);
         _hub = new EventHub(services);
         WebApplicationBuilder builder = KestrelSetup.NewBuilder(
-            listeners, MaxConnections, items => AdminTls.CreateServerOptions(items, options, services.Logins));
+            listeners, MaxConnections, services.Budget,
+            items => AdminTls.CreateServerOptions(items, options, services.Logins));
         builder.Services.AddRoutingCore();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {

@@ -3,8 +3,11 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
@@ -35,17 +38,24 @@ internal sealed class AdminPart(
     public void Start()
     {
         ILogger logger = loggers.CreateLogger("kraftsharp.registry");
-        _registry = new LocalRegistry(node, TimeProvider.System, logger);
+        CpuShare share = new(
+            node.Config.GetInt(OwnConfigs.SearchCpuPercent),
+            () => node.Replicas?.Traffic.Sum(one => one.BytesIn + one.BytesOut + one.ReplicationBytesIn) ?? 0,
+            TimeProvider.System);
+        HttpBudget budget = new(BytePool.HeapLimitBytes, share, TimeProvider.System);
+        _registry = new LocalRegistry(node, TimeProvider.System, budget.Registry, logger);
 
         // A node without an endpoint needs the services only when the tool asks for the health.
         _services = new(() => new AdminServices(node, TimeProvider.System, options, listeners, logins, _watch)
         {
+            Budget = budget,
             Registry = _registry,
         });
         _watch.Start();
         node.Health.Report = ReportAsync;
         StartAdmin();
-        _registryServer = new(node.Config, new RegistryEndpoint(node, _registry, options, logins, logger), logger);
+        RegistryEndpoint endpoint = new(node, _registry, options, logins, budget, logger);
+        _registryServer = new(node.Config, endpoint, logger);
         _registryServer.Start();
     }
 

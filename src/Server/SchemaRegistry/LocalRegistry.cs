@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Server.SchemaRegistry;
 
 /// <summary>The schema registry of this node. Nothing is loaded before its first use.</summary>
-internal sealed class LocalRegistry(KafkaNode node, TimeProvider time, ILogger logger)
+internal sealed class LocalRegistry(KafkaNode node, TimeProvider time, RegistryLimits limits, ILogger logger)
 {
     private readonly Lock _lock = new();
     private bool _hasWarned;
@@ -35,6 +35,7 @@ internal sealed class LocalRegistry(KafkaNode node, TimeProvider time, ILogger l
             DefaultLevel = Enum.Parse<CompatibilityLevel>(
                 node.Config.GetString(OwnConfigs.RegistryLevel)!.Replace("_", ""), ignoreCase: true),
             KeepsRuleSets = node.Config.GetBool(OwnConfigs.RegistryRuleSets),
+            Limits = limits,
             OnRuleSetDropped = () =>
             {
                 if (!Interlocked.Exchange(ref _hasWarned, true))

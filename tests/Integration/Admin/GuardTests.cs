@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -45,18 +46,22 @@ public sealed class GuardTests
     [Fact]
     public async Task Bodies_OfOneAddress_LeaveRoomForAnother()
     {
-        FairLimit bodies = new(1000, "bytes");
-        await ReadAsync(IPAddress.Loopback, 500);
+        const int Megabyte = 1 << 20;
+        HttpBudget budget = new(64 * Megabyte, new CpuShare(100, () => 0, TimeProvider.System), TimeProvider.System);
+        await ReadAsync(IPAddress.Loopback, 6 * Megabyte);
 
-        var error = await Assert.ThrowsAsync<AdminHttpException>(() => ReadAsync(IPAddress.Loopback, 1));
+        var error = await Assert.ThrowsAsync<BudgetException>(() => ReadAsync(IPAddress.Loopback, 2 * Megabyte));
 
-        Assert.Equal((503, 250), (error.Status, (await ReadAsync(IPAddress.IPv6Loopback, 250)).Length));
+        Assert.Equal(503, AdminHttpException.Of(error, budget).Status);
+        Assert.Equal(1_500_000, (await ReadAsync(IPAddress.IPv6Loopback, 1_500_000, isChunked: true)).Length);
 
-        Task<byte[]> ReadAsync(IPAddress from, int bytes)
+        Task<byte[]> ReadAsync(IPAddress from, int bytes, bool isChunked = false)
         {
             DefaultHttpContext http = new() { Connection = { RemoteIpAddress = from } };
             http.Request.Body = new MemoryStream(new byte[bytes]);
-            return new AdminCall(http, AdminCaller.Unknown, 500, bodies, NullLogger.Instance).ReadBytesAsync().AsTask();
+            http.Request.ContentLength = isChunked ? null : bytes;
+            return new AdminCall(http, AdminCaller.Unknown, 8 * Megabyte, budget, "", NullLogger.Instance)
+                .ReadBytesAsync().AsTask();
         }
     }
 

@@ -11,15 +11,18 @@ namespace KRaftSharp.Tests.Unit.Registry;
 /// <summary>A registry whose log is a list. Requests and responses use ' for quotes.</summary>
 internal sealed class MemoryRegistry : ISchemaLog
 {
-    public MemoryRegistry(List<SchemaRecord>? records = null, bool keepsRuleSets = false)
+    public MemoryRegistry(
+        List<SchemaRecord>? records = null, bool keepsRuleSets = false, RegistryLimits? limits = null,
+        TimeProvider? time = null)
     {
         Records = records ?? [];
         RegistryOptions options = new("cluster")
         {
             KeepsRuleSets = keepsRuleSets,
+            Limits = limits ?? new(),
             ReadLease = TimeSpan.Zero,
         };
-        Node = new RegistryNode(this, options, Time, (offset, _) => Skipped.Add(offset));
+        Node = new RegistryNode(this, options, time ?? Time, (offset, _) => Skipped.Add(offset));
     }
 
     public ManualTime Time { get; } = new();
@@ -40,14 +43,15 @@ internal sealed class MemoryRegistry : ISchemaLog
     public static string Body(string schema, string more = "'schemaType':'AVRO'") =>
         $"{{'schema':{JsonText.Print(schema.Replace('\'', '"'))},{more}}}";
 
+    public static RegistryRequest RequestOf(string line, string body) =>
+        new(line.Split(' ')[0], line.Split(' ')[1], Encoding.UTF8.GetBytes(body.Replace('\'', '"')));
+
     public Task<RegistryResponse> SendAsync(RegistryRequest request) => Node.HandleAsync(request).AsTask();
 
     /// <summary>Sends a request and asserts that the response contains a text.</summary>
     public async Task<string> ExpectAsync(string part, string line, string body = "")
     {
-        string[] words = line.Split(' ');
-        RegistryResponse response =
-            await SendAsync(new(words[0], words[1], Encoding.UTF8.GetBytes(body.Replace('\'', '"'))));
+        RegistryResponse response = await SendAsync(RequestOf(line, body));
         string text = Encoding.UTF8.GetString(response.Body).Replace("\\\"", "'").Replace('"', '\'');
         Assert.True(text.Contains(part, StringComparison.Ordinal), $"{line}: {text} lacks {part}");
         return text;

@@ -34,6 +34,18 @@ internal sealed class FairQueue(TimeProvider time, Action<Action> start, int max
         start(Work);
     }
 
+    /// <summary>Returns a new member's way to the threads. One method may await it at a time.</summary>
+    public ThreadSwitch NewSwitch()
+    {
+        Action? next = null;
+        Member member = new(() => next!());
+        return new ThreadSwitch(continuation =>
+        {
+            next = continuation;
+            Enqueue(member);
+        });
+    }
+
     private void Work()
     {
         while (Dequeue() is { } member)

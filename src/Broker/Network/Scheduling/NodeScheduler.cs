@@ -40,16 +40,7 @@ internal sealed class NodeScheduler(
         ThreadPool.UnsafeQueueUserWorkItem(static action => action(), action, preferLocal: false);
 
     /// <summary>Returns one connection's way to the threads for TLS handshakes and SASL.</summary>
-    public ThreadSwitch NewLoginSwitch()
-    {
-        Action? next = null;
-        FairQueue.Member member = new(() => next!());
-        return new ThreadSwitch(continuation =>
-        {
-            next = continuation;
-            _logins.Enqueue(member);
-        });
-    }
+    public ThreadSwitch NewLoginSwitch() => _logins.NewSwitch();
 
     /// <summary>Notes that a request starts in a lane.</summary>
     public void OnRequest(Lane lane)

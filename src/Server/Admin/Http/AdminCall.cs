@@ -1,19 +1,26 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json.Serialization.Metadata;
+using KRaftSharp.Server.Admin.Budget;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>One HTTP request, with validated access to its parameters.</summary>
+/// <param name="kind">The route, or another name for requests of similar cost.</param>
 internal sealed class AdminCall(
-    HttpContext http, AdminCaller caller, int maxBodyBytes, FairLimit bodies, ILogger logger)
+    HttpContext http, AdminCaller caller, int maxBodyBytes, HttpBudget budget, string kind, ILogger logger)
+    : IDisposable
 {
-    private const int ChunkBytes = 16 * 1024;
-    private const int DefaultPageSize = 1000;
-    private const int MaxPageSize = 10_000;
+    private const int MaxInlineBodyBytes = 64 * 1024;
+
+    // The target exists as raw text, as a path and as decoded parameters, with two bytes for each character.
+    private const int BytesPerTargetCharacter = 6;
+
+    private ResponseBuffer? _output;
+
+    public RequestBudget Budget { get; } = new(budget, new WorkKey(OwnerOf(http, caller), kind), http.RequestAborted);
 
     public HttpContext Http => http;
 
@@ -29,23 +36,22 @@ internal sealed class AdminCall(
     /// <summary>True when the request must be validated but not applied.</summary>
     public bool IsDryRun => Flag("dry_run") || Flag("validate_only");
 
-    /// <summary>Creates the limit for all request bodies of an endpoint.</summary>
-    public static FairLimit NewBodyLimit(int maxBodyBytes) =>
-        new(Math.Max(128L << 20, 4L * maxBodyBytes), "bytes of request bodies");
-
     /// <summary>Gives the request a line in the log output. Call it once, before the change starts.</summary>
     public void LogAsChange() => new ChangeLine(http, caller, logger).WriteWithResponse();
 
     /// <summary>Holds a part of a limit until the request ends, for the user or else for the address.</summary>
     /// <exception cref="AdminHttpException">The caller's share is used up.</exception>
-    public void Hold(FairLimit limit, long amount = 1)
-    {
-        object owner = caller.User?.Principal is { } user and not AdminCaller.Anonymous
-            ? user
-            : UserLogins.AddressOf(http);
-        http.Response.RegisterForDispose(limit.TryTake(owner, amount)
-            ?? throw new AdminHttpException(503, 50302, $"{owner} has reached its share of the limit of {limit}"));
-    }
+    public void Hold(FairLimit limit) => http.Response.RegisterForDispose(limit.TryTake(Budget.Key.Owner)
+        ?? throw new AdminHttpException(503, AdminHttpException.LimitCode, limit.ExplainTo(Budget.Key.Owner)));
+
+    /// <summary>Leases the memory of the request line.</summary>
+    /// <exception cref="BudgetException">It is not available.</exception>
+    public void HoldTarget() => Budget.Memory.Add(
+        BytesPerTargetCharacter * http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Length);
+
+    /// <summary>Creates the buffer for the response's body, which lasts until the request ends. Call it once.</summary>
+    /// <param name="isExempt">True if the response must not be rejected for its size.</param>
+    public ResponseBuffer NewOutput(bool isExempt = false) => _output = new ResponseBuffer(Budget.NewLease(isExempt));
 
     /// <summary>Returns a decoded path parameter.</summary>
     public string Route(string name) => Uri.UnescapeDataString((string)http.Request.RouteValues[name]!);
@@ -81,26 +87,46 @@ internal sealed class AdminCall(
 
     /// <summary>Reads the body as JSON.</summary>
     /// <exception cref="AdminHttpException">The body is malformed, has another shape, or is too large.</exception>
-    public async ValueTask<T> ReadAsync<T>(JsonTypeInfo<T> type) => JsonBody.Parse(await ReadBytesAsync(), type);
+    /// <exception cref="BudgetException">There is no memory for the body and the objects that it becomes.</exception>
+    public async ValueTask<T> ReadAsync<T>(JsonTypeInfo<T> type) =>
+        await ParseAsync(await ReadBytesAsync(), type, Budget.Memory);
+
+    /// <summary>Parses JSON of this request, and leases the memory for the result.</summary>
+    public async ValueTask<T> ParseAsync<T>(ReadOnlyMemory<byte> json, JsonTypeInfo<T> type, MemoryLease memory)
+    {
+        memory.Add(JsonBody.MemoryFor(json.Span));
+        return json.Length <= MaxInlineBodyBytes
+            ? JsonBody.Parse(json.Span, type)
+            : await Budget.RunAsync(() => JsonBody.Parse(json.Span, type));
+    }
 
     /// <summary>Reads the body, up to the size limit.</summary>
     public async ValueTask<byte[]> ReadBytesAsync(int? maxBytes = null)
     {
         (long? declared, int limit) = (http.Request.ContentLength, maxBytes ?? maxBodyBytes);
-        using MemoryStream bytes = new();
-        byte[] chunk = new byte[Math.Min(ChunkBytes, Math.Min(declared ?? limit, limit) + 1)];
-        for (int read = chunk.Length; (declared ?? bytes.Length) <= limit; bytes.Write(chunk, 0, read))
+        (byte[] bytes, int length) = ([], 0);
+        while ((declared ?? length) <= limit)
         {
-            if (read < chunk.Length)
+            if (length == bytes.Length && length != declared)
             {
-                // A sender can delay the end of a body until after its user is removed.
-                return IsLoggedIn is null || await IsLoggedIn(this)
-                    ? bytes.ToArray()
-                    : throw new AdminHttpException(401, 40101, "The login has ended");
+                int size = (int)(declared ?? Math.Min(limit + 1L, Math.Max(1024, 2L * length)));
+                Budget.Memory.Add(size - length);
+                Array.Resize(ref bytes, size);
             }
 
-            read = await http.Request.Body.ReadAtLeastAsync(chunk, chunk.Length, throwOnEndOfStream: false, Aborted);
-            Hold(bodies, read);
+            Memory<byte> piece = bytes.AsMemory(length, Math.Min(HttpTransfers.PieceBytes, bytes.Length - length));
+            int read = await http.WatchAsync(
+                http.Request.Body.ReadAtLeastAsync(piece, piece.Length, throwOnEndOfStream: false, Aborted));
+            length += read;
+            if (read == 0)
+            {
+                Array.Resize(ref bytes, length);
+
+                // A sender can delay the end of a body until after its user is removed.
+                return IsLoggedIn is null || await IsLoggedIn(this)
+                    ? bytes
+                    : throw new AdminHttpException(401, 40101, "The login has ended");
+            }
         }
 
         throw new AdminHttpException(413, 41301, $"The body is larger than {limit} bytes");
@@ -109,34 +135,12 @@ internal sealed class AdminCall(
     /// <summary>Returns an absolute link to a path, with the scheme and host of the request.</summary>
     public string Link(string path) => $"{http.Request.Scheme}://{http.Request.Host}{path}";
 
-    /// <summary>Returns the requested page of items, in ordinal key order, and the link to the next page.</summary>
-    public (IReadOnlyList<T> Page, string? Next) Page<T>(IEnumerable<T> items, Func<T, string> key)
+    public void Dispose()
     {
-        int size = (int)QueryLong("page_size", DefaultPageSize, 1, MaxPageSize);
-        string? after = Query("page_token") is { } token ? DecodeToken(token) : null;
-        List<T> page = [.. items
-            .OrderBy(key, StringComparer.Ordinal)
-            .SkipWhile(item => after is not null && string.CompareOrdinal(key(item), after) <= 0)
-            .Take(size + 1)];
-        if (page.Count <= size)
-        {
-            return (page, null);
-        }
-
-        page.RemoveAt(size);
-        string next = WebEncoders.Base64UrlEncode(Encoding.UTF8.GetBytes(key(page[^1])));
-        return (page, Link($"{http.Request.Path}?page_size={size}&page_token={next}"));
+        _output?.Dispose();
+        Budget.Dispose();
     }
 
-    private static string DecodeToken(string token)
-    {
-        try
-        {
-            return Encoding.UTF8.GetString(WebEncoders.Base64UrlDecode(token));
-        }
-        catch (FormatException)
-        {
-            throw AdminHttpException.BadRequest("Invalid page_token. Use the link in metadata.next");
-        }
-    }
+    private static object OwnerOf(HttpContext http, AdminCaller caller) =>
+        caller.User?.Principal is { } user and not AdminCaller.Anonymous ? user : UserLogins.AddressOf(http);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -7,15 +8,20 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>Authenticates and authorizes each request, runs its route, and writes the response.</summary>
-internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logger)
+internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int nodeId, ILogger logger)
 {
     /// <summary>The header with the id of the node that another node's call is meant for.</summary>
     public const string NodeHeader = "KRaftSharp-Node";
 
-    private readonly FairLimit _bodies = AdminCall.NewBodyLimit(guard.Options.MaxBodyBytes);
+    // Building and sending a byte of a response costs about as much as processing this many.
+    private const int CostPerResponseByte = 4;
 
     /// <summary>Wraps a route for ASP.NET Core, so that authorization always applies to the matched route.</summary>
-    public RequestDelegate For(AdminRoute route) => http => RunAsync(route, http);
+    public RequestDelegate For(AdminRoute route)
+    {
+        string kind = $"{route.Method} {route.Path}";
+        return http => RunAsync(route, kind, http);
+    }
 
     public static Task NotFoundAsync(HttpContext http) =>
         RejectAsync(http, AdminHttpException.NotFound($"No route matches {http.Request.Method} {http.Request.Path}"));
@@ -32,38 +38,20 @@ internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logg
             405, 405, $"{http.Request.Path} supports {allowed}, not {http.Request.Method}"));
     }
 
-    private async Task RunAsync(AdminRoute route, HttpContext http)
+    private async Task RunAsync(AdminRoute route, string kind, HttpContext http)
     {
         try
         {
-            guard.CheckOrigin(http, route.IsChange);
-            AdminCaller caller =
-                route.Role == AdminRole.None ? AdminCaller.Unknown : await guard.AuthenticateAsync(http);
-            if (caller.Role < route.Role)
-            {
-                throw caller.Role == AdminRole.None
-                    ? new AdminHttpException(401, 40101, guard.Options.HasUsers
-                        ? "A login is required: a user of the cluster (curl -u), a client certificate or an admin token"
-                        : "A valid token is required: Authorization: Bearer ...")
-                    : new AdminHttpException(
-                        403, 40301, $"The role {route.Role} is required, but the token has {caller.Role}");
-            }
-
-            CheckNode(http.Request);
-            AdminCall call = new(http, caller, guard.Options.MaxBodyBytes, _bodies, logger)
+            using AdminCall call = new(
+                http, await AuthenticateAsync(route, http), guard.Options.MaxBodyBytes, budget, kind, logger)
             {
                 IsLoggedIn = guard.IsLoggedInAsync,
             };
-            route.Right.Check(call);
-            using IDisposable scope = caller.Enter();
-            http.Response.Headers.CacheControl = "no-store";
-            // Only the registry knows which of its requests are changes.
-            if (route.IsChange && route.Role != AdminRole.None && route.Right != Right.OfRegistry && !call.IsDryRun)
-            {
-                call.LogAsChange();
-            }
-
-            await WriteAsync(http, await route.Handle(call));
+            await ServeAsync(route, call);
+        }
+        catch (BudgetException error)
+        {
+            await RejectAsync(http, AdminHttpException.Of(error, budget));
         }
         catch (AdminHttpException problem)
         {
@@ -93,6 +81,83 @@ internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logg
         }
     }
 
+    private async ValueTask<AdminCaller> AuthenticateAsync(AdminRoute route, HttpContext http)
+    {
+        guard.CheckOrigin(http, route.IsChange);
+        AdminCaller caller = route.Role == AdminRole.None ? AdminCaller.Unknown : await guard.AuthenticateAsync(http);
+        if (caller.Role < route.Role)
+        {
+            throw caller.Role == AdminRole.None
+                ? new AdminHttpException(401, 40101, guard.Options.HasUsers
+                    ? "A login is required: a user of the cluster (curl -u), a client certificate or an admin token"
+                    : "A valid token is required: Authorization: Bearer ...")
+                : new AdminHttpException(
+                    403, 40301, $"The role {route.Role} is required, but the token has {caller.Role}");
+        }
+
+        return caller;
+    }
+
+    private async Task ServeAsync(AdminRoute route, AdminCall call)
+    {
+        HttpContext http = call.Http;
+        CheckNode(http.Request);
+        call.HoldTarget();
+        route.Right.Check(call);
+        using IDisposable scope = call.Caller.Enter();
+        http.Response.Headers.CacheControl = "no-store";
+
+        // Only the registry knows which of its requests are changes.
+        if (route.IsChange && route.Role != AdminRole.None && route.Right != Right.OfRegistry && !call.IsDryRun)
+        {
+            call.LogAsChange();
+        }
+
+        AdminResponse response = await (route.IsListing
+            ? budget.ShortTurns.StartAsync(call.Budget.Key, () => PrintAsync(route, call), call.Aborted)
+            : PrintAsync(route, call));
+        if (response.Status == 0)
+        {
+            return;
+        }
+
+        http.Response.StatusCode = response.Status;
+        http.Response.Headers.Location = response.Location;
+        if (response.Output is { } output)
+        {
+            http.Response.ContentType ??= "application/json";
+            http.Response.ContentLength = response.Head.Length + output.Length + response.Tail.Length;
+            await http.SendAsync(response.Head);
+            await http.SendAsync(output);
+            await http.SendAsync(response.Tail);
+        }
+    }
+
+    /// <summary>Runs a route and prints its response, so that only leased bytes wait for a slow reader.</summary>
+    private async Task<AdminResponse> PrintAsync(AdminRoute route, AdminCall call)
+    {
+        AdminResponse response = await route.Handle(call);
+        if (response.Body is not { } body)
+        {
+            return response;
+        }
+
+        ResponseBuffer output = call.NewOutput(isExempt: route.IsChange); // the change is done
+        try
+        {
+            using Utf8JsonWriter json = new(output);
+            JsonSerializer.Serialize(json, body, response.Type!);
+            return response with { Body = null, Output = output };
+        }
+        finally
+        {
+            if (output.Length > HttpTransfers.PieceBytes)
+            {
+                budget.ShortTurns.Charge(call.Budget.Key, TurnMeter.CostOf(CostPerResponseByte * output.Length));
+            }
+        }
+    }
+
     // A loopback or shared address can lead to the wrong node, which would forward the call again without end.
     private void CheckNode(HttpRequest request)
     {
@@ -100,26 +165,6 @@ internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logg
         {
             throw new AdminHttpException(502, 50201, $"The admin address of node {meant} leads to node {nodeId}. "
                 + $"Call node {meant} directly, or give it its own address in {OwnConfigs.AdminAdvertised}");
-        }
-    }
-
-    private static async Task WriteAsync(HttpContext http, AdminResponse response)
-    {
-        if (response.Status == 0)
-        {
-            return;
-        }
-
-        http.Response.StatusCode = response.Status;
-        if (response.Location is { } location)
-        {
-            http.Response.Headers.Location = location;
-        }
-
-        if (response.Body is { } body)
-        {
-            http.Response.ContentType = "application/json";
-            await JsonSerializer.SerializeAsync(http.Response.Body, body, response.Type!, http.RequestAborted);
         }
     }
 
@@ -137,7 +182,11 @@ internal sealed class AdminDispatcher(AdminGuard guard, int nodeId, ILogger logg
             http.Response.Headers.WWWAuthenticate = offersBasic ? "Basic realm=\"kafka\", Bearer" : "Bearer";
         }
 
-        await WriteAsync(http, AdminResponse.Of(
-            error.Status, new ErrorBody(error.Code, error.Message), AdminJson.Default.ErrorBody));
+        (http.Response.StatusCode, http.Response.ContentType) = (error.Status, "application/json");
+        http.Response.Headers.RetryAfter = error.Code == AdminHttpException.LimitCode ? "1" : null;
+        await JsonSerializer.SerializeAsync(
+            http.Response.Body, new ErrorBody(error.Code, error.Message), AdminJson.Default.ErrorBody,
+            http.RequestAborted);
+        await (error.IsOverLimit ? http.ThrottleAsync() : Task.CompletedTask);
     }
 }

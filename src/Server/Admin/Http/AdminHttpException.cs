@@ -1,11 +1,15 @@
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>Rejects a request with an HTTP status and the body <c>{error_code, message}</c>.</summary>
 internal sealed class AdminHttpException(int status, int code, string message) : Exception(message)
 {
+    /// <summary>The code for a caller that has used up its share of a limit.</summary>
+    public const int LimitCode = 50302;
+
     public int Status => status;
 
     /// <summary>The error code of the Confluent REST API: usually the status followed by two digits.</summary>
@@ -13,6 +17,9 @@ internal sealed class AdminHttpException(int status, int code, string message) :
 
     /// <summary>The Kafka error behind the status, if there is one.</summary>
     public ErrorCode Error { get; private init; }
+
+    /// <summary>True if the request exceeded a limit of size or of use.</summary>
+    public bool IsOverLimit => status == 413 || code == LimitCode;
 
     /// <summary>True if this node need not retry, because only an operator can remove the cause.</summary>
     public bool IsLasting { get; private init; }
@@ -22,6 +29,18 @@ internal sealed class AdminHttpException(int status, int code, string message) :
     {
         (int status, int code) = KafkaErrorMap.StatusOf(ErrorCode.NotController);
         return new AdminHttpException(status, code, message) { Error = ErrorCode.NotController, IsLasting = true };
+    }
+
+    /// <summary>Converts a <see cref="BudgetException"/> and counts it. Returns one of this type as it is.</summary>
+    public static AdminHttpException Of(Exception rejection, HttpBudget budget)
+    {
+        if (rejection is not BudgetException error)
+        {
+            return (AdminHttpException)rejection;
+        }
+
+        budget.CountRejection(error.Limit);
+        return error.IsTemporary ? new(503, LimitCode, error.Message) : new(413, 41301, error.Message);
     }
 
     public static AdminHttpException BadRequest(string message) => new(400, 40002, message);

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Http;
 
@@ -10,6 +11,17 @@ internal readonly record struct AdminResponse(int Status, object? Body, JsonType
 {
     /// <summary>Signals that the route has already written the response.</summary>
     public static AdminResponse Written { get; } = new(0, null, null);
+
+    /// <summary>The body after the route or the dispatcher has printed it.</summary>
+    public ResponseBuffer? Output { get; init; }
+
+    /// <summary>Bytes that precede <see cref="Output"/>.</summary>
+    public ReadOnlyMemory<byte> Head { get; init; }
+
+    /// <summary>Bytes that follow <see cref="Output"/>.</summary>
+    public ReadOnlyMemory<byte> Tail { get; init; }
+
+    public static AdminResponse Ok(ResponseBuffer output) => new(200, null, null) { Output = output };
 
     public static AdminResponse NoContent { get; } = new(204, null, null);
 

@@ -32,6 +32,10 @@ internal sealed record AdminRoute(string Method, string Path, Right Right, strin
     /// end.</summary>
     public string[] Methods => Method == "GET" && Media != "text/event-stream" ? ["GET", "HEAD"] : [Method];
 
+    /// <summary>True if the response is built whole from the node's state, so that its cost grows with that.</summary>
+    public bool IsListing => !IsChange && Role != AdminRole.None && Right != Right.OfRegistry
+        && Media is not ("text/event-stream" or "application/x-ndjson");
+
     /// <summary>The OpenAPI tag that groups the route.</summary>
     public string Tag => Path is ['/', 'v', '1' or '3', ..] ? Path[1..3] : "node";
 

@@ -20,8 +20,14 @@ internal sealed class AdminTransport(IReadOnlyList<AdminListener> listeners) : I
 
     private sealed class BoundListener(AdminListener listener) : IConnectionListener
     {
-        private readonly SocketConnectionContextFactory _contexts =
-            new(new SocketConnectionFactoryOptions(), NullLogger.Instance);
+        private readonly SocketConnectionContextFactory _contexts = new(
+            new SocketConnectionFactoryOptions
+            {
+                // The default reads 1 MiB ahead on each connection.
+                MaxReadBufferSize = HttpTransfers.PieceBytes,
+                MaxWriteBufferSize = HttpTransfers.PieceBytes,
+            },
+            NullLogger.Instance);
 
         private readonly CancellationTokenSource _unbound = new();
 

@@ -8,6 +8,15 @@ namespace KRaftSharp.Server.Admin.Http;
 /// <summary>Parses the JSON of a request.</summary>
 internal static class JsonBody
 {
+    private const int BytesPerByte = 4;
+    private const int BytesPerItem = 32;
+    private const int BytesPerContainer = 128;
+
+    /// <summary>Estimates the memory of the objects that a body becomes, and of the Kafka request for them.</summary>
+    public static long MemoryFor(ReadOnlySpan<byte> json) => (BytesPerByte * (long)json.Length)
+        + (BytesPerItem * (long)json.Count((byte)','))
+        + (BytesPerContainer * ((long)json.Count((byte)'{') + json.Count((byte)'[')));
+
     /// <exception cref="AdminHttpException">The JSON is malformed, too deep, or of another shape.</exception>
     public static T Parse<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type)
     {

@@ -1,20 +1,23 @@
 using System.Buffers;
-using System.Text.Json.Serialization.Metadata;
+using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>Reads concatenated JSON objects from a body, each as soon as it is complete.</summary>
 /// <remarks>The search for an object's end scans each byte once, however the body is fragmented.</remarks>
 /// <param name="maxBytes">The maximum size of one object.</param>
-internal sealed class JsonSequence(Stream body, int maxBytes)
+/// <param name="memory">Holds the buffer, if it is given.</param>
+internal sealed class JsonSequence(Stream body, int maxBytes, MemoryLease? memory = null)
 {
+    private const int FirstBytes = 8 * 1024;
+
     private static readonly SearchValues<byte> EndsText = SearchValues.Create("\"\\"u8);
     private static readonly SearchValues<byte> Structure = SearchValues.Create("\"{}[]"u8);
 
     // Includes the bytes of a byte order mark, which each of several concatenated files may start with.
     private static readonly SearchValues<byte> Separators = SearchValues.Create(" \n\r\t\uFEFF"u8);
 
-    private byte[] _buffer = new byte[16 * 1024];
+    private byte[] _buffer = new byte[FirstBytes];
     private int _start;
     private int _end;
     private int _scanned;
@@ -22,18 +25,20 @@ internal sealed class JsonSequence(Stream body, int maxBytes)
     private bool _isInText;
     private bool _isComplete;
 
-    /// <summary>Returns the next object, or null at the end of the body.</summary>
-    /// <exception cref="AdminHttpException">The object is malformed, has another shape, is truncated, or is too
-    /// large.</exception>
-    public async ValueTask<T?> NextAsync<T>(JsonTypeInfo<T> type, CancellationToken cancellation)
-        where T : class
+    /// <summary>Returns the text of the next object, valid until the next call, or null at the end of the body.
+    /// </summary>
+    /// <exception cref="AdminHttpException">The text is no object, is truncated, or is too large.</exception>
+    /// <exception cref="BudgetException">There is no memory for it.</exception>
+    public async ValueTask<ReadOnlyMemory<byte>?> NextAsync(CancellationToken cancellation)
     {
         while (true)
         {
             SkipSpace();
             if (_end > _start && FindEnd())
             {
-                return Take(type);
+                ReadOnlyMemory<byte> value = _buffer.AsMemory(_start.._scanned);
+                _start = _scanned;
+                return value;
             }
 
             if (_isComplete)
@@ -43,14 +48,6 @@ internal sealed class JsonSequence(Stream body, int maxBytes)
 
             await FillAsync(cancellation);
         }
-    }
-
-    private T Take<T>(JsonTypeInfo<T> type)
-        where T : class
-    {
-        ReadOnlySpan<byte> value = _buffer.AsSpan(_start, _scanned - _start);
-        _start = _scanned;
-        return JsonBody.Parse(value, type);
     }
 
     /// <summary>Scans to the brace that closes the object. The parser validates the content later.</summary>
@@ -113,6 +110,12 @@ internal sealed class JsonSequence(Stream body, int maxBytes)
             (_start, _scanned, _end) = (0, _scanned - _start, _end - _start);
         }
 
+        if (_end == 0 && _buffer.Length > FirstBytes)
+        {
+            _buffer = new byte[FirstBytes]; // the stream may stay idle for long
+            memory?.Resize(0);
+        }
+
         if (_end == _buffer.Length)
         {
             if (_buffer.Length > maxBytes)
@@ -120,6 +123,7 @@ internal sealed class JsonSequence(Stream body, int maxBytes)
                 throw new AdminHttpException(413, 41301, $"A value of the body is larger than {maxBytes} bytes");
             }
 
+            memory?.Resize(2L * _buffer.Length);
             Array.Resize(ref _buffer, _buffer.Length * 2);
         }
 

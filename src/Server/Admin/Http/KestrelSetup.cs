@@ -1,5 +1,7 @@
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
+using KRaftSharp.Server.Admin.Budget;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -16,7 +18,7 @@ internal static class KestrelSetup
 {
     /// <param name="tlsOptions">Takes the items of a connection to an HTTPS listener.</param>
     public static WebApplicationBuilder NewBuilder(
-        IReadOnlyList<AdminListener> listeners, int maxConnections,
+        IReadOnlyList<AdminListener> listeners, int maxConnections, HttpBudget budget,
         Func<IDictionary<object, object?>, SslServerAuthenticationOptions> tlsOptions)
     {
         FairLimit connections = new(maxConnections, "connections");
@@ -45,7 +47,7 @@ internal static class KestrelSetup
             listen.Protocols = HttpProtocols.Http1;
             listen.Use(next => async connection =>
             {
-                using IDisposable? lease = connections.TryTake(((IPEndPoint)connection.RemoteEndPoint!).Address);
+                using IDisposable? lease = connections.TryTake(AddressOf(connection));
                 await (lease is null ? Task.CompletedTask : next(connection));
             });
             if (isHttps)
@@ -55,6 +57,18 @@ internal static class KestrelSetup
                     OnConnection = context => new(tlsOptions(context.Connection.Items)),
                 });
             }
+
+            listen.Use(next => async connection =>
+            {
+                using MemoryLease memory = new(budget, new WorkKey(AddressOf(connection), "headers"));
+                IDuplexPipe transport = connection.Transport;
+                connection.Transport = new HeldInput(connection, memory);
+                await next(connection);
+                connection.Transport = transport;
+            });
         }
     }
+
+    private static IPAddress AddressOf(ConnectionContext connection) =>
+        ((IPEndPoint)connection.RemoteEndPoint!).Address;
 }

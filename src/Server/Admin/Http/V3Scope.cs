@@ -38,10 +38,10 @@ internal sealed class V3Scope(AdminCall call, string clusterId)
         string kind, IEnumerable<TItem> items, Func<TItem, string> key, Func<TItem, TView> view,
         JsonTypeInfo<V3List<TView>> type)
     {
-        (IReadOnlyList<TItem> page, string? next) = call.Page(items, key);
+        (IReadOnlyList<TItem> page, string? next) = new PageQuery(call).Cut(items, key);
         string self = call.Link(call.Http.Request.Path + call.Http.Request.QueryString);
         return AdminResponse.Ok(
-            new V3List<TView>(kind, new V3ListMetadata(self, next), [.. page.Select(view)]), type);
+            new V3List<TView>(kind, new V3ListMetadata(self, next), new MappedList<TItem, TView>(page, view)), type);
     }
 
     /// <summary>Returns the topic named in the path.</summary>

@@ -1,7 +1,6 @@
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
-using KRaftSharp.Client.Consumer;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
@@ -10,6 +9,7 @@ using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 
 namespace KRaftSharp.Server.Admin.Kafka;
@@ -18,10 +18,10 @@ namespace KRaftSharp.Server.Admin.Kafka;
 /// throughput.</summary>
 internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, EffectiveConfigs configs)
 {
-    /// <summary>The size after decompression at which a page ends.</summary>
-    public const long MaxPageBytes = 64 * 1024 * 1024;
+    private const long MaxBatchBytes = 64 * 1024 * 1024;
 
     private const int FetchBytes = 1024 * 1024;
+    private const int SmallFetchBytes = 64 * 1024;
 
     private int _roundRobin;
 
@@ -70,62 +70,76 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, Effecti
         }
     }
 
-    /// <summary>Reads records from an offset with a single fetch, up to a maximum count and size.</summary>
-    public async Task<RecordPage> ReadAsync(
-        string topicName, int partition, long offset, int max, bool onlyCommitted, int fetchBytes = FetchBytes)
+    /// <summary>Returns the partition that a record would be written to.</summary>
+    /// <exception cref="AdminHttpException">The partition does not exist or has no leader.</exception>
+    public int TargetOf(string topicName, int? partition, ReadOnlyMemory<byte>? key)
     {
-        FetchRequest request = PeerMessages.Fetch(Topic(topicName), partition, offset, fetchBytes, onlyCommitted);
-        return await kafka.AtLeaderAsync(topicName, partition, leader => kafka.CallAsync(leader, request, (
-            FetchResponse response) =>
-        {
-            FetchResponse.PartitionData data = PeerMessages.DataOf(response);
-            AdminHttpException.ThrowIf(data.ErrorCode, data.ErrorCode == ErrorCode.OffsetOutOfRange
-                ? $"Offset {offset} is outside {data.LogStartOffset} to {data.HighWatermark}" : null);
-            return Read(new TopicPartition(topicName, partition), data, offset, max);
-        }));
+        int target = partition ?? PartitionOf(key, Topic(topicName).Partitions.Count);
+        kafka.LeaderOf(topicName, target);
+        return target;
     }
 
-    private static RecordPage Read(TopicPartition from, FetchResponse.PartitionData data, long offset, int max)
+    /// <summary>Passes the records of a single fetch to a visitor, in a turn of the request.</summary>
+    /// <exception cref="AdminHttpException">The first record is too large, or the partition is unavailable.</exception>
+    public async Task<RecordPage> ReadAsync(
+        RequestBudget budget, TopicPartition from, long offset, bool onlyCommitted, RecordVisitor visit)
     {
-        List<ConsumerRecord> records = [];
+        using MemoryLease memory = budget.NewLease();
+        int bytes = memory.TryResize(FetchBytes) ? FetchBytes : SmallFetchBytes;
+        memory.Resize(0);
+        FetchRequest request = PeerMessages.Fetch(Topic(from.Topic), from.Partition, offset, bytes, onlyCommitted);
+        FetchResponse.PartitionData fetched = await kafka.AtLeaderAsync(
+            from.Topic, from.Partition, leader => kafka.CallAsync(leader, request, (FetchResponse response) =>
+            {
+                FetchResponse.PartitionData data = PeerMessages.DataOf(response);
+                AdminHttpException.ThrowIf(data.ErrorCode, data.ErrorCode == ErrorCode.OffsetOutOfRange
+                    ? $"Offset {offset} is outside {data.LogStartOffset} to {data.HighWatermark}" : null);
+                memory.Resize(data.Records?.Length ?? 0);
+                data.Records = (data.Records ?? default).ToArray();
+                return data;
+            }));
+        long next = await budget.RunAsync(() => Read(fetched, offset, budget.Node.MaxPageBytes, visit));
+        return new RecordPage(next, fetched.LogStartOffset, fetched.HighWatermark, fetched.LastStableOffset);
+    }
+
+    /// <returns>The offset for the next read.</returns>
+    private static long Read(FetchResponse.PartitionData data, long offset, int maxBytes, RecordVisitor visit)
+    {
         AbortedRanges aborted = new(data.AbortedTransactions ?? []);
-        (long next, long bytesLeft) = (offset, MaxPageBytes);
-        var batches = new RecordBatchEnumerator((data.Records ?? default).Span);
-        while (records.Count < max && bytesLeft > 0 && batches.MoveNext())
+        (long next, long bytesLeft) = (offset, maxBytes);
+        for (RecordBatchEnumerator batches = new((data.Records ?? default).Span); batches.MoveNext();)
         {
             RecordBatchView batch = batches.Current;
-            next = aborted.IsAborted(batch) || batch.IsControl
-                ? batch.NextOffset
-                : ReadBatch(from, batch, offset, max, records, next, ref bytesLeft);
-        }
-
-        return new RecordPage(records, next, data.LogStartOffset, data.HighWatermark, data.LastStableOffset);
-    }
-
-    private static long ReadBatch(
-        TopicPartition from, RecordBatchView batch, long offset, int max, List<ConsumerRecord> records, long next,
-        ref long bytesLeft)
-    {
-        using RecordReader reader = new(batch, MaxPageBytes);
-        while (records.Count < max && reader.MoveNext())
-        {
-            ref readonly RecordView record = ref reader.Current;
-            next = record.Offset + 1;
-            if (record.Offset >= offset)
+            bool isVisible = !aborted.IsAborted(batch) && !batch.IsControl;
+            using RecordReader reader = new(batch, MaxBatchBytes) { KeyOnlyAboveBytes = maxBytes };
+            while (isVisible && reader.MoveNext())
             {
-                long bytes = record.SizeInBytes + (RecordPage.HeaderOverhead * record.HeaderCount);
-                records.Add(bytes <= MaxPageBytes
-                    ? new ConsumerRecord(from, record, batch.PartitionLeaderEpoch)
-                    : throw new AdminHttpException(
-                        413, 41301, $"The record at offset {record.Offset} is too large for HTTP. Use a consumer"));
-                if ((bytesLeft -= bytes) <= 0)
+                ref readonly RecordView record = ref reader.Current;
+                TurnMeter.Spend(record.SizeInBytes);
+                if (record.Offset < offset)
+                {
+                    continue;
+                }
+
+                long bytes = RecordPage.SizeOf(record);
+                if (bytes > maxBytes && bytesLeft == maxBytes)
+                {
+                    throw new AdminHttpException(413, 41301, $"The record at offset {record.Offset} is too large for "
+                        + $"HTTP, which is limited to {maxBytes} bytes for a page. Use a consumer");
+                }
+
+                if (bytes > maxBytes || bytesLeft <= 0 || !visit(record, batch.PartitionLeaderEpoch))
                 {
                     return next;
                 }
+
+                (next, bytesLeft) = (record.Offset + 1, bytesLeft - bytes);
             }
+
+            next = Math.Max(next, batch.NextOffset);
         }
 
-        return reader.Error != RecordErrorKind.None || records.Count < max ? Math.Max(next, batch.NextOffset) : next;
+        return next;
     }
 
     /// <summary>Returns the partition that a record is written to.</summary>

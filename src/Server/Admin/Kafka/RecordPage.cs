@@ -1,20 +1,20 @@
-using KRaftSharp.Client.Consumer;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 
 /// <summary>The position and timestamp of a produced record.</summary>
 internal readonly record struct ProducedRecord(int Partition, long Offset, long TimestampMs);
 
-/// <summary>A page of records with the offsets of their partition.</summary>
-/// <param name="NextOffset">The offset for the next read.</param>
-internal sealed record RecordPage(
-    IReadOnlyList<ConsumerRecord> Records, long NextOffset, long LogStartOffset, long HighWatermark,
-    long LastStableOffset)
-{
-    /// <summary>The memory of a copied header beside its bytes, which is far more than its encoded size.</summary>
-    public const long HeaderOverhead = 96;
+/// <summary>Takes one record of a page. Returns false to end the page before it.</summary>
+internal delegate bool RecordVisitor(in RecordView record, int leaderEpoch);
 
-    /// <summary>Estimates the memory of a record.</summary>
-    public static long SizeOf(ConsumerRecord record) => (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0)
-        + record.Headers.Sum(header => HeaderOverhead + header.Key.Length + (header.Value?.Length ?? 0));
+/// <summary>The offsets of a partition after a page of its records was read.</summary>
+/// <param name="NextOffset">The offset for the next read.</param>
+internal sealed record RecordPage(long NextOffset, long LogStartOffset, long HighWatermark, long LastStableOffset)
+{
+    // The memory of a copied header beside its bytes, which is far more than its encoded size.
+    private const long HeaderOverhead = 96;
+
+    /// <summary>Estimates the memory of a copy of a record.</summary>
+    public static long SizeOf(in RecordView record) => record.SizeInBytes + (HeaderOverhead * record.HeaderCount);
 }

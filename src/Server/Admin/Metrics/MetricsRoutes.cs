@@ -1,4 +1,5 @@
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 
 namespace KRaftSharp.Server.Admin.Metrics;
@@ -9,6 +10,9 @@ internal sealed class MetricsRoutes(IReadOnlyList<IMetricsSource> sources)
 {
     private const string TextFormat = "text/plain; version=0.0.4; charset=utf-8";
 
+    // Monitoring must work under any load, so one scrape each of two callers is exempt from the limits for memory.
+    private readonly FairLimit _exempt = new(2, "scrapes");
+
     public IEnumerable<AdminRoute> Routes =>
     [
         new("GET", "/metrics", Right.DescribeCluster, "This node's metrics in the Prometheus text format.", WriteAsync)
@@ -18,17 +22,32 @@ internal sealed class MetricsRoutes(IReadOnlyList<IMetricsSource> sources)
     private async ValueTask<AdminResponse> WriteAsync(AdminCall call)
     {
         using IDisposable scope = AdminCaller.AsNode(); // the sources cache their values for all callers
-        PrometheusText text = new();
-        MetricsSink sink = call.Caller.User is null ? text : new VisibleSamples(text, call.Caller);
         foreach (IMetricsSource source in sources)
         {
             await source.RefreshAsync();
+        }
+
+        return await call.Budget.RunAsync(() => Print(call));
+    }
+
+    private AdminResponse Print(AdminCall call)
+    {
+        IDisposable? exemption = _exempt.TryTake(call.Budget.Key.Owner);
+        if (exemption is not null)
+        {
+            call.Http.Response.RegisterForDispose(exemption);
+        }
+
+        ResponseBuffer output = call.NewOutput(isExempt: exemption is not null);
+        PrometheusText text = new(output);
+        MetricsSink sink = call.Caller.User is null ? text : new VisibleSamples(text, call.Caller);
+        foreach (IMetricsSource source in sources)
+        {
             source.Write(sink);
         }
 
         call.Http.Response.ContentType = TextFormat;
-        await call.Http.Response.Body.WriteAsync(text.Bytes, call.Aborted);
-        return AdminResponse.Written;
+        return AdminResponse.Ok(output);
     }
 
     /// <summary>Omits the samples of the topics, groups and quotas that a user may not describe.</summary>

@@ -20,6 +20,6 @@ internal static class NodeMetrics
         new FlushMetrics(services.Node), new ConnectionMetrics(services.Listeners), new GroupMetrics(services),
         new InvariantMetrics(services.Node),
         new ExporterMetrics(services.Node), new ElectionMetrics(services.Node),
-        new IdleMetrics(services.Time, IdleMetrics.ReadProcess),
+        new IdleMetrics(services.Time, IdleMetrics.ReadProcess), new HttpMetrics(services.Budget, services.Registry),
     ];
 }

@@ -5,12 +5,8 @@ using System.Text;
 namespace KRaftSharp.Server.Admin.Metrics;
 
 /// <summary>Writes the Prometheus text format 0.0.4.</summary>
-internal sealed class PrometheusText : MetricsSink
+internal sealed class PrometheusText(IBufferWriter<byte> output) : MetricsSink
 {
-    private readonly ArrayBufferWriter<byte> _bytes = new(64 * 1024);
-
-    public ReadOnlyMemory<byte> Bytes => _bytes.WrittenMemory;
-
     public override void Metric(string name, string type, string help)
     {
         Write("# HELP ");
@@ -58,7 +54,7 @@ internal sealed class PrometheusText : MetricsSink
 
     private void Write(ReadOnlySpan<char> text)
     {
-        Span<byte> target = _bytes.GetSpan(Encoding.UTF8.GetMaxByteCount(text.Length));
-        _bytes.Advance(Encoding.UTF8.GetBytes(text, target));
+        Span<byte> target = output.GetSpan(Encoding.UTF8.GetMaxByteCount(text.Length));
+        output.Advance(Encoding.UTF8.GetBytes(text, target));
     }
 }

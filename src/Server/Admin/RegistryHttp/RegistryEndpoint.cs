@@ -3,6 +3,7 @@ using System.Net.Security;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.SchemaRegistry;
 using Microsoft.AspNetCore.Http;
@@ -12,9 +13,9 @@ namespace KRaftSharp.Server.Admin.RegistryHttp;
 
 /// <summary>Applies the cluster's logins and ACLs to the requests on the registry's own listeners.</summary>
 internal sealed class RegistryEndpoint(
-    KafkaNode node, LocalRegistry registry, AdminOptions admin, UserLogins logins, ILogger logger)
+    KafkaNode node, LocalRegistry registry, AdminOptions admin, UserLogins logins, HttpBudget budget, ILogger logger)
 {
-    private readonly FairLimit _bodies = AdminCall.NewBodyLimit(RegistryExchange.MaxBodyBytes);
+    public HttpBudget Budget => budget;
 
     /// <exception cref="NodeConfigException">The node has no certificate.</exception>
     public void LoadCertificate(string key)
@@ -41,15 +42,28 @@ internal sealed class RegistryEndpoint(
                 ? await logins.AuthenticateAsync(http) ?? throw new AdminHttpException(401, 401, "Unauthorized")
                 : AdminCaller.Anonymous;
             caller = new AdminCaller(http, principal, "", node.Authorizer);
-            AdminCall call = new(http, caller, RegistryExchange.MaxBodyBytes, _bodies, logger);
+            string kind = HttpMethods.IsGet(http.Request.Method) ? "GET of the registry" : "POST of the registry";
+            using AdminCall call = new(http, caller, RegistryExchange.MaxBodyBytes, budget, kind, logger);
+            call.HoldTarget();
             await RegistryExchange.RunAsync(call, registry, 0);
         }
-        catch (AdminHttpException error)
+        catch (Exception) when (http.Response.HasStarted)
         {
+            http.Abort();
+        }
+        catch (Exception rejection) when (rejection is AdminHttpException or BudgetException)
+        {
+            AdminHttpException error = AdminHttpException.Of(rejection, budget);
+            http.Response.Headers.RetryAfter = error.Code == AdminHttpException.LimitCode ? "1" : null;
             bool needsLogin = error.Status == 401;
             http.Response.Headers.WWWAuthenticate = needsLogin ? "Basic realm=\"schema-registry\"" : null;
             string message = error.Status == 403 && caller is not null ? "Forbidden" : error.Message;
             await RegistryExchange.RejectAsync(http, error.Status, needsLogin ? "Unauthorized" : message);
+            await (error.IsOverLimit ? http.ThrottleAsync() : Task.CompletedTask);
+        }
+        catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
+        {
+            http.Response.StatusCode = StatusCodes.Status499ClientClosedRequest; // for the line of a change
         }
         catch (Exception error) when (error is not (IOException or OperationCanceledException))
         {

@@ -1,7 +1,9 @@
+using System.Buffers;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Registry.State;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.SchemaRegistry;
 using Microsoft.AspNetCore.Http;
@@ -34,6 +36,7 @@ internal static class RegistryExchange
         string raw = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         skipped += raw.StartsWith('/') ? 1 : 3;
         string target = raw.Split('/', skipped + 1).ElementAtOrDefault(skipped) ?? "";
+        using RegistryBudget budget = new(call.Budget);
         RegistryRequest request = new(http.Request.Method, target)
         {
             ContentType = http.Request.ContentType,
@@ -42,8 +45,15 @@ internal static class RegistryExchange
             ReadBody = http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
                 ? () => call.ReadBytesAsync(MaxBodyBytes)
                 : null,
+            Budget = budget,
         };
-        await WriteAsync(http, await registry.Api.HandleAsync(request));
+        RegistryResponse response = await registry.Api.HandleAsync(request);
+        if (response.Status == StatusCodes.Status413PayloadTooLarge)
+        {
+            call.Budget.Node.CountRejection(BudgetLimit.Request);
+        }
+
+        await (response.Pieces is { } pieces ? StreamAsync(call, response, pieces) : WriteAsync(http, response));
     }
 
     public static Task RejectAsync(HttpContext http, int status, string message) =>
@@ -73,7 +83,38 @@ internal static class RegistryExchange
         if (response.Body.Length > 0)
         {
             (http.Response.ContentType, http.Response.ContentLength) = (response.ContentType, response.Body.Length);
-            await http.Response.Body.WriteAsync(response.Body);
+            await http.SendAsync(response.Body);
+        }
+    }
+
+    /// <summary>Prints a large response in turns, each as much as the connection buffers.</summary>
+    private static async Task StreamAsync(
+        AdminCall call, RegistryResponse response, IEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        HttpResponse target = call.Http.Response;
+        (target.StatusCode, target.ContentType) = (response.Status, response.ContentType);
+        using IEnumerator<ReadOnlyMemory<byte>> rest = pieces.GetEnumerator();
+        for (bool hasMore = !HttpMethods.IsHead(call.Http.Request.Method); hasMore;)
+        {
+            await target.StartAsync(call.Aborted);
+            hasMore = await call.Budget.RetryAsync(() => call.Budget.RunAsync(Print));
+            await call.Http.WatchAsync(target.BodyWriter.FlushAsync(call.Aborted));
+        }
+
+        bool Print()
+        {
+            for (int bytes = 0; bytes < HttpTransfers.PieceBytes; bytes += rest.Current.Length)
+            {
+                if (!rest.MoveNext())
+                {
+                    return false;
+                }
+
+                TurnMeter.Spend(rest.Current.Length);
+                target.BodyWriter.Write(rest.Current.Span);
+            }
+
+            return true;
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class RegistryHost : IAsyncDisposable
 
     public RegistryHost(List<AdminListener> listeners, RegistryEndpoint endpoint)
     {
-        _app = KestrelSetup.NewBuilder(listeners, MaxConnections, endpoint.TlsOptions).Build();
+        _app = KestrelSetup.NewBuilder(listeners, MaxConnections, endpoint.Budget, endpoint.TlsOptions).Build();
         _app.Run(endpoint.ServeAsync);
     }
 

@@ -15,14 +15,11 @@ internal sealed class HitMerge
 
     private readonly Dictionary<int, Lane> _lanes;
     private readonly bool _isBackward;
-    private readonly int _laneBytes;
     private Lane? _blocking;
 
-    public HitMerge(
-        IReadOnlyList<(int Partition, long From, long To)> ranges, bool isBackward, long limit,
-        int roundBytes = MaxRoundBytes)
+    public HitMerge(IReadOnlyList<(int Partition, long From, long To)> ranges, bool isBackward, long limit)
     {
-        (_isBackward, HitsLeft, _laneBytes) = (isBackward, limit, roundBytes / ranges.Count);
+        (_isBackward, HitsLeft) = (isBackward, limit);
         int quota = (int)Math.Min(256, 1 + (2.0 * limit / ranges.Count));
         _lanes = ranges.ToDictionary(range => range.Partition, range => new Lane
         {
@@ -37,15 +34,19 @@ internal sealed class HitMerge
 
     public long RemainingBytes => _lanes.Values.Where(lane => lane.IsOpen).Sum(lane => lane.Last.RemainingBytes);
 
+    /// <summary>The memory of the hits that have not been taken.</summary>
+    public long HeldBytes => _lanes.Values.Sum(lane => lane.HeldBytes);
+
     /// <summary>Returns the ranges of the next round: all partitions that have room for more hits.</summary>
-    public ScanRange[] Plan() =>
+    public ScanRange[] Plan(int roundBytes) =>
     [
         .. from lane in _lanes.Values
+           let laneBytes = roundBytes / _lanes.Count
            where lane == _blocking || (lane.IsOpen && lane.Hits.Count <= Math.Min(lane.Quota, HitsLeft) / 2
-               && lane.Hits.Sum(hit => (long)hit.Bytes) + lane.Last.NextHitBytes <= _laneBytes / 2)
+               && lane.HeldBytes + lane.Last.NextHitBytes <= laneBytes / 2)
            select new ScanRange(
                lane.Last.Partition, lane.Last.From, lane.Last.To, (int)Math.Min(lane.Quota, HitsLeft),
-               Math.Max(_laneBytes, lane.Last.NextHitBytes), lane.Origin is null),
+               Math.Max(laneBytes, lane.Last.NextHitBytes), lane.Origin is null),
     ];
 
     public void Add(ScanResult result)
@@ -113,6 +114,8 @@ internal sealed class HitMerge
         public long? Origin { get; set; }
 
         public bool IsAbandoned { get; set; }
+
+        public long HeldBytes => Hits.Sum(hit => (long)hit.Bytes);
 
         public bool IsOpen => !IsAbandoned && (Origin is null || Last.From < Last.To);
     }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
-using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Search.Scanning;
 using KRaftSharp.Server.Admin.Services;
@@ -11,7 +10,6 @@ namespace KRaftSharp.Server.Admin.Search;
 /// <summary>Runs a round of a search at a leader: in this node, through its admin endpoint, or with Fetch.</summary>
 internal sealed class LeaderScans(AdminServices services)
 {
-    private const int MaxThreads = 16;
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PeerBackoff = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FenceCheckInterval = TimeSpan.FromMilliseconds(250);
@@ -19,12 +17,7 @@ internal sealed class LeaderScans(AdminServices services)
     // Each has a probe in the background, so that searches wait for a blocked port only once.
     private readonly ConcurrentDictionary<int, Task> _unreachable = new();
 
-    private readonly ScanPool _pool = new(
-        new CpuShare(
-            services.Node.Config.GetInt(OwnConfigs.SearchCpuPercent),
-            () => services.Node.Replicas?.Traffic.Sum(one => one.BytesIn + one.BytesOut + one.ReplicationBytesIn) ?? 0,
-            services.Time),
-        Math.Min(Environment.ProcessorCount, MaxThreads));
+    private readonly ScanPool _pool = new(services.Budget.Share, services.Budget.ScanThreads);
 
     /// <summary>Checks whether a broker's admin endpoint has failed, so that Fetch is used.</summary>
     public bool IsFetched(int broker) => _unreachable.ContainsKey(broker);

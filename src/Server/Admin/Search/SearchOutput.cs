@@ -5,15 +5,17 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using KRaftSharp.Registry;
+using KRaftSharp.Server.Admin.Budget;
+using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Search.Scanning;
 
 namespace KRaftSharp.Server.Admin.Search;
 
 /// <summary>Writes the hits and the progress of a search as lines of JSON.</summary>
 /// <remarks>Keys and values are strings even if they hold JSON, so that no parser can change their numbers.</remarks>
-internal sealed class SearchOutput(PipeWriter body, SearchQuery query, CancellationToken cancellation) : IDisposable
+internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBudget budget) : IDisposable
 {
-    private const int FlushBytes = 64 * 1024;
+    private const int FlushBytes = 32 * 1024;
 
     private static readonly SearchValues<byte> ControlBytes = SearchValues.Create(
         [.. Enumerable.Range(0, 32).Where(code => code is not ('\t' or '\n' or '\r')).Select(code => (byte)code)]);
@@ -23,32 +25,41 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, Cancellat
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     });
 
-    private long _unflushed;
+    private readonly MemoryLease _decoded = budget.NewLease();
+    private long _flushed;
 
-    public ValueTask WriteAsync(int partition, SearchHit hit)
+    private long Unflushed => _json.BytesCommitted + _json.BytesPending - _flushed;
+
+    /// <summary>Writes hits in turns. Even a large hit is sent in pieces, so a slow reader holds no copy.</summary>
+    /// <exception cref="BudgetException">The budget has no room for too long.</exception>
+    public async Task WriteAsync(IEnumerable<(int Partition, SearchHit Hit)> hits)
     {
-        _json.WriteStartObject();
-        _json.WriteString("type"u8, "record"u8);
-        _json.WriteNumber("partition"u8, partition);
-        _json.WriteNumber("offset"u8, hit.Offset);
-        _json.WriteNumber("timestamp_ms"u8, hit.TimestampMs);
-        Write("key"u8, hit.Key, Decode(hit, isKey: true));
-        Write("value"u8, hit.Value, Decode(hit, isKey: false));
-        _json.WriteStartArray("headers"u8);
-        foreach (HitHeader header in hit.Headers)
+        Queue<(int Partition, SearchHit Hit)> left = new(hits);
+        IEnumerator<long>? line = null;
+        while (left.Count > 0)
         {
-            _json.WriteStartObject();
-            _json.WriteString("name"u8, header.Name);
-            Write("value"u8, header.Value, null);
-            _json.WriteEndObject();
+            await budget.RetryAsync(() => budget.RunAsync(Print));
+            await (left.Count > 0 ? FlushAsync() : default);
         }
 
-        _json.WriteEndArray();
-        _json.WritePropertyName("batch"u8);
-        JsonSerializer.Serialize(_json, hit.Batch, SearchJson.Default.HitBatch);
-        _json.WriteEndObject();
-        EndLine();
-        return _unflushed < FlushBytes ? default : FlushAsync();
+        bool Print()
+        {
+            while (Unflushed < FlushBytes && left.TryPeek(out (int Partition, SearchHit Hit) next))
+            {
+                line ??= Start(next.Partition, next.Hit).GetEnumerator();
+                if (line.MoveNext())
+                {
+                    TurnMeter.Spend(line.Current);
+                }
+                else
+                {
+                    (_, line) = (left.Dequeue(), null);
+                    _decoded.Resize(0);
+                }
+            }
+
+            return true;
+        }
     }
 
     public void Write(SearchProgress progress)
@@ -59,51 +70,122 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, Cancellat
 
     public async ValueTask FlushAsync()
     {
-        _unflushed = 0;
-        await body.FlushAsync(cancellation);
+        _json.Flush();
+        _flushed = _json.BytesCommitted;
+        await body.FlushAsync(budget.Aborted);
     }
 
-    public void Dispose() => _json.Dispose();
+    public void Dispose()
+    {
+        _decoded.Dispose();
+        _json.Dispose();
+    }
 
     private void EndLine()
     {
         _json.Flush();
-        _unflushed += _json.BytesCommitted;
+        _flushed -= _json.BytesCommitted;
         _json.Reset();
         body.Write("\n"u8);
     }
 
-    private DecodedRecord? Decode(SearchHit hit, bool isKey) => (isKey ? hit.Key : hit.Value) is not { } bytes ? null
-        : query.Scan.Filter.Decoder?.Decode(query.Topic.Name, isKey, bytes,
-            hit.Headers.FindLast(header => Ascii.Equals(RecordDecoder.HeaderName(isKey), header.Name))?.Value);
+    private IEnumerable<long> Start(int partition, SearchHit hit)
+    {
+        (DecodedRecord? key, DecodedRecord? value) = (Decode(hit, isKey: true), Decode(hit, isKey: false));
+        _decoded.Resize((key?.Json.Length ?? 0L) + (value?.Json.Length ?? 0));
+        return Write(partition, hit, key, value);
+    }
 
-    private void Write(ReadOnlySpan<byte> name, byte[]? stored, DecodedRecord? decoded)
+    private DecodedRecord? Decode(SearchHit hit, bool isKey)
+    {
+        if ((isKey ? hit.Key : hit.Value) is not { } bytes || query.Scan.Filter.Decoder is not { } decoder)
+        {
+            return null;
+        }
+
+        byte[]? id = hit.Headers.FindLast(header => Ascii.Equals(RecordDecoder.HeaderName(isKey), header.Name))?.Value;
+        DecodedRecord? decoded = decoder.Decode(query.Topic.Name, isKey, bytes, id, TurnMeter.SpendCheck);
+
+        // One more byte shows that the preview is cut.
+        return decoded?.Json.Length - 1 > query.Preview
+            ? decoded! with { Json = decoded.Json[..(query.Preview + 1)] }
+            : decoded;
+    }
+
+    /// <summary>Writes the line of a hit. Yields the size of each piece of its strings.</summary>
+    private IEnumerable<long> Write(int partition, SearchHit hit, DecodedRecord? key, DecodedRecord? value)
+    {
+        _json.WriteStartObject();
+        _json.WriteString("type"u8, "record"u8);
+        _json.WriteNumber("partition"u8, partition);
+        _json.WriteNumber("offset"u8, hit.Offset);
+        _json.WriteNumber("timestamp_ms"u8, hit.TimestampMs);
+        foreach (long piece in Write("key", hit.Key, key).Concat(Write("value", hit.Value, value)))
+        {
+            yield return piece;
+        }
+
+        _json.WriteStartArray("headers"u8);
+        foreach (HitHeader header in hit.Headers)
+        {
+            _json.WriteStartObject();
+            foreach (long piece in WriteString("name", Encoding.UTF8.GetBytes(header.Name), asBase64: false)
+                .Concat(Write("value", header.Value, null)))
+            {
+                yield return piece;
+            }
+
+            _json.WriteEndObject();
+        }
+
+        _json.WriteEndArray();
+        _json.WritePropertyName("batch"u8);
+        JsonSerializer.Serialize(_json, hit.Batch, SearchJson.Default.HitBatch);
+        _json.WriteEndObject();
+        EndLine();
+    }
+
+    private IEnumerable<long> WriteString(string name, ReadOnlyMemory<byte> bytes, bool asBase64)
+    {
+        _json.WritePropertyName(name);
+        do
+        {
+            int length = _json.WriteSegment(bytes.Span, asBase64);
+            bytes = bytes[length..];
+            yield return length;
+        }
+        while (!bytes.IsEmpty);
+    }
+
+    private static string FormatOf(ReadOnlySpan<byte> bytes) => bytes.Trim(" \t\r\n"u8) switch
+    {
+        _ when !Utf8.IsValid(bytes) || bytes.ContainsAny(ControlBytes) => "base64",
+        [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] => "json",
+        _ => "text",
+    };
+
+    private IEnumerable<long> Write(string name, byte[]? stored, DecodedRecord? decoded)
     {
         if (stored is null)
         {
             _json.WriteNull(name);
-            return;
+            yield break;
         }
 
-        ReadOnlySpan<byte> bytes = decoded?.Json ?? stored;
+        byte[] bytes = decoded?.Json ?? stored;
+        string format = decoded is null ? FormatOf(bytes) : "json";
         int length = Math.Min(bytes.Length, query.Preview);
+        while (format != "base64" && length < bytes.Length && (bytes[length] & 0xC0) == 0x80)
+        {
+            length--; // back to the start of a character
+        }
+
         _json.WriteStartObject(name);
         _json.WriteNumber("size"u8, stored.Length);
-        if (Utf8.IsValid(bytes) && !bytes.ContainsAny(ControlBytes))
+        _json.WriteString("format"u8, format);
+        foreach (long piece in WriteString("text", bytes.AsMemory(0, length), format == "base64"))
         {
-            while (length < bytes.Length && (bytes[length] & 0xC0) == 0x80)
-            {
-                length--; // back to the start of a character
-            }
-
-            bool isJson = bytes.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'];
-            _json.WriteString("format"u8, isJson || decoded is not null ? "json"u8 : "text"u8);
-            _json.WriteString("text"u8, bytes[..length]);
-        }
-        else
-        {
-            _json.WriteString("format"u8, "base64"u8);
-            _json.WriteBase64String("text"u8, bytes[..length]);
+            yield return piece;
         }
 
         if (length < bytes.Length)
@@ -119,9 +201,9 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, Cancellat
             _json.WriteString("subject"u8, decoded.Subject);
             _json.WriteNumber("version"u8, decoded.Version);
             _json.WriteEndObject();
-            if (query.Preview == int.MaxValue)
+            foreach (long piece in query.Preview == int.MaxValue ? WriteString("base64", stored, asBase64: true) : [])
             {
-                _json.WriteBase64String("base64"u8, stored);
+                yield return piece;
             }
         }
 

@@ -47,7 +47,10 @@ internal sealed class SearchQuery
         };
         Scan = new ScanOptions(
             filter, isBackward, call.Query("committed") is null || call.Flag("committed"),
-            isBackward ? fromMs : atMs ?? fromMs, isBackward ? atMs + 1 : null);
+            isBackward ? fromMs : atMs ?? fromMs, isBackward ? atMs + 1 : null)
+        {
+            Owner = call.Budget.Key.Owner,
+        };
         (FromOffset, ToOffset) = (Number("from_offset"), Number("to_offset") + 1);
         Limit = call.QueryLong("limit", Follows ? 0 : 100) is > 0 and var limit ? limit : long.MaxValue;
         Preview = (int)call.QueryLong("preview", int.MaxValue, 1, int.MaxValue);

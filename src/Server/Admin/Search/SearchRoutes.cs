@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Search.Scanning;
 using KRaftSharp.Server.Admin.Services;
@@ -44,7 +45,7 @@ internal sealed class SearchRoutes(AdminServices services)
             throw AdminHttpException.BadRequest($"Unknown parameter {other}. Use {string.Join(", ", names)}");
         }
 
-        SearchQuery query = Parse(call);
+        SearchQuery query = await call.Budget.RunAsync(() => Parse(call)); // an expression is costly to compile
         HttpResponse response = call.Http.Response;
         response.ContentType = Lines;
         response.Headers.XContentTypeOptions = "nosniff";
@@ -52,7 +53,7 @@ internal sealed class SearchRoutes(AdminServices services)
         {
             // A reader such as a pager may pause for any time.
             call.Http.Features.Get<IHttpMinResponseDataRateFeature>()?.MinDataRate = null;
-            using SearchOutput output = new(response.BodyWriter, query, call.Aborted);
+            using SearchOutput output = new(response.BodyWriter, query, call.Budget);
             await output.FlushAsync();
             await new SearchRun(services, _leaders, call, query, output).RunAsync();
         }
@@ -74,6 +75,7 @@ internal sealed class SearchRoutes(AdminServices services)
         int self = services.Node.Config.NodeId;
         int broker = (int)call.QueryLong("broker", self, self, self);
         int roundMs = (int)call.QueryLong("round_ms", 0, 0, SearchRun.MaxRoundMs);
+        call.Budget.Memory.Add(ranges.Sum(range => (long)range.MaxBytes));
         await query.LoadSchemasAsync(services);
         return AdminResponse.Ok(
             await _leaders.RunAsync(broker, query, ranges, roundMs, call.Aborted), SearchJson.Default.ScanResultArray);

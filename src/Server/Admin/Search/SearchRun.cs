@@ -1,5 +1,6 @@
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Search.Scanning;
 using KRaftSharp.Server.Admin.Services;
@@ -13,10 +14,16 @@ internal sealed class SearchRun(
     public const int MaxRoundMs = 200;
     public const int MaxRangesPerCall = 1000;
 
+    // A caller's 16 searches can then hold their hits together, and leave room for one large hit.
+    private const int RoundsPerLease = 32;
+    private const int SmallRoundBytes = 64 * 1024;
+
     // Longer than the default broker session, after which the partitions of a dead broker get new leaders.
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150);
 
+    private readonly MemoryLease _memory = call.Budget.Memory;
+    private readonly long _otherBytes = call.Budget.Memory.Bytes;
     private readonly long _startedAt = services.Time.GetTimestamp();
     private readonly SortedDictionary<int, long> _failingSince = [];
     private readonly SortedDictionary<int, string> _failed = [];
@@ -60,10 +67,9 @@ internal sealed class SearchRun(
         {
             bool hasFailed = await RunRoundAsync(merge, roundMs);
             roundMs = Math.Min(2 * roundMs, MaxRoundMs);
-            foreach ((int partition, SearchHit hit) in merge.Take())
-            {
-                await output.WriteAsync(partition, hit);
-            }
+            _memory.TryResize(_otherBytes + merge.HeldBytes);
+            await output.WriteAsync(merge.Take());
+            _memory.TryResize(_otherBytes + merge.HeldBytes);
 
             if (services.Time.GetElapsedTime(_reportedAt) >= Interval)
             {
@@ -75,6 +81,38 @@ internal sealed class SearchRun(
         }
 
         return merge;
+    }
+
+    /// <summary>Plans a round whose hits fit into the budget. A smaller one needs more calls.</summary>
+    private async Task<ScanRange[]> PlanAsync(HitMerge merge)
+    {
+        int roundBytes = (int)Math.Min(HitMerge.MaxRoundBytes, services.Budget.MaxLeaseBytes / RoundsPerLease);
+        ScanRange[] ranges = merge.Plan(roundBytes);
+        if (_memory.TryResize(MemoryFor(ranges)))
+        {
+            return ranges;
+        }
+
+        ranges = merge.Plan(SmallRoundBytes);
+        try
+        {
+            return await call.Budget.RetryAsync(() =>
+            {
+                _memory.Resize(MemoryFor(ranges));
+                return Task.FromResult(ranges);
+            });
+        }
+        catch (BudgetException error)
+        {
+            services.Budget.CountRejection(error.Limit);
+            Array.ForEach(ranges, range => Fail(merge, range.Partition, error.Message));
+            return [];
+        }
+
+        long MemoryFor(ScanRange[] plan) => _otherBytes + merge.HeldBytes + plan.Sum(range =>
+            _topic.Partitions[range.Partition].Leader == services.Node.Config.NodeId
+                ? range.MaxBytes
+                : ScanRange.CopiesOfRemoteHits * (long)range.MaxBytes);
     }
 
     /// <returns>True if every scan failed.</returns>
@@ -90,7 +128,7 @@ internal sealed class SearchRun(
         };
         (_topic, _isStopped) = (topic ?? _topic, stop is not null);
         List<(int Leader, Task<ScanResult[]> Results)> calls = [];
-        foreach (var group in merge.Plan().GroupBy(range => _topic.Partitions[range.Partition].Leader))
+        foreach (var group in (await PlanAsync(merge)).GroupBy(range => _topic.Partitions[range.Partition].Leader))
         {
             if (_isStopped || group.Key < 0)
             {

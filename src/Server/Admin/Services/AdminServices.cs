@@ -5,6 +5,7 @@ using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
@@ -84,6 +85,8 @@ internal sealed class AdminServices : IDisposable
     public PeerWatch Watch { get; }
 
     public AclCalls Acls { get; }
+
+    public required HttpBudget Budget { get; init; }
 
     public required LocalRegistry Registry { get; init; }
 

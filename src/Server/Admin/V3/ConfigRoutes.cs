@@ -12,6 +12,9 @@ namespace KRaftSharp.Server.Admin.V3;
 /// <summary>Config routes for topics, single brokers and cluster-wide defaults.</summary>
 internal sealed class ConfigRoutes(AdminServices services)
 {
+    private const int TopicsPerCall = 32;
+    private const int BytesPerConfig = 400;
+
     private static readonly AdminQuery[] Paging = [AdminQuery.PageSize, AdminQuery.PageToken];
 
     private static readonly AdminQuery Estimate = new(
@@ -117,11 +120,26 @@ internal sealed class ConfigRoutes(AdminServices services)
     private async ValueTask<AdminResponse> OfAllTopics(AdminCall call)
     {
         V3Scope scope = services.Scope(call);
-        List<string> names =
-            [.. call.Caller.VisibleTopics(services.Image, AclOperation.DescribeConfigs).Select(topic => topic.Name)];
-        var described = await services.Configs.DescribeAsync(ConfigResourceType.Topic, names);
-        return ListAll(scope, "KafkaTopicConfigList", described.SelectMany(topic =>
-            topic.Configs.Select(config => (TopicResource(topic.Name), config))));
+        PageQuery page = new(call);
+        IEnumerable<Resource> topics = call.Caller.VisibleTopics(services.Image, AclOperation.DescribeConfigs)
+            .Select(topic => TopicResource(topic.Name)).Where(topic => page.MayBeAhead(KeyOf(topic, "")))
+            .OrderBy(topic => KeyOf(topic, ""), StringComparer.Ordinal);
+        List<(Resource, DescribedConfig)> entries = [];
+        foreach (Resource[] some in topics.Chunk(TopicsPerCall).TakeWhile(_ => entries.Count <= page.Size))
+        {
+            call.Aborted.ThrowIfCancellationRequested();
+            int before = entries.Count;
+            entries.AddRange(
+                from topic in await services.Configs.DescribeAsync(
+                    ConfigResourceType.Topic, Array.ConvertAll(some, one => one.Name))
+                let resource = TopicResource(topic.Name)
+                from config in topic.Configs
+                where page.IsAhead(KeyOf(resource, config.Name))
+                select (resource, config with { Doc = null }));
+            call.Budget.Memory.Add(BytesPerConfig * (entries.Count - before));
+        }
+
+        return ListAll(scope, "KafkaTopicConfigList", entries);
     }
 
     private async ValueTask<AdminResponse> OfEachBroker(AdminCall call)
@@ -136,9 +154,11 @@ internal sealed class ConfigRoutes(AdminServices services)
             broker.Configs.Select(config => (broker.Resource, config))));
     }
 
+    private static string KeyOf(Resource resource, string config) => $"{resource.Path}/{config}";
+
     private static AdminResponse ListAll(
         V3Scope scope, string kind, IEnumerable<(Resource Resource, DescribedConfig Config)> all) => scope.List(
-            kind, all, entry => $"{entry.Resource.Path}/{entry.Config.Name}",
+            kind, all, entry => KeyOf(entry.Resource, entry.Config.Name),
             entry => View(scope, entry.Resource, entry.Config), AdminJson.Default.V3ListConfigData);
 
     private async Task<DescribedConfig> FindAsync(Resource resource, string name) =>

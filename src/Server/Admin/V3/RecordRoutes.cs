@@ -1,11 +1,15 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Registry.Api;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Services;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
@@ -45,15 +49,14 @@ internal sealed class RecordRoutes(AdminServices services)
             pace.MinDataRate = MinStreamRate;
         }
 
-        JsonSequence bodies = new(call.Http.Request.Body, call.MaxBodyBytes);
+        using MemoryLease buffer = call.Budget.NewLease();
+        JsonSequence bodies = new(call.Http.Request.Body, call.MaxBodyBytes, buffer);
         int count = 0;
         try
         {
-            while (await bodies.NextAsync(AdminJson.Default.ProduceBody, call.Aborted) is { } body)
+            while (await bodies.NextAsync(call.Aborted) is { } json)
             {
-                RecordResult response = await services.Guard.IsLoggedInAsync(call)
-                    ? await TryProduceAsync(call, topic, body)
-                    : throw new AdminHttpException(401, 40101, "The login has ended");
+                RecordResult response = await ProduceOneAsync(call, topic, json);
                 if (count++ == 0)
                 {
                     call.Http.Response.ContentType = "application/json";
@@ -65,15 +68,25 @@ internal sealed class RecordRoutes(AdminServices services)
                 await call.Http.Response.Body.FlushAsync(call.Aborted);
             }
         }
-        catch (AdminHttpException error) when (count > 0)
+        catch (Exception error) when (error is AdminHttpException or BudgetException && count > 0)
         {
             // The status is already sent, so the error becomes the last entry of the stream.
             await JsonSerializer.SerializeAsync(
-                call.Http.Response.Body, Failure(error), AdminJson.Default.RecordResult, call.Aborted);
+                call.Http.Response.Body, Failure(call, error), AdminJson.Default.RecordResult, call.Aborted);
             return AdminResponse.Written;
         }
 
         return count > 0 ? AdminResponse.Written : throw AdminHttpException.BadRequest("The body has no record");
+    }
+
+    private async Task<RecordResult> ProduceOneAsync(AdminCall call, string topic, ReadOnlyMemory<byte> json)
+    {
+        using MemoryLease memory = call.Budget.NewLease();
+        using RegistryBudget budget = new(call.Budget);
+        ProduceBody body = await call.ParseAsync(json, AdminJson.Default.ProduceBody, memory);
+        return await services.Guard.IsLoggedInAsync(call)
+            ? await TryProduceAsync(call, topic, body, new RequestWork(budget))
+            : throw new AdminHttpException(401, 40101, "The login has ended");
     }
 
     private async ValueTask<AdminResponse> BatchAsync(AdminCall call)
@@ -89,9 +102,12 @@ internal sealed class RecordRoutes(AdminServices services)
 
         List<ProduceBatchSuccess> successes = [];
         List<ProduceBatchFailure> failures = [];
+        using RegistryBudget budget = new(call.Budget);
+        RequestWork work = new(budget);
         foreach (ProduceBatchEntryBody entry in body.Entries)
         {
-            RecordResult response = await TryProduceAsync(call, topic, entry.Record);
+            call.Aborted.ThrowIfCancellationRequested();
+            RecordResult response = await TryProduceAsync(call, topic, entry.Record, work);
             if (response.ErrorCode == 200)
             {
                 successes.Add(new ProduceBatchSuccess(
@@ -109,12 +125,12 @@ internal sealed class RecordRoutes(AdminServices services)
             new ProduceBatchResult(successes, failures), AdminJson.Default.ProduceBatchResult);
     }
 
-    private async Task<RecordResult> TryProduceAsync(AdminCall call, string topic, ProduceBody body)
+    private async Task<RecordResult> TryProduceAsync(AdminCall call, string topic, ProduceBody body, RequestWork work)
     {
         try
         {
-            var (key, keyResult) = await EncodeAsync(call, topic, "key", body.Key);
-            var (value, valueResult) = await EncodeAsync(call, topic, "value", body.Value);
+            var (key, keyResult) = await EncodeAsync(call, topic, "key", body.Key, work);
+            var (value, valueResult) = await EncodeAsync(call, topic, "value", body.Value, work);
             List<RecordHeader> headers = [.. (body.Headers ?? []).Select(header => new RecordHeader(
                 header.Name, header.Value is null ? null : FromBase64("headers", header.Value)))];
             ProducedRecord produced = await services.Records.ProduceAsync(
@@ -129,18 +145,21 @@ internal sealed class RecordRoutes(AdminServices services)
                 200, null, services.ClusterId, topic, produced.Partition, produced.Offset,
                 DateTimeOffset.FromUnixTimeMilliseconds(produced.TimestampMs), keyResult, valueResult);
         }
-        catch (AdminHttpException error)
+        catch (Exception error) when (error is AdminHttpException or BudgetException)
         {
-            return Failure(error);
+            return Failure(call, error);
         }
     }
 
-    private static RecordResult Failure(AdminHttpException error) =>
-        new(error.Code, error.Message, null, null, null, null, null, null, null);
+    private static RecordResult Failure(AdminCall call, Exception rejection)
+    {
+        AdminHttpException error = AdminHttpException.Of(rejection, call.Budget.Node);
+        return new(error.Code, error.Message, null, null, null, null, null, null, null);
+    }
 
     /// <summary>Converts a key or value to bytes, by a schema of the registry if it names one.</summary>
     private async ValueTask<(ReadOnlyMemory<byte>? Bytes, ProducedDataResult? Result)> EncodeAsync(
-        AdminCall call, string topic, string what, ProduceDataBody? body)
+        AdminCall call, string topic, string what, ProduceDataBody? body, RequestWork work)
     {
         if (body is not { SchemaId: { } id, Type: null, Data: { } data })
         {
@@ -150,8 +169,8 @@ internal sealed class RecordRoutes(AdminServices services)
         call.Caller.Require(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
         try
         {
-            (byte[] bytes, string type) =
-                await services.Registry.Api.EncodeAsync(id, $"{topic}-{what}", data.GetRawText());
+            (byte[] bytes, string type) = await services.Registry.Api.EncodeAsync(
+                id, $"{topic}-{what}", JsonMarshal.GetRawUtf8Value(data).ToArray(), work);
             return (bytes, new ProducedDataResult(type == "JSON" ? "JSONSCHEMA" : type, bytes.Length));
         }
         catch (FormatException error)
@@ -173,7 +192,7 @@ internal sealed class RecordRoutes(AdminServices services)
         {
             "BINARY" => FromBase64(what, Text(what, data)),
             "STRING" => Encoding.UTF8.GetBytes(Text(what, data)),
-            "JSON" or null => Encoding.UTF8.GetBytes(data.GetRawText()),
+            "JSON" or null => JsonMarshal.GetRawUtf8Value(data).ToArray(),
             var other =>
                 throw AdminHttpException.BadRequest($"{what}: the type must be BINARY, STRING or JSON, not {other}"),
         };

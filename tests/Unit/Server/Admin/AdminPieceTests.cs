@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
@@ -17,9 +18,9 @@ public sealed class AdminPieceTests
         {
             JsonSequence sequence = new(new PiecewiseStream(body, piece), 1000);
             List<string?> values = [];
-            while (await sequence.NextAsync(AdminJson.Default.UpdateConfigBody, default) is { } next)
+            while (await sequence.NextAsync(default) is { } next)
             {
-                values.Add(next.Value);
+                values.Add(JsonBody.Parse(next.Span, AdminJson.Default.UpdateConfigBody).Value);
             }
 
             Assert.Equal(["a\\\"}{", null, "ü"], values);
@@ -35,7 +36,7 @@ public sealed class AdminPieceTests
         JsonSequence sequence = new(new MemoryStream(Encoding.UTF8.GetBytes(body)), 1000);
         AdminHttpException error = await Assert.ThrowsAsync<AdminHttpException>(async () =>
         {
-            while (await sequence.NextAsync(AdminJson.Default.UpdateConfigBody, default) is not null)
+            while (await sequence.NextAsync(default) is not null)
             {
             }
         });
@@ -47,7 +48,7 @@ public sealed class AdminPieceTests
     {
         JsonSequence sequence = new(new PiecewiseStream([(byte)'{', .. new byte[1_000_000]], 4096), 50_000);
         AdminHttpException error = await Assert.ThrowsAsync<AdminHttpException>(
-            async () => await sequence.NextAsync(AdminJson.Default.UpdateConfigBody, default));
+            async () => await sequence.NextAsync(default));
         Assert.Equal(413, error.Status);
     }
 
@@ -75,12 +76,13 @@ public sealed class AdminPieceTests
     [Fact]
     public void Labels_SpecialCharacters_AreEscaped()
     {
-        PrometheusText text = new();
+        ArrayBufferWriter<byte> bytes = new();
+        PrometheusText text = new(bytes);
         text.Metric("m", "gauge", "help");
         text.Sample("m", 1.5, "l", "a\"b\\c\nd", "k", "v");
         Assert.Equal(
             "# HELP m help\n# TYPE m gauge\nm{l=\"a\\\"b\\\\c\\nd\",k=\"v\"} 1.5\n",
-            Encoding.UTF8.GetString(text.Bytes.Span));
+            Encoding.UTF8.GetString(bytes.WrittenSpan));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Messages;
@@ -139,8 +140,9 @@ public sealed class ClusterHealthTests
 
     private string[] Metrics()
     {
-        PrometheusText text = new();
+        ArrayBufferWriter<byte> bytes = new();
+        PrometheusText text = new(bytes);
         new PartitionMetrics(_cluster.Nodes[1], Configs).Write(text);
-        return Encoding.UTF8.GetString(text.Bytes.Span).Split('\n');
+        return Encoding.UTF8.GetString(bytes.WrittenSpan).Split('\n');
     }
 }

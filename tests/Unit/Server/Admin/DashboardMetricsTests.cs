@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using KRaftSharp.Broker.Node;
@@ -139,8 +140,9 @@ public sealed class DashboardMetricsTests
 
     private static string Text(IMetricsSource source)
     {
-        PrometheusText text = new();
+        ArrayBufferWriter<byte> bytes = new();
+        PrometheusText text = new(bytes);
         source.Write(text);
-        return Encoding.UTF8.GetString(text.Bytes.Span);
+        return Encoding.UTF8.GetString(bytes.WrittenSpan);
     }
 }

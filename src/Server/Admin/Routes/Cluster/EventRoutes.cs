@@ -1,5 +1,6 @@
 using System.Text;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Live;

@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json;
-using KRaftSharp.Client.Consumer;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
@@ -99,35 +100,45 @@ internal sealed class BrowseRoutes(AdminServices services)
         long offset = await FirstOffsetAsync(call, (topic, partition), limit);
         byte[]? key = call.Query("key") is { } text ? Encoding.UTF8.GetBytes(text) : null;
         bool onlyCommitted = call.Flag("committed");
-        List<ConsumerRecord> found = [];
-        RecordPage page;
-        int fetches = 0;
-        do
+        ResponseBuffer output = call.NewOutput();
+        RecordListWriter found = new(output);
+        (long bytes, bool isFull, int fetches) = (0, false, 0);
+        RecordPage? page = null;
+        try
         {
-            page = await services.Records.ReadAsync(
-                topic, partition, offset, key is null ? limit - found.Count : MaxRecords, onlyCommitted);
-            found.AddRange(
-                page.Records.Where(record => key is null || (record.Key ?? default).Span.SequenceEqual(key)));
-            if (page.NextOffset <= offset)
+            do
             {
-                break;
+                offset = page?.NextOffset ?? offset;
+                page = await services.Records.ReadAsync(
+                    call.Budget, new(topic, partition), offset, onlyCommitted, Take);
+            }
+            while (!isFull && page.NextOffset > offset && page.NextOffset < page.HighWatermark
+                && ++fetches < SearchFetches);
+        }
+        catch (Exception error)
+            when (error is BudgetException or AdminHttpException { Status: 413 } && found.Count > 0 && page is not null)
+        {
+            // The page ends here, and the request for the next one gets the error.
+        }
+
+        RecordsData empty = new(
+            topic, partition, page!.LogStartOffset, page.HighWatermark, page.LastStableOffset, page.NextOffset, []);
+        byte[] frame = JsonSerializer.SerializeToUtf8Bytes(empty, AdminJson.Default.RecordsData);
+        int listEnd = Array.LastIndexOf(frame, (byte)']');
+        return AdminResponse.Ok(output) with { Head = frame.AsMemory(..listEnd), Tail = frame.AsMemory(listEnd..) };
+
+        bool Take(in RecordView record, int leaderEpoch)
+        {
+            if (isFull || (key is not null && !record.Key.SequenceEqual(key)))
+            {
+                return !isFull;
             }
 
-            offset = page.NextOffset;
+            bool isWritten = found.TryWrite(record);
+            bytes += RecordPage.SizeOf(record);
+            isFull = !isWritten || found.Count == limit || bytes >= call.Budget.Node.MaxPageBytes;
+            return isWritten;
         }
-        while (found.Count < limit && offset < page.HighWatermark && ++fetches < SearchFetches
-            && found.Sum(RecordPage.SizeOf) < RecordCalls.MaxPageBytes);
-        if (found.Count > limit)
-        {
-            found.RemoveRange(limit, found.Count - limit);
-            offset = found[^1].Offset + 1;
-        }
-
-        return AdminResponse.Ok(
-            new RecordsData(
-                topic, partition, page.LogStartOffset, page.HighWatermark, page.LastStableOffset, offset,
-                found.ConvertAll(View)),
-            AdminJson.Default.RecordsData);
     }
 
     private async Task<long> FirstOffsetAsync(AdminCall call, (string, int) partition, int limit)
@@ -146,47 +157,4 @@ internal sealed class BrowseRoutes(AdminServices services)
         long wanted = call.QueryLong("offset", -limit, long.MinValue);
         return Math.Clamp(wanted < 0 ? end + wanted : wanted, start, end);
     }
-
-    private static RecordData View(ConsumerRecord record) => new(
-        record.Offset, record.TimestampMs, Show(record.Key), Show(record.Value),
-        [.. record.Headers.Select(one => new HeaderData(Encoding.UTF8.GetString(one.Key.Span), Show(one.Value)))]);
-
-    /// <summary>Renders bytes as JSON, as text, or else as base64.</summary>
-    private static BytesData? Show(ReadOnlyMemory<byte>? content)
-    {
-        if (content is not { } bytes)
-        {
-            return null;
-        }
-
-        if (bytes.Length > 0 && bytes.Span[0] is (byte)'{' or (byte)'[')
-        {
-            try
-            {
-                using JsonDocument document = JsonDocument.Parse(bytes);
-                return new BytesData("json", bytes.Length, null, document.RootElement.Clone());
-            }
-            catch (JsonException)
-            {
-                // Not JSON, despite the first character.
-            }
-        }
-
-        try
-        {
-            string text = StrictUtf8.GetString(bytes.Span);
-            if (!text.Any(letter => char.IsControl(letter) && letter is not ('\n' or '\r' or '\t')))
-            {
-                return new BytesData("text", bytes.Length, text, null);
-            }
-        }
-        catch (DecoderFallbackException)
-        {
-            // Not text.
-        }
-
-        return new BytesData("base64", bytes.Length, Convert.ToBase64String(bytes.Span), null);
-    }
-
-    private static UTF8Encoding StrictUtf8 { get; } = new(false, throwOnInvalidBytes: true);
 }

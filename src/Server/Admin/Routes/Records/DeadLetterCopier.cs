@@ -1,8 +1,11 @@
+using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
@@ -34,9 +37,9 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
         call.Caller.Require(AclOperation.Write, AclResourceType.Topic, target ?? origin.Topic);
         try
         {
+            using MemoryLease memory = call.Budget.NewLease();
             ProducerRecord copy = letter.Restore(
-                letter.IsReference ? await ReadAsync(origin.Topic, origin.Partition, letter.OriginOffset) : record,
-                target);
+                letter.IsReference ? await ReadAsync(origin, letter.OriginOffset, memory) : record, target);
             await WriteAsync(copy, CompressionCodec.None);
             return result;
         }
@@ -47,13 +50,39 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
     }
 
     /// <exception cref="AdminHttpException">The partition has no record at this offset.</exception>
-    public async Task<ConsumerRecord> ReadAsync(string topic, int partition, long offset)
+    public async Task<ConsumerRecord> ReadAsync(TopicPartition from, long offset, MemoryLease memory)
     {
-        call.Caller.Require(AclOperation.Read, AclResourceType.Topic, topic);
-        RecordPage page = await services.Records.ReadAsync(topic, partition, offset, 1, onlyCommitted: false);
-        return page.Records is [var record] && record.Offset == offset
+        call.Caller.Require(AclOperation.Read, AclResourceType.Topic, from.Topic);
+        return (await ReadPageAsync(from, offset, max: 1, onlyCommitted: false, memory)).Records is [var record]
+            && record.Offset == offset
             ? record
-            : throw AdminHttpException.NotFound($"{topic}-{partition} has no record at offset {offset}");
+            : throw AdminHttpException.NotFound($"{from.Topic}-{from.Partition} has no record at offset {offset}");
+    }
+
+    /// <summary>Copies records until the page or the budget ends.</summary>
+    public async Task<(List<ConsumerRecord> Records, long NextOffset)> ReadPageAsync(
+        TopicPartition from, long offset, int max, bool onlyCommitted, MemoryLease memory)
+    {
+        List<ConsumerRecord> records = [];
+        RecordPage page = await services.Records.ReadAsync(call.Budget, from, offset, onlyCommitted, Take);
+        return (records, page.NextOffset);
+
+        bool Take(in RecordView record, int leaderEpoch)
+        {
+            // A large record is alone in its page, and also pays for the batch that writes it.
+            if (records.Count == 0)
+            {
+                memory.Resize(2 * RecordPage.SizeOf(record));
+            }
+            else if (records.Count == max || memory.Bytes + RecordPage.SizeOf(record) > MemoryLease.SmallBytes
+                || !memory.TryResize(memory.Bytes + RecordPage.SizeOf(record)))
+            {
+                return false;
+            }
+
+            records.Add(new ConsumerRecord(from, record, leaderEpoch));
+            return true;
+        }
     }
 
     private async Task WriteAsync(ProducerRecord copy, CompressionCodec codec)

@@ -3,6 +3,7 @@ using KRaftSharp.Client.Consumer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
@@ -66,7 +67,8 @@ internal sealed class DeadLetterRoutes(AdminServices services)
         {
             if (offset >= 0)
             {
-                letters.Add(await copier.CopyAsync(await copier.ReadAsync(topic.Name, partition, offset)));
+                ConsumerRecord letter = await copier.ReadAsync(new(topic.Name, partition), offset, call.Budget.Memory);
+                letters.Add(await copier.CopyAsync(letter));
             }
             else
             {
@@ -109,8 +111,9 @@ internal sealed class DeadLetterRoutes(AdminServices services)
                 for (long before = -1; before < progress.Next && progress.Remaining > 0 && letters.Count < max;)
                 {
                     before = progress.Next;
-                    RecordPage page = await services.Records.ReadAsync(
-                        topic, index, before, max - letters.Count, onlyCommitted: true);
+                    using MemoryLease memory = call.Budget.NewLease();
+                    var page = await copier.ReadPageAsync(
+                        new(topic, index), before, max - letters.Count, onlyCommitted: true, memory);
                     foreach (ConsumerRecord letter in page.Records.TakeWhile(it => progress.Includes(it.Offset)))
                     {
                         call.Aborted.ThrowIfCancellationRequested();

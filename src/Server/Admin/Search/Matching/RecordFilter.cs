@@ -42,14 +42,15 @@ internal sealed record RecordFilter(string Topic)
     }
 
     /// <param name="mayMatch">The result of <see cref="MayMatch"/> for the record's batch.</param>
-    public bool IsMatch(in RecordView record, bool mayMatch)
+    /// <param name="check">Runs from time to time while a key or value is decoded.</param>
+    public bool IsMatch(in RecordView record, bool mayMatch, Action? check = null)
     {
         if (record.Timestamp < FromMs || record.Timestamp > ToMs || !HasHeaders(record))
         {
             return false;
         }
 
-        byte[]? keyJson = Key is not null || Patterns.Length > 0 ? Decode(record, isKey: true) : null;
+        byte[]? keyJson = Key is not null || Patterns.Length > 0 ? Decode(record, isKey: true, check) : null;
         ReadOnlySpan<byte> key = keyJson is null ? record.Key : keyJson;
         if (Key is not null && !key.SequenceEqual(Key)
             && !(keyJson is [(byte)'"', .., _] && key[1..^1].SequenceEqual(Key)))
@@ -57,7 +58,7 @@ internal sealed record RecordFilter(string Topic)
             return false;
         }
 
-        byte[]? valueJson = Fields.Length + Patterns.Length > 0 ? Decode(record, isKey: false) : null;
+        byte[]? valueJson = Fields.Length + Patterns.Length > 0 ? Decode(record, isKey: false, check) : null;
         ReadOnlySpan<byte> value = valueJson is null ? record.Value : valueJson;
         bool isMatch = mayMatch || keyJson is not null || valueJson is not null;
         foreach (TextPattern pattern in Patterns)
@@ -74,7 +75,7 @@ internal sealed record RecordFilter(string Topic)
         return isMatch;
     }
 
-    private byte[]? Decode(in RecordView record, bool isKey)
+    private byte[]? Decode(in RecordView record, bool isKey, Action? check)
     {
         if (Decoder is null || !(isKey ? record.HasKey : record.HasValue))
         {
@@ -87,7 +88,7 @@ internal sealed record RecordFilter(string Topic)
             id = header.Key.SequenceEqual(RecordDecoder.HeaderName(isKey)) ? header.Value : id;
         }
 
-        return Decoder.Decode(Topic, isKey, isKey ? record.Key : record.Value, id)?.Json;
+        return Decoder.Decode(Topic, isKey, isKey ? record.Key : record.Value, id, check)?.Json;
     }
 
     private bool HasHeaders(in RecordView record)

@@ -1,7 +1,8 @@
-using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
@@ -55,12 +56,13 @@ internal sealed class TextPattern
 
     private bool IsIn(ReadOnlySpan<byte> bytes, Encoding encoding)
     {
-        char[] buffer = ArrayPool<char>.Shared.Rent(bytes.Length);
-        ReadOnlySpan<char> text = buffer.AsSpan(0, encoding.GetChars(bytes, buffer));
+        byte[] buffer = BytePool.Rent(sizeof(char) * bytes.Length);
+        Span<char> characters = MemoryMarshal.Cast<byte, char>(buffer.AsSpan());
+        ReadOnlySpan<char> text = characters[..encoding.GetChars(bytes, characters)];
         bool isMatch = _options is null
             ? text.Contains(_text, StringComparison.OrdinalIgnoreCase)
             : RegexOfCore().IsMatch(text);
-        ArrayPool<char>.Shared.Return(buffer);
+        BytePool.Return(buffer);
         return isMatch;
     }
 

@@ -24,7 +24,9 @@ internal sealed class FetchScan(
         var starts = await ListAsync(options.StartMs ?? OffsetCalls.Earliest);
         var stops = options.EndMs is { } endMs ? await ListAsync(endMs) : ends;
         ScanResult[] results = new ScanResult[ranges.Length];
-        ParallelOptions parallel = new() { MaxDegreeOfParallelism = MaxInFlight, CancellationToken = cancellation };
+        long leased = ScanRange.CopiesOfRemoteHits * ranges.Sum(range => (long)range.MaxBytes);
+        int inFlight = (int)Math.Clamp(leased / MaxFetchBytes, 1, MaxInFlight);
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = inFlight, CancellationToken = cancellation };
         await Parallel.ForAsync(0, ranges.Length, parallel, async (i, token) =>
         {
             try
@@ -63,6 +65,7 @@ internal sealed class FetchScan(
             }
 
             await pool.RunAsync(
+                options.Owner,
                 thread =>
                 {
                     scan.Scan(chunk.Batches, (_, offset) => chunk.Aborted.Contains(offset), thread);

@@ -30,7 +30,7 @@ internal static class LocalScan
         Func<long, long, bool> isAborted = reader.IsAborted;
         long total = result.To - result.From;
         int chunkBytes = FirstChunkBytes;
-        await pool.RunAsync(Step, cancellation);
+        await pool.RunAsync(options.Owner, Step, cancellation);
         result.RemainingBytes = records.EstimateBytes(result.From, result.To);
         return result;
 

@@ -111,7 +111,7 @@ internal sealed class PartitionScan
         {
             ref readonly RecordView record = ref reader.Current;
             thread.Spend(record.SizeInBytes);
-            if (record.Offset < Result.From || !_options.Filter.IsMatch(record, mayMatch))
+            if (record.Offset < Result.From || !_options.Filter.IsMatch(record, mayMatch, thread.Check))
             {
                 continue;
             }

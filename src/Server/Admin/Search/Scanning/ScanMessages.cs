@@ -9,13 +9,20 @@ namespace KRaftSharp.Server.Admin.Search.Scanning;
 /// <param name="StartMs">Starts each range at the first record of this time or later.</param>
 /// <param name="EndMs">Ends each range before the first record of this time or later.</param>
 internal sealed record ScanOptions(
-    RecordFilter Filter, bool IsBackward, bool IsCommitted, long? StartMs = null, long? EndMs = null);
+    RecordFilter Filter, bool IsBackward, bool IsCommitted, long? StartMs = null, long? EndMs = null)
+{
+    /// <summary>The caller, whose scans take turns with those of other callers.</summary>
+    public object Owner { get; init; } = "";
+}
 
 /// <summary>The offsets to scan in one partition, and the limits of one round.</summary>
 /// <param name="To">The exclusive end.</param>
 /// <param name="IsFirst">True in the first round, which looks up the offsets for the times.</param>
 internal sealed record ScanRange(int Partition, long From, long To, int MaxHits, int MaxBytes, bool IsFirst)
 {
+    /// <summary>The hits of another node arrive as base64, or within whole batches, before they are copied.</summary>
+    public const int CopiesOfRemoteHits = 3;
+
     /// <exception cref="FormatException">The text is not from <see cref="ToString"/>.</exception>
     public static ScanRange Parse(string text) =>
         Array.ConvertAll(text.Split('.'), ParseNumber) is

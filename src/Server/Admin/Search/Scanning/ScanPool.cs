@@ -1,3 +1,5 @@
+using KRaftSharp.Server.Admin.Budget;
+
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
 /// <summary>The threads that all searches of a node share. They start on demand and end when idle.</summary>
@@ -7,13 +9,13 @@ internal sealed class ScanPool(CpuShare share, int maxThreads)
 {
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Queue<Job> _jobs = new();
+    private readonly OrderedDictionary<object, Queue<Job>> _jobs = [];
     private int _threads;
 
-    /// <summary>Repeats a step, in turns with other jobs, until it returns false.</summary>
-    public Task RunAsync(Func<ScanThread, bool> step, CancellationToken cancellation)
+    /// <summary>Repeats a step, in turns with other owners and other jobs, until it returns false.</summary>
+    public Task RunAsync(object owner, Func<ScanThread, bool> step, CancellationToken cancellation)
     {
-        Job job = new(step, new(TaskCreationOptions.RunContinuationsAsynchronously), cancellation);
+        Job job = new(owner, step, new(TaskCreationOptions.RunContinuationsAsynchronously), cancellation);
         lock (_jobs)
         {
             if (_threads < maxThreads)
@@ -22,7 +24,7 @@ internal sealed class ScanPool(CpuShare share, int maxThreads)
                 _threads++;
             }
 
-            _jobs.Enqueue(job);
+            Enqueue(job);
             Monitor.Pulse(_jobs);
         }
 
@@ -69,7 +71,7 @@ internal sealed class ScanPool(CpuShare share, int maxThreads)
         {
             if (unfinished is not null)
             {
-                _jobs.Enqueue(unfinished);
+                Enqueue(unfinished);
             }
 
             while (_jobs.Count == 0)
@@ -81,9 +83,19 @@ internal sealed class ScanPool(CpuShare share, int maxThreads)
                 }
             }
 
-            return _jobs.Dequeue();
+            (object owner, Queue<Job> own) = _jobs.GetAt(0);
+            _jobs.RemoveAt(0);
+            if (own.Count > 1)
+            {
+                _jobs.Add(owner, own);
+            }
+
+            return own.Dequeue();
         }
     }
 
-    private sealed record Job(Func<ScanThread, bool> Step, TaskCompletionSource Done, CancellationToken Cancellation);
+    private void Enqueue(Job job) => (_jobs.GetValueOrDefault(job.Owner) ?? (_jobs[job.Owner] = new())).Enqueue(job);
+
+    private sealed record Job(
+        object Owner, Func<ScanThread, bool> Step, TaskCompletionSource Done, CancellationToken Cancellation);
 }

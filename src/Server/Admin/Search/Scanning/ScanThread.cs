@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using KRaftSharp.Protocol.Compression;
+using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
@@ -23,6 +24,9 @@ internal sealed class ScanThread(CpuShare share) : IDisposable
     public List<int> BatchPositions { get; } = [];
 
     public Queue<(long Offset, long TimestampMs, int Bytes)> Matches { get; } = new();
+
+    /// <summary>The callback for a decoder, whose work can be far more than the size of its record suggests.</summary>
+    public Action Check => field ??= () => Spend(CheckBytes);
 
     public void Begin(CancellationToken cancellation)
     {

@@ -4,6 +4,7 @@ using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Search;
 using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
@@ -41,10 +42,10 @@ public sealed class ScanTests
             (int Partition, long From, long To)[] ranges = [(0, from, to), (1, from, to)];
             for (bool hasMore = true; hasMore;)
             {
-                HitMerge merge = new(ranges, options.IsBackward, random.Next(1, 150), 1 << random.Next(9, 20));
+                HitMerge merge = new(ranges, options.IsBackward, random.Next(1, 150));
                 while (merge is { HasMore: true, HitsLeft: > 0 })
                 {
-                    foreach (ScanRange range in merge.Plan().Where(_ => random.Next(4) > 0))
+                    foreach (ScanRange range in merge.Plan(1 << random.Next(9, 20)).Where(_ => random.Next(4) > 0))
                     {
                         PartitionLog log = logs[range.Partition];
                         PartitionReader records =
@@ -110,10 +111,30 @@ public sealed class ScanTests
     {
         ScanPool pool = new(Unlimited, 1);
         using CancellationTokenSource caller = new();
-        Task endless = pool.RunAsync(_ => true, caller.Token);
-        await pool.RunAsync(_ => false, default);
+        Task endless = pool.RunAsync("caller", _ => true, caller.Token);
+        await pool.RunAsync("caller", _ => false, default);
         await caller.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => endless);
+    }
+
+    [Fact]
+    public async Task Pool_ManyJobsOfOneCaller_DoNotDelayAnother()
+    {
+        ScanPool pool = new(Unlimited, 1);
+        using ManualResetEventSlim queued = new();
+        List<string> order = [];
+        Task[] jobs = [.. Enumerable.Repeat("many", 10).Append("other").Select(owner => pool.RunAsync(
+            owner,
+            _ =>
+            {
+                queued.Wait();
+                order.Add(owner);
+                return false;
+            },
+            default))];
+        queued.Set();
+        await Task.WhenAll(jobs);
+        Assert.InRange(order.IndexOf("other"), 1, 2);
     }
 
     [Fact]

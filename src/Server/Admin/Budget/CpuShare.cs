@@ -1,6 +1,6 @@
-namespace KRaftSharp.Server.Admin.Search.Scanning;
+namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>Limits search threads to a share of their time while the node moves records for clients.</summary>
+/// <summary>Limits the work of HTTP requests to a share of the time while the node moves records for clients.</summary>
 /// <param name="traffic">Returns a counter that changes with client traffic.</param>
 internal sealed class CpuShare(int percent, Func<long> traffic, TimeProvider time)
 {
@@ -12,6 +12,9 @@ internal sealed class CpuShare(int percent, Func<long> traffic, TimeProvider tim
     private long? _busyAt;
     private long _traffic;
     private bool _hadTraffic;
+
+    /// <summary>True if work must give way to clients.</summary>
+    public bool HasTraffic => PauseAfter(SampleInterval) > TimeSpan.Zero;
 
     /// <summary>Returns the pause that must follow a period of work. Thread-safe.</summary>
     public TimeSpan PauseAfter(TimeSpan work)

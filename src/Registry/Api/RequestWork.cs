@@ -1,0 +1,79 @@
+using KRaftSharp.Schemas.Core;
+
+namespace KRaftSharp.Registry.Api;
+
+/// <summary>Runs the computations of one request within its limits. Not thread-safe.</summary>
+/// <remarks>The cost is unknown beforehand, so work starts on the request's thread. If it outgrows that, it starts
+/// again in a short turn, and then in a long one. It must therefore have no side effects.</remarks>
+/// <param name="budget">Null runs all on the calling thread.</param>
+public sealed class RequestWork(IRequestBudget? budget)
+{
+    private const long InlineSteps = 4000;
+    private const long ShortSteps = 50_000;
+    private const int BytesPerStep = 100;
+    private const int StepsPerCheck = 256;
+
+    /// <summary>The steps of all long turns so far.</summary>
+    internal long LongSteps { get; private set; }
+
+    internal CancellationToken Cancellation => budget?.Cancellation ?? default;
+
+    internal void Keep(long bytes) => budget?.Keep(bytes);
+
+    internal async ValueTask<T> RunAsync<T>(Func<WorkLimit, T> work)
+    {
+        if (budget is null)
+        {
+            return work(new WorkLimit(WorkLimit.RequestSteps));
+        }
+
+        try
+        {
+            return Run(budget, work, InlineSteps);
+        }
+        catch (OutgrownException error) when (error.Steps <= ShortSteps)
+        {
+            try
+            {
+                return await budget.RunAsync(() => Run(budget, work, ShortSteps), isLong: false);
+            }
+            catch (OutgrownException)
+            {
+            }
+        }
+        catch (OutgrownException)
+        {
+        }
+
+        return await budget.RunAsync(() => Run(budget, work, long.MaxValue), isLong: true);
+    }
+
+    private T Run<T>(IRequestBudget from, Func<WorkLimit, T> work, long maxSteps)
+    {
+        long spent = 0;
+        WorkLimit? limit = null;
+        limit = new WorkLimit(WorkLimit.RequestSteps, from.MaxWorkBytes, from.Cancellation) { Check = Check };
+        try
+        {
+            return work(limit);
+        }
+        finally
+        {
+            LongSteps += maxSteps == long.MaxValue ? spent : 0;
+        }
+
+        void Check()
+        {
+            // A parse for the cache has a limit of its own, so only its calls show here.
+            long steps = Math.Max(limit!.UsedSteps - spent, StepsPerCheck);
+            spent += steps;
+            long size = Math.Max(spent, limit.HeldBytes / BytesPerStep);
+            from.Spend(size <= maxSteps ? steps : throw new OutgrownException(size));
+        }
+    }
+
+    private sealed class OutgrownException(long steps) : Exception
+    {
+        public long Steps => steps;
+    }
+}

@@ -1,0 +1,65 @@
+using KRaftSharp.Registry.Rules;
+
+namespace KRaftSharp.Server.Admin.Budget;
+
+/// <summary>The memory and the CPU time for all that HTTP requests start on a node, on any port. Thread-safe.</summary>
+/// <remarks>Memory that a request keeps while it waits is leased. Memory that exists only while work runs is bounded
+/// by the number of threads.</remarks>
+internal sealed class HttpBudget
+{
+    private const int MaxTurnThreads = 4;
+    private const int MaxScanThreads = 16;
+    private const long HeapBytesPerScanThread = 64 << 20;
+
+    private readonly long[] _rejections = new long[Enum.GetValues<BudgetLimit>().Length];
+
+    public HttpBudget(long heapBytes, CpuShare share, TimeProvider time)
+    {
+        (Share, Time) = (share, time);
+        Memory = new FairLimit(heapBytes / 16 * 3, "bytes of memory for HTTP requests");
+        Reserve = new FairLimit(heapBytes / 16, "bytes of memory for small HTTP requests");
+        MaxWorkBytes = Math.Min(heapBytes / 16 * 3, 1 << 30);
+        MaxPageBytes = (int)Math.Min(heapBytes / 32, 64 << 20);
+        Registry = new RegistryLimits(
+            MaxStoredBytes: heapBytes / 16 * 9, MaxCachedBytes: Math.Min(heapBytes / 16, 256 << 20),
+            MaxDecodedBytes: (int)Math.Min(heapBytes / 128, 64 << 20));
+        int cores = Environment.ProcessorCount;
+        ScanThreads = Math.Min(cores, (int)Math.Clamp(heapBytes / HeapBytesPerScanThread, 2, MaxScanThreads));
+        ShortTurns = new TurnQueue(share, time, Math.Clamp(ScanThreads / 2, 2, MaxTurnThreads));
+        LongTurns = new TurnQueue(share, time, threads: 1, GC.GetTotalPauseDuration);
+    }
+
+    public CpuShare Share { get; }
+
+    public TimeProvider Time { get; }
+
+    /// <summary>The memory for bodies, responses and hits, shared by callers.</summary>
+    public FairLimit Memory { get; }
+
+    /// <summary>The memory for small amounts that find <see cref="Memory"/> full. Each route of a caller has its own
+    /// share, because a console can have the same address as a greedy client.</summary>
+    public FairLimit Reserve { get; }
+
+    /// <summary>The limit for one <see cref="MemoryLease"/>: the share of a caller that is alone.</summary>
+    public long MaxLeaseBytes => Memory.Capacity / 2;
+
+    /// <summary>The limit for the objects that one long turn builds.</summary>
+    public long MaxWorkBytes { get; }
+
+    /// <summary>The size after decompression at which a page of records ends, and the limit for one record.</summary>
+    public int MaxPageBytes { get; }
+
+    public RegistryLimits Registry { get; }
+
+    public int ScanThreads { get; }
+
+    /// <summary>The turns for lists, pages and other work of some milliseconds.</summary>
+    public TurnQueue ShortTurns { get; }
+
+    /// <summary>The turns for large schemas, which can take seconds and build many objects.</summary>
+    public TurnQueue LongTurns { get; }
+
+    public void CountRejection(BudgetLimit limit) => Interlocked.Increment(ref _rejections[(int)limit]);
+
+    public long RejectionsBy(BudgetLimit limit) => Interlocked.Read(ref _rejections[(int)limit]);
+}

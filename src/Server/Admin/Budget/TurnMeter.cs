@@ -1,0 +1,45 @@
+namespace KRaftSharp.Server.Admin.Budget;
+
+/// <summary>Estimates the CPU time of the turn on the current thread, and ends it when its caller is gone.</summary>
+/// <remarks>It counts bytes, not time: a clock would also charge for the JIT compiler and for a busy machine.</remarks>
+internal sealed class TurnMeter : IDisposable
+{
+    private const int NanosecondsPerByte = 2;
+    private const int BytesPerCheck = 25_000;
+    private const int BytesPerYield = 128 * 1024;
+
+    private static readonly ThreadLocal<TurnMeter?> Current = new();
+
+    private readonly long _allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
+    private readonly CpuShare _share;
+    private readonly CancellationToken _cancellation;
+    private long _bytes;
+    private long _yieldedAt;
+
+    public TurnMeter(CpuShare share, CancellationToken cancellation) =>
+        (_share, _cancellation, Current.Value) = (share, cancellation, this);
+
+    public TimeSpan Cost => CostOf(_bytes + GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore);
+
+    /// <summary>The callback for a decoder, which calls it after as much work as this counts.</summary>
+    public static Action SpendCheck { get; } = static () => Spend(BytesPerCheck);
+
+    public static TimeSpan CostOf(long bytes) => new(bytes * NanosecondsPerByte / TimeSpan.NanosecondsPerTick);
+
+    /// <summary>Counts processed bytes. Does nothing outside a turn.</summary>
+    /// <exception cref="OperationCanceledException">The caller is gone.</exception>
+    public static void Spend(long bytes)
+    {
+        if (Current.Value is { } meter && (meter._bytes += bytes) - meter._yieldedAt >= BytesPerYield)
+        {
+            meter._yieldedAt = meter._bytes;
+            meter._cancellation.ThrowIfCancellationRequested();
+            if (meter._share.HasTraffic)
+            {
+                Thread.Yield(); // a client's request may be waiting for this core
+            }
+        }
+    }
+
+    public void Dispose() => Current.Value = null;
+}

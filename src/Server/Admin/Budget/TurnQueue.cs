@@ -1,0 +1,227 @@
+using KRaftSharp.Broker.Network.Scheduling;
+
+namespace KRaftSharp.Server.Admin.Budget;
+
+/// <summary>Runs the work of HTTP requests in fair turns on a few threads. Thread-safe.</summary>
+/// <remarks>Each <see cref="WorkKey"/> has a line, which runs one turn at a time. While Kafka clients have traffic, a
+/// line rests after its turns, without a thread, so that all lines together keep to the <see cref="CpuShare"/>.
+/// </remarks>
+/// <param name="totalPause">Returns the sum of all garbage collection pauses, if lines must rest for those too.</param>
+internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, Func<TimeSpan>? totalPause = null)
+{
+    public const int MaxStarted = 8;
+
+    /// <summary>The time after which a request stops waiting for the budget.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
+
+    // A line may owe this much rest without taking it, so that a burst of ordinary work is not delayed.
+    private static readonly TimeSpan Credit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(15);
+
+    private readonly FairQueue _threads = new(time, NodeScheduler.RunInPool, threads);
+    private readonly Dictionary<WorkKey, Line> _lines = [];
+    private readonly long _createdAt = time.GetTimestamp();
+
+    /// <summary>The turns that wait or run.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_lines)
+            {
+                return _lines.Values.Sum(line => line.Turns);
+            }
+        }
+    }
+
+    private TimeSpan Now => time.GetElapsedTime(_createdAt);
+
+    /// <summary>Runs work in the caller's next turn.</summary>
+    /// <exception cref="BudgetException">The wait is, or would be, too long.</exception>
+    public async Task<T> RunAsync<T>(WorkKey key, Func<T> work, CancellationToken cancellation)
+    {
+        Line line = Join(key, turns: 1);
+        try
+        {
+            await WaitAsync(key, line.Gate, () => RestOf(line), cancellation);
+            try
+            {
+                await line.Switch;
+                return Run(key, line, work, cancellation);
+            }
+            finally
+            {
+                line.Gate.Release();
+            }
+        }
+        finally
+        {
+            Leave(line, turns: 1);
+        }
+    }
+
+    /// <summary>Starts an operation in a turn, once the line has fewer than <see cref="MaxStarted"/> unfinished ones.
+    /// That bounds the responses of brokers that they hold.</summary>
+    /// <inheritdoc cref="RunAsync"/>
+    public async Task<T> StartAsync<T>(WorkKey key, Func<Task<T>> start, CancellationToken cancellation)
+    {
+        Line line = Join(key, turns: 0);
+        try
+        {
+            await WaitAsync(key, line.Started, static () => TimeSpan.Zero, cancellation);
+            try
+            {
+                return await await RunAsync(key, start, cancellation);
+            }
+            finally
+            {
+                line.Started.Release();
+            }
+        }
+        finally
+        {
+            Leave(line, turns: 0);
+        }
+    }
+
+    /// <summary>Charges a line for work outside its turns.</summary>
+    public void Charge(WorkKey key, TimeSpan cost)
+    {
+        Line line = Join(key, turns: 0);
+        Charge(key, line, cost, TimeSpan.Zero);
+        Leave(line, turns: 0);
+    }
+
+    private static BudgetException TooBusy(WorkKey key) =>
+        new(BudgetLimit.Cpu, $"{key.Owner} has reached its share of the limit of CPU time for HTTP requests");
+
+    private Line Join(WorkKey key, int turns)
+    {
+        lock (_lines)
+        {
+            if (!_lines.TryGetValue(key, out Line? line))
+            {
+                _lines.Where(one => one.Value.Users == 0 && one.Value.PaidAt + MaxRest < Now).ToList()
+                    .ForEach(one => _lines.Remove(one.Key));
+                _lines[key] = line = new Line(_threads, totalPause is null ? null : new PauseBudget(time, totalPause));
+            }
+
+            if (turns > 0 && line.Turns > 1 && line.Turns * line.LastTurn > MaxWait)
+            {
+                throw TooBusy(key);
+            }
+
+            (line.Users, line.Turns) = (line.Users + 1, line.Turns + turns);
+            return line;
+        }
+    }
+
+    private void Leave(Line line, int turns)
+    {
+        lock (_lines)
+        {
+            (line.Users, line.Turns) = (line.Users - 1, line.Turns - turns);
+        }
+    }
+
+    private TimeSpan RestOf(Line line)
+    {
+        lock (_lines)
+        {
+            return line.PaidAt - Credit - Now;
+        }
+    }
+
+    /// <summary>Takes a gate, and then waits for the rest.</summary>
+    private async Task WaitAsync(WorkKey key, SemaphoreSlim gate, Func<TimeSpan> rest, CancellationToken cancellation)
+    {
+        bool isTaken = gate.Wait(0, cancellation);
+        if (isTaken && rest() <= TimeSpan.Zero)
+        {
+            return;
+        }
+
+        using CancellationTokenSource deadline = new(MaxWait, time);
+        using CancellationTokenRegistration link = cancellation.Register(deadline.Cancel);
+        try
+        {
+            await (isTaken ? Task.CompletedTask : gate.WaitAsync(deadline.Token));
+            isTaken = true;
+            await Task.Delay(new TimeSpan(Math.Max(0, rest().Ticks)), time, deadline.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            if (isTaken)
+            {
+                gate.Release();
+            }
+
+            cancellation.ThrowIfCancellationRequested();
+            throw TooBusy(key);
+        }
+    }
+
+    private T Run<T>(WorkKey key, Line line, Func<T> work, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        using TurnMeter meter = new(share, cancellation);
+        TimeSpan? pausesBefore = line.Pauses?.Begin();
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            if (line.Pauses is not null && share.HasTraffic)
+            {
+                line.Pauses.OnOtherRequest();
+            }
+
+            Charge(key, line, meter.Cost, pausesBefore is { } before ? line.Pauses!.End(before) : TimeSpan.Zero);
+        }
+    }
+
+    private void Charge(WorkKey key, Line line, TimeSpan cost, TimeSpan minRest)
+    {
+        TimeSpan pause = share.PauseAfter(cost);
+        lock (_lines)
+        {
+            TimeSpan now = Now;
+            if (pause > TimeSpan.Zero)
+            {
+                // The callers that work divide the share equally, and so do the lines of each caller.
+                object[] owners =
+                    [.. _lines.Where(one => one.Value == line || one.Value.PaidAt > now).Select(one => one.Key.Owner)];
+                pause *= owners.Distinct().Count() * owners.Count(key.Owner.Equals);
+            }
+
+            TimeSpan owed = Max(line.PaidAt - now, TimeSpan.Zero) + pause;
+            owed = minRest > TimeSpan.Zero ? Max(owed, Credit + minRest) : owed;
+            line.PaidAt = now + (owed < Credit + MaxRest ? owed : Credit + MaxRest);
+            line.LastTurn = cost + Max(pause, minRest);
+        }
+
+        static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
+    }
+
+    private sealed class Line(FairQueue threads, PauseBudget? pauses)
+    {
+        public SemaphoreSlim Gate { get; } = new(1);
+
+        public SemaphoreSlim Started { get; } = new(MaxStarted);
+
+        public ThreadSwitch Switch { get; } = threads.NewSwitch();
+
+        public PauseBudget? Pauses => pauses;
+
+        public int Users { get; set; }
+
+        public int Turns { get; set; }
+
+        /// <summary>The time at which the line has rested for all its work.</summary>
+        public TimeSpan PaidAt { get; set; }
+
+        /// <summary>The cost of the latest turn, with its rest.</summary>
+        public TimeSpan LastTurn { get; set; }
+    }
+}

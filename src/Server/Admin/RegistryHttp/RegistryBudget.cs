@@ -1,0 +1,27 @@
+using KRaftSharp.Registry.Api;
+using KRaftSharp.Server.Admin.Budget;
+
+namespace KRaftSharp.Server.Admin.RegistryHttp;
+
+/// <summary>Gives the registry's work for one request its turns and its memory.</summary>
+internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, IDisposable
+{
+    private const int BytesPerStep = 100;
+
+    private readonly MemoryLease _results = request.NewLease();
+
+    public CancellationToken Cancellation => request.Aborted;
+
+    public long MaxWorkBytes => request.Node.MaxWorkBytes;
+
+    // All routes of a caller share one line for long turns, so that another caller waits for one turn at most.
+    public Task<T> RunAsync<T>(Func<T> work, bool isLong) => isLong
+        ? request.Node.LongTurns.RunAsync(request.Key with { Kind = "" }, work, request.Aborted)
+        : request.RunAsync(work);
+
+    public void Spend(long steps) => TurnMeter.Spend(steps * BytesPerStep);
+
+    public void Keep(long bytes) => _results.Resize(bytes);
+
+    public void Dispose() => _results.Dispose();
+}

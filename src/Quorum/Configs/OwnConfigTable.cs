@@ -29,7 +29,7 @@ internal static class OwnConfigTable
         new(OwnConfigs.AdminMaxBodyBytes, ConfigType.Int, "1048576", new ConfigValidator.Range(1024, 104_857_600),
             "Maximum size of a request body or a streamed record on the admin HTTP endpoint."),
         new(OwnConfigs.SearchCpuPercent, ConfigType.Int, "10", new ConfigValidator.Range(1, 100),
-            "The share of the cores that all searches together use while clients write or read records."),
+            "The share of the cores for searches and other heavy HTTP requests while clients write or read."),
         new(OwnConfigs.AuthenticationTimeout, ConfigType.Int, "30000", new ConfigValidator.Range(1, null),
             "The time in which a connection must complete its TLS handshake and SASL login."),
         new(OwnConfigs.AuthenticationMaxPending, ConfigType.Int, "4096", new ConfigValidator.Range(1, null),

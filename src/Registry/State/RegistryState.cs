@@ -118,8 +118,9 @@ internal sealed record RegistryState
         ?? throw new FormatException(
             $"No schema reference found for subject \"{reference.Subject}\" and version {reference.Version}");
 
+    /// <param name="earlier">Another copy of the state, with which equal schemas share their memory.</param>
     /// <exception cref="FormatException">The record cannot be read.</exception>
-    public RegistryState Apply(SchemaRecord record)
+    public RegistryState Apply(SchemaRecord record, RegistryState? earlier = null)
     {
         JsonMap key = ObjectOf(record.Key);
         JsonMap? value = record.Value is null ? null : ObjectOf(record.Value);
@@ -127,7 +128,7 @@ internal sealed record RegistryState
         JsonMap ids = record.MaxIds is null ? [] : ObjectOf(record.MaxIds);
         RegistryState next = EnumNames.FromUpper<RecordType>(key.String("keytype")) switch
         {
-            RecordType.Schema => ApplyVersion(subject, Number(key, "version"), value, record.TimestampMs),
+            RecordType.Schema => ApplyVersion(new(subject, Number(key, "version")), value, record.TimestampMs, earlier),
             RecordType.DeleteSubject when value is not null => VersionsOf(subject)
                 .Where(one => one.Version <= Number(value, "version"))
                 .Aggregate(this, (state, one) => state.Update(one with { IsDeleted = true }, true)),
@@ -199,18 +200,19 @@ internal sealed record RegistryState
     private RegistryState WithUsedId(string context, int id) =>
         id > MaxIds.GetValueOrDefault(context) ? this with { MaxIds = MaxIds.SetItem(context, id) } : this;
 
-    private RegistryState ApplyVersion(string subject, int number, JsonMap? value, long timestampMs)
+    private RegistryState ApplyVersion(VersionKey key, JsonMap? value, long timestampMs, RegistryState? earlier)
     {
-        RegistryState state = Find(new VersionKey(subject, number), true) is { } old ? Update(old, false) : this;
+        RegistryState state = Find(key, true) is { } old ? Update(old, false) : this;
         if (value is null)
         {
             return state;
         }
 
         SchemaContent content = SchemaContent.From(value);
+        content = earlier?.Find(key, true)?.Content is { } known && known.IsSame(content) ? known : content;
         SchemaVersion version = new(
-            subject, number, Number(value, "id"), content.ComputeGuid(), content, value.Bool("deleted") ?? false,
-            timestampMs);
+            key.Subject, key.Version, Number(value, "id"), content.ComputeGuid(), content,
+            value.Bool("deleted") ?? false, timestampMs);
         return state.Update(version, true).WithUsedId(version.Context, version.Id);
     }
 

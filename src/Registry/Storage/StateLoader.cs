@@ -109,7 +109,7 @@ internal sealed class StateLoader(ISchemaLog log, TimeProvider time, Action<long
     {
         try
         {
-            return state.Apply(record);
+            return state.Apply(record, Current); // a reload must not need the memory twice
         }
         catch (FormatException error)
         {

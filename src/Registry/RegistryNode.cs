@@ -1,3 +1,4 @@
+using System.Buffers;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Registry.Rules;
 using KRaftSharp.Registry.State;
@@ -82,7 +83,7 @@ public sealed class RegistryNode(
         return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, options.Limits.MaxDecodedBytes);
     }
 
-    /// <summary>Converts JSON in UTF-8 to the wire format of a schema.</summary>
+    /// <summary>Converts JSON in UTF-8 to the wire format of a schema. Protobuf uses the first message.</summary>
     /// <param name="work">The same for all records that share one limit.</param>
     /// <exception cref="FormatException">The id is unknown, or the JSON does not match the schema.</exception>
     public async Task<(byte[] Bytes, string Type)> EncodeAsync(
@@ -97,8 +98,16 @@ public sealed class RegistryNode(
         RegistryState state = _loader.Current ?? new RegistryState();
         SchemaVersion version = state.FindById(id, subject) ?? throw new FormatException(
             error is null ? $"schema {id} does not exist" : $"cannot load schema {id}: {error.Message}");
-        byte[] bytes = await work.RunAsync(
-            limit => RecordEncoder.Encode(version, _cache.Get(state, version, limit.Check), json, limit));
+        byte[] bytes = await work.RunAsync(limit =>
+        {
+            CachedSchema cached = _cache.Get(state, version, limit.Check);
+            ParsedSchema schema = cached.Schema ?? throw new FormatException($"schema {id}: {cached.Error}");
+            int[] path = version.Content.IsProtobuf ? [0] : [];
+            ArrayBufferWriter<byte> output = new();
+            output.Write<byte>(new SchemaFrame(id, null).ToBytes(path));
+            schema.Encode(json, path, output, limit);
+            return output.WrittenSpan.ToArray();
+        });
         work.Keep(Attempt.CopiesOfRecords * (long)bytes.Length);
         return (bytes, version.Content.Type);
     }

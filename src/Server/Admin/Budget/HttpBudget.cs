@@ -7,6 +7,7 @@ namespace KRaftSharp.Server.Admin.Budget;
 /// by the number of threads.</remarks>
 internal sealed class HttpBudget
 {
+    private const int MinPageBytes = 256 * 1024;
     private const int MaxTurnThreads = 4;
     private const int MaxScanThreads = 16;
     private const long HeapBytesPerScanThread = 64 << 20;
@@ -58,6 +59,11 @@ internal sealed class HttpBudget
 
     /// <summary>The turns for large schemas, which can take seconds and build many objects.</summary>
     public TurnQueue LongTurns { get; }
+
+    /// <summary>True if a page must end at this size. Pages end early when memory runs short, so that each of many
+    /// readers gets one.</summary>
+    public bool IsPageFull(long bytes) =>
+        bytes >= MaxPageBytes || (bytes >= MinPageBytes && Memory.Used > Memory.Capacity / 4);
 
     public void CountRejection(BudgetLimit limit) => Interlocked.Increment(ref _rejections[(int)limit]);
 

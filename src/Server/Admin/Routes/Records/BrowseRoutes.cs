@@ -136,7 +136,7 @@ internal sealed class BrowseRoutes(AdminServices services)
 
             bool isWritten = found.TryWrite(record);
             bytes += RecordPage.SizeOf(record);
-            isFull = !isWritten || found.Count == limit || bytes >= call.Budget.Node.MaxPageBytes;
+            isFull = !isWritten || found.Count == limit || services.Budget.IsPageFull(bytes);
             return isWritten;
         }
     }

@@ -11,6 +11,7 @@ internal sealed class HttpFlood(CappedNode node, HttpPattern[] patterns)
 {
     private const int StatusAt = 9;
     private const int PieceBytes = 64 * 1024;
+    private static readonly IPAddress SecondAddress = new([127, 0, 0, 2]);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
     private readonly Dictionary<Socket, Exchange> _open = [];
@@ -19,9 +20,10 @@ internal sealed class HttpFlood(CappedNode node, HttpPattern[] patterns)
     /// <summary>The number of responses by pattern and status. A connection without one counts as closed.</summary>
     public SortedDictionary<(string Pattern, string Status), int> Responses { get; } = [];
 
-    public void Run(CancellationToken stop)
+    public void Run(bool hoards, CancellationToken stop)
     {
-        List<HttpPattern> missing = [.. patterns.SelectMany(one => Enumerable.Repeat(one, one.Connections))];
+        List<HttpPattern> missing =
+            [.. patterns.SelectMany(one => Enumerable.Repeat(one, hoards || !one.Hoards ? one.Connections : 0))];
         (List<Socket> readable, List<Socket> writable) = ([], []);
         for (long connectAtMs = 0; !stop.IsCancellationRequested;)
         {
@@ -53,6 +55,7 @@ internal sealed class HttpFlood(CappedNode node, HttpPattern[] patterns)
     private void Connect(HttpPattern pattern)
     {
         Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        socket.Bind(new IPEndPoint(pattern.UsesRegistryPort ? SecondAddress : IPAddress.Loopback, 0));
         socket.Connect(IPAddress.Loopback, pattern.UsesRegistryPort ? node.RegistryPort : node.AdminPort);
         socket.Blocking = false;
         _open.Add(socket, new Exchange(pattern));

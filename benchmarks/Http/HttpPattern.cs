@@ -13,6 +13,9 @@ internal sealed record HttpPattern(string Name, int Connections, byte[] Bytes)
 
     public bool ReadsResponse { get; init; } = true;
 
+    /// <summary>True if it holds all the memory that it gets. Most other requests of its address then get 503.</summary>
+    public bool Hoards { get; init; }
+
     /// <summary>The requests for the topics and schemas of <see cref="HttpData"/>.</summary>
     public static HttpPattern[] All() =>
     [
@@ -21,7 +24,7 @@ internal sealed record HttpPattern(string Name, int Connections, byte[] Bytes)
         Check("pattern", "names", Body("JSON", """{"patternProperties":{"^(\\w+_?)*$":{"type":"string"}}}""")),
         new("schemas", 2, Request("GET /schemas")) { UsesRegistryPort = true },
         new("page", 4, Request(Page)),
-        new("unread", 4, Request(Page)) { ReadsResponse = false },
+        new("unread", 4, Request(Page)) { ReadsResponse = false, Hoards = true },
         new("decode", 4, Request("GET /v1/topics/flags/search?limit=50&preview=200")),
         new("search", 2, Request("GET /v1/topics/pages/search?limit=0")),
         new("configs", 2, Request($"GET {Cluster}/topics/-/configs?page_size=10000")),
@@ -32,7 +35,7 @@ internal sealed record HttpPattern(string Name, int Connections, byte[] Bytes)
         new("encode", 2, Request(
             $"POST {Cluster}/topics/loop/records?dry_run=true",
             $$$"""{"value":{"schema_id":{{{HttpData.LoopId}}},"data":[{{{Repeat("0", 750)}}}]}}""")),
-        new("headers", 64, Encoding.ASCII.GetBytes("GET /" + new string('a', 250_000))),
+        new("headers", 64, Encoding.ASCII.GetBytes("GET /" + new string('a', 250_000))) { Hoards = true },
     ];
 
     public static string Body(string schemaType, string schema) => JsonSerializer.Serialize(new { schemaType, schema });

@@ -1,11 +1,12 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net.Sockets;
 using KRaftSharp.Benchmarks.Greedy;
 
 namespace KRaftSharp.Benchmarks.Http;
 
-/// <summary>Measures a producer and a console, by turns on a calm node and beside the heaviest HTTP requests. All come
-/// from one address. Runs against a node of its own only.</summary>
+/// <summary>Measures a producer and a console, by turns on a calm node and beside the heaviest HTTP requests. The
+/// console shares its address with the requests to the admin endpoint. Runs against a node of its own only.</summary>
 internal sealed class HttpRun(CappedNode node, HttpClient admin, HttpFlood flood)
 {
     private const int HeapMegabytes = 256;
@@ -52,20 +53,25 @@ internal sealed class HttpRun(CappedNode node, HttpClient admin, HttpFlood flood
 
     private bool Compare(double seconds)
     {
-        Measure(WarmUpSeconds, isLoaded: true);
+        Measure(WarmUpSeconds, isLoaded: true, hoards: false);
         _consoleMs.Clear();
         (List<double> allCalm, List<double> allLoaded) = ([], []);
         Console.WriteLine("       calm                            loaded                          node");
-        Console.WriteLine("round  cores  p50 ms  p99 ms  max ms   cores  p50 ms  p99 ms  max ms   peak MB");
+        Console.WriteLine("round  cores  p50 ms  p99 ms  max ms   cores  p50 ms  p99 ms  max ms   peak MB"
+            + "  alloc MB/s   GC pauses  full GCs");
         for (int round = 1; round <= Rounds; round++)
         {
             node.WaitUntilIdle();
-            var calm = Measure(seconds, isLoaded: false);
-            var loaded = Measure(seconds, isLoaded: true);
+            var calm = Measure(seconds, isLoaded: false, hoards: false);
+            (double pausedBefore, double allocatedBefore, double fullBefore) = ReadGarbage();
+            var loaded = Measure(seconds, isLoaded: true, hoards: round == Rounds);
+            (double paused, double allocated, double full) = ReadGarbage();
             allCalm.AddRange(calm.Ms);
             allLoaded.AddRange(loaded.Ms);
             Console.WriteLine($"{round,-6} {calm.Cores,5:F2}{ProducerProbe.Summary(calm.Ms)}   "
-                + $"{loaded.Cores,5:F2}{ProducerProbe.Summary(loaded.Ms)}   {node.PeakMegabytes,7}");
+                + $"{loaded.Cores,5:F2}{ProducerProbe.Summary(loaded.Ms)}   {node.PeakMegabytes,7}"
+                + $"{(allocated - allocatedBefore) / seconds / 1e6,12:F0}{(paused - pausedBefore) / seconds,12:P2}"
+                + $"{full - fullBefore,10}");
         }
 
         Console.WriteLine($"{"all",-12}{ProducerProbe.Summary(allCalm)}        {ProducerProbe.Summary(allLoaded)}");
@@ -82,13 +88,13 @@ internal sealed class HttpRun(CappedNode node, HttpClient admin, HttpFlood flood
         return ratio <= 2 && node.FailedAllocations + node.Fencings + _consoleErrors == 0;
     }
 
-    private (List<double> Ms, double Cores) Measure(double seconds, bool isLoaded)
+    private (List<double> Ms, double Cores) Measure(double seconds, bool isLoaded, bool hoards)
     {
         using Socket socket = node.Connect();
         using CancellationTokenSource stop = new();
         CancellationToken token = stop.Token;
         Task[] load = isLoaded
-            ? [Task.Factory.StartNew(() => flood.Run(token), TaskCreationOptions.LongRunning), BrowseAsync(token)]
+            ? [Task.Run(() => flood.Run(hoards, token), token), BrowseAsync(token)]
             : [];
         double cpuBefore = node.CpuSeconds;
         List<double> ms = ProducerProbe.Measure(socket, seconds);
@@ -96,6 +102,16 @@ internal sealed class HttpRun(CappedNode node, HttpClient admin, HttpFlood flood
         stop.Cancel();
         Task.WhenAll(load).GetAwaiter().GetResult();
         return (ms, cores);
+    }
+
+    private (double PausedSeconds, double AllocatedBytes, double FullCollections) ReadGarbage()
+    {
+        string[] lines = admin.GetStringAsync("/metrics").GetAwaiter().GetResult().Split('\n');
+        return (Read("pause_time"), Read("heap_total_allocated"), Read("collections_total{generation=\"gen2"));
+
+        double Read(string name) => double.Parse(
+            lines.First(line => line.StartsWith($"dotnet_gc_{name}", StringComparison.Ordinal)).Split(' ')[^1],
+            CultureInfo.InvariantCulture);
     }
 
     private async Task BrowseAsync(CancellationToken stop)

@@ -16,12 +16,12 @@ public sealed class RecordDecoder
 
     private readonly RegistryState _state;
     private readonly SchemaCache _cache;
-    private readonly int _maxJsonBytes;
+    private readonly DecodeBuffers _buffers;
     private readonly ConcurrentDictionary<(string Topic, bool IsKey, SchemaFrame Frame), Known?> _known = new();
     private int _lookups;
 
-    internal RecordDecoder(RegistryState state, SchemaCache cache, int maxJsonBytes) =>
-        (_state, _cache, _maxJsonBytes) = (state, cache, maxJsonBytes);
+    internal RecordDecoder(RegistryState state, SchemaCache cache, DecodeBuffers buffers) =>
+        (_state, _cache, _buffers) = (state, cache, buffers);
 
     /// <summary>Returns the name of the record header that can hold the schema's guid.</summary>
     public static ReadOnlySpan<byte> HeaderName(bool isKey) => SchemaFrame.HeaderName(isKey);
@@ -46,8 +46,8 @@ public sealed class RecordDecoder
             SchemaVersion version = known.Version;
             int start = frame.PayloadStart(bytes, idHeader, known.IsProtobuf, out int[] path);
             long steps = Math.Min(WorkLimit.StepsFor(bytes.Length), WorkLimit.RequestSteps);
-            JsonOutput json = new(_maxJsonBytes);
-            schema.Decode(bytes[start..], path, json, new WorkLimit(steps, 2L * _maxJsonBytes) { Check = check });
+            JsonOutput json = _buffers.OfThread();
+            schema.Decode(bytes[start..], path, json, new WorkLimit(steps, 2L * _buffers.MaxBytes) { Check = check });
             return new DecodedRecord(
                 version.Id, version.Content.Type, version.Subject, version.Version, json.Written.ToArray());
         }

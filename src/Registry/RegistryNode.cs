@@ -22,6 +22,7 @@ public sealed class RegistryNode(
 
     private readonly StateLoader _loader = new(log, time, onSkipped);
     private readonly SchemaCache _cache = new(options.Limits.MaxCachedBytes);
+    private readonly DecodeBuffers _buffers = new(options.Limits.MaxDecodedBytes);
     private Task _lastWrite = Task.CompletedTask;
 
     /// <summary>An estimate of the memory of the state.</summary>
@@ -80,7 +81,7 @@ public sealed class RegistryNode(
     public async Task<RecordDecoder> CreateDecoderAsync()
     {
         await RefreshAsync();
-        return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, options.Limits.MaxDecodedBytes);
+        return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, _buffers);
     }
 
     /// <summary>Converts JSON in UTF-8 to the wire format of a schema. Protobuf uses the first message.</summary>

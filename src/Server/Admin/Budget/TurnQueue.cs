@@ -106,7 +106,7 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
                 _lines[key] = line = new Line(_threads, totalPause is null ? null : new PauseBudget(time, totalPause));
             }
 
-            if (turns > 0 && line.Turns > 1 && line.Turns * line.LastTurn > MaxWait)
+            if (turns > 0 && line.Turns > 1 && line.Turns * line.UsualTurn > Credit + MaxWait)
             {
                 throw TooBusy(key);
             }
@@ -198,7 +198,7 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
             TimeSpan owed = Max(line.PaidAt - now, TimeSpan.Zero) + pause;
             owed = minRest > TimeSpan.Zero ? Max(owed, Credit + minRest) : owed;
             line.PaidAt = now + (owed < Credit + MaxRest ? owed : Credit + MaxRest);
-            line.LastTurn = cost + Max(pause, minRest);
+            line.UsualTurn += (cost + Max(pause, minRest) - line.UsualTurn) / 2;
         }
 
         static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
@@ -221,7 +221,7 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
         /// <summary>The time at which the line has rested for all its work.</summary>
         public TimeSpan PaidAt { get; set; }
 
-        /// <summary>The cost of the latest turn, with its rest.</summary>
-        public TimeSpan LastTurn { get; set; }
+        /// <summary>The average cost of the latest turns, with their rests.</summary>
+        public TimeSpan UsualTurn { get; set; }
     }
 }

@@ -101,11 +101,11 @@ public sealed class HttpBudgetTests
     {
         await WorkASecondAsync(hasTraffic: true);
         using CancellationTokenSource caller = new();
-        Task[] turns = [.. new int[3].Select(_ => _budget.ShortTurns.RunAsync(Greedy, () => 0, caller.Token))];
+        Task[] turns = [.. new int[6].Select(_ => _budget.ShortTurns.RunAsync(Greedy, () => 0, caller.Token))];
 
-        Assert.Equal(BudgetLimit.Cpu, (await Assert.ThrowsAsync<BudgetException>(() => turns[2])).Limit);
+        Assert.Equal(BudgetLimit.Cpu, (await Assert.ThrowsAsync<BudgetException>(() => turns[5])).Limit);
         await caller.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(turns[..2]));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(turns[..5]));
         Assert.Equal(0, _budget.ShortTurns.Count);
     }
 

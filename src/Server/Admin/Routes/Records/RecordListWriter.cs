@@ -96,7 +96,7 @@ internal sealed class RecordListWriter(ResponseBuffer buffer)
 
     private static bool IsJson(ReadOnlySpan<byte> utf8)
     {
-        TurnMeter.Spend(4L * utf8.Length);
+        TurnMeter.Spend(utf8.Length);
         try
         {
             Utf8JsonReader reader = new(utf8);

@@ -13,7 +13,7 @@ internal sealed record HttpPattern(string Name, int Connections, byte[] Bytes)
 
     public bool ReadsResponse { get; init; } = true;
 
-    /// <summary>True if it holds all the memory that it gets. Most other requests of its address then get 503.</summary>
+    /// <summary>True if it keeps all the memory that it gets, so that other requests get 503.</summary>
     public bool Hoards { get; init; }
 
     /// <summary>The requests for the topics and schemas of <see cref="HttpData"/>.</summary>

@@ -12,6 +12,11 @@ namespace KRaftSharp.Tests.Integration.Admin;
 /// <summary>Access control: tokens, roles, cross-site requests and public addresses.</summary>
 public sealed class GuardTests
 {
+    private const int Megabyte = 1 << 20;
+
+    private readonly HttpBudget _budget =
+        new(64 * Megabyte, new CpuShare(100, () => 0, TimeProvider.System), TimeProvider.System);
+
     [Fact]
     public async Task Token_WithARole_GrantsOnlyThatRole()
     {
@@ -46,13 +51,11 @@ public sealed class GuardTests
     [Fact]
     public async Task Bodies_OfOneAddress_LeaveRoomForAnother()
     {
-        const int Megabyte = 1 << 20;
-        HttpBudget budget = new(64 * Megabyte, new CpuShare(100, () => 0, TimeProvider.System), TimeProvider.System);
         await ReadAsync(IPAddress.Loopback, 6 * Megabyte);
 
         var error = await Assert.ThrowsAsync<BudgetException>(() => ReadAsync(IPAddress.Loopback, 2 * Megabyte));
 
-        Assert.Equal(503, AdminHttpException.Of(error, budget).Status);
+        Assert.Equal(503, AdminHttpException.Of(error, _budget).Status);
         Assert.Equal(1_500_000, (await ReadAsync(IPAddress.IPv6Loopback, 1_500_000, isChunked: true)).Length);
 
         Task<byte[]> ReadAsync(IPAddress from, int bytes, bool isChunked = false)
@@ -60,7 +63,7 @@ public sealed class GuardTests
             DefaultHttpContext http = new() { Connection = { RemoteIpAddress = from } };
             http.Request.Body = new MemoryStream(new byte[bytes]);
             http.Request.ContentLength = isChunked ? null : bytes;
-            return new AdminCall(http, AdminCaller.Unknown, 8 * Megabyte, budget, "", NullLogger.Instance)
+            return new AdminCall(http, AdminCaller.Unknown, 8 * Megabyte, _budget, "", NullLogger.Instance)
                 .ReadBytesAsync().AsTask();
         }
     }
@@ -69,7 +72,7 @@ public sealed class GuardTests
     public async Task Connections_OfOneAddress_LeaveRoomForAnother()
     {
         await using AdminListener listener = AdminListener.Bind(AdminEndpoint.Parse("http://127.0.0.1:0"));
-        await using var app = KestrelSetup.NewBuilder([listener], 2, _ => new()).Build();
+        await using var app = KestrelSetup.NewBuilder([listener], 2, _budget, _ => new()).Build();
         await app.StartAsync();
         listener.Start(() => Task.FromResult(true));
         using TcpClient first = From("127.0.0.2"), second = From("127.0.0.2"), other = From("127.0.0.1");

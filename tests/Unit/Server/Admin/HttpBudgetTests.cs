@@ -101,9 +101,9 @@ public sealed class HttpBudgetTests
     {
         await WorkASecondAsync(hasTraffic: true);
         using CancellationTokenSource caller = new();
-        Task[] turns = [.. new int[6].Select(_ => _budget.ShortTurns.RunAsync(Greedy, () => 0, caller.Token))];
+        Task[] turns = [.. new int[7].Select(_ => _budget.ShortTurns.RunAsync(Greedy, () => 0, caller.Token))];
 
-        Assert.Equal(BudgetLimit.Cpu, (await Assert.ThrowsAsync<BudgetException>(() => turns[5])).Limit);
+        Assert.Equal(BudgetLimit.Cpu, (await Assert.ThrowsAsync<BudgetException>(() => turns[6])).Limit);
         await caller.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(turns[..5]));
         Assert.Equal(0, _budget.ShortTurns.Count);

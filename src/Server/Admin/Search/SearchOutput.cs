@@ -222,7 +222,9 @@ internal sealed record SearchProgress(
 
 internal sealed record SearchError(int Partition, string Message);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+// The generated writers would turn a null array of bytes into an empty string, so only metadata is generated.
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(ScanResult[]))]
 [JsonSerializable(typeof(SearchProgress))]
 internal sealed partial class SearchJson : JsonSerializerContext;

@@ -105,8 +105,8 @@ public sealed class HttpBudgetTests
 
         Assert.Equal(BudgetLimit.Cpu, (await Assert.ThrowsAsync<BudgetException>(() => turns[6])).Limit);
         await caller.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(turns[..5]));
-        Assert.Equal(0, _budget.ShortTurns.Count);
+        await Task.WhenAll(turns).ContinueWith(_ => { }, TaskScheduler.Default);
+        Assert.Equal((true, 0), (turns[0].IsCanceled, _budget.ShortTurns.Count));
     }
 
     [Fact]

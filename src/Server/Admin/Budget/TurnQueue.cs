@@ -84,11 +84,11 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
         }
     }
 
-    /// <summary>Charges a line for work outside its turns.</summary>
-    public void Charge(WorkKey key, TimeSpan cost)
+    /// <summary>Charges a line for the bytes that it has allocated and processed outside its turns.</summary>
+    public void Charge(WorkKey key, long allocated, long processed = 0)
     {
         Line line = Join(key, turns: 0);
-        Charge(key, line, cost, TimeSpan.Zero);
+        Charge(key, line, allocated, processed, TimeSpan.Zero);
         Leave(line, turns: 0);
     }
 
@@ -177,18 +177,24 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
                 line.Pauses.OnOtherRequest();
             }
 
-            Charge(key, line, meter.Cost, pausesBefore is { } before ? line.Pauses!.End(before) : TimeSpan.Zero);
+            TimeSpan minRest = pausesBefore is { } before ? line.Pauses!.End(before) : TimeSpan.Zero;
+            Charge(key, line, meter.AllocatedBytes, meter.ProcessedBytes, minRest);
         }
     }
 
-    private void Charge(WorkKey key, Line line, TimeSpan cost, TimeSpan minRest)
+    private void Charge(WorkKey key, Line line, long allocated, long processed, TimeSpan minRest)
     {
+        TimeSpan cost = TurnMeter.CostOf(allocated + processed);
         TimeSpan pause = share.PauseAfter(cost);
         lock (_lines)
         {
             TimeSpan now = Now;
             if (pause > TimeSpan.Zero)
             {
+                // Only a line that has used much of its credit pays for garbage. The price is highest while another
+                // caller is greedy, and the console must stay fast then.
+                pause += line.PaidAt - now > Credit / 2 ? line.Garbage.RestFor(allocated) : TimeSpan.Zero;
+
                 // The callers that work divide the share equally, and so do the lines of each caller.
                 object[] owners =
                     [.. _lines.Where(one => one.Value == line || one.Value.PaidAt > now).Select(one => one.Key.Owner)];
@@ -213,6 +219,8 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
         public ThreadSwitch Switch { get; } = threads.NewSwitch();
 
         public PauseBudget? Pauses => pauses;
+
+        public GarbagePrice Garbage { get; } = new();
 
         public int Users { get; set; }
 

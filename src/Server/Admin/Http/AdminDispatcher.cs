@@ -14,7 +14,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
     public const string NodeHeader = "KRaftSharp-Node";
 
     // Building and sending a byte of a response costs about as much as processing this many.
-    private const int CostPerResponseByte = 4;
+    private const int CostPerResponseByte = 3;
 
     /// <summary>Wraps a route for ASP.NET Core, so that authorization always applies to the matched route.</summary>
     public RequestDelegate For(AdminRoute route)
@@ -153,7 +153,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         {
             if (output.Length > HttpTransfers.PieceBytes)
             {
-                budget.ShortTurns.Charge(call.Budget.Key, TurnMeter.CostOf(CostPerResponseByte * output.Length));
+                budget.ShortTurns.Charge(call.Budget.Key, output.Length, CostPerResponseByte * output.Length);
             }
         }
     }

@@ -8,8 +8,8 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
-using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Budget;
+using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 
 namespace KRaftSharp.Server.Admin.Kafka;
@@ -70,22 +70,14 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, Effecti
         }
     }
 
-    /// <summary>Returns the partition that a record would be written to.</summary>
-    /// <exception cref="AdminHttpException">The partition does not exist or has no leader.</exception>
-    public int TargetOf(string topicName, int? partition, ReadOnlyMemory<byte>? key)
-    {
-        int target = partition ?? PartitionOf(key, Topic(topicName).Partitions.Count);
-        kafka.LeaderOf(topicName, target);
-        return target;
-    }
-
     /// <summary>Passes the records of a single fetch to a visitor, in a turn of the request.</summary>
     /// <exception cref="AdminHttpException">The first record is too large, or the partition is unavailable.</exception>
     public async Task<RecordPage> ReadAsync(
-        RequestBudget budget, TopicPartition from, long offset, bool onlyCommitted, RecordVisitor visit)
+        RequestBudget budget, TopicPartition from, long offset, bool onlyCommitted, RecordVisitor visit,
+        int fetchBytes = FetchBytes)
     {
         using MemoryLease memory = budget.NewLease();
-        int bytes = memory.TryResize(FetchBytes) ? FetchBytes : SmallFetchBytes;
+        int bytes = memory.TryResize(fetchBytes) ? fetchBytes : SmallFetchBytes;
         memory.Resize(0);
         FetchRequest request = PeerMessages.Fetch(Topic(from.Topic), from.Partition, offset, bytes, onlyCommitted);
         FetchResponse.PartitionData fetched = await kafka.AtLeaderAsync(

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
@@ -40,16 +42,24 @@ internal sealed class UnreadRecords(AdminServices services)
     private async Task<UnreadRecord?> ReadAsync(string topic, int partition, long offset)
     {
         using IDisposable scope = AdminCaller.AsNode();
+        using RequestBudget budget = new(services.Budget, new WorkKey("This node", "unread records"), default);
+        UnreadRecord? first = null;
+        bool TakeFirst(in RecordView record, int leaderEpoch)
+        {
+            first = new UnreadRecord(true, record.Timestamp < 0 ? null : record.Timestamp);
+            return false;
+        }
+
         bool onlyCommitted = true;
         for (int fetches = 0; fetches < MaxFetches; fetches++)
         {
             try
             {
-                RecordPage page =
-                    await services.Records.ReadAsync(topic, partition, offset, 1, onlyCommitted, FetchBytes);
-                if (page.Records is [var record])
+                RecordPage page = await services.Records.ReadAsync(
+                    budget, new(topic, partition), offset, onlyCommitted, TakeFirst, FetchBytes);
+                if (first is not null)
                 {
-                    return new UnreadRecord(true, record.TimestampMs < 0 ? null : record.TimestampMs);
+                    return first;
                 }
 
                 if (page.NextOffset >= page.HighWatermark)
@@ -65,7 +75,7 @@ internal sealed class UnreadRecords(AdminServices services)
                 var starts = await services.Offsets.ListAsync([(topic, partition)], OffsetCalls.Earliest);
                 offset = Math.Max(offset, starts.GetValueOrDefault((topic, partition)));
             }
-            catch (AdminHttpException)
+            catch (Exception error) when (error is AdminHttpException or BudgetException)
             {
                 break;
             }

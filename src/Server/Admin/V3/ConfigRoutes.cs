@@ -14,6 +14,7 @@ internal sealed class ConfigRoutes(AdminServices services)
 {
     private const int TopicsPerCall = 32;
     private const int BytesPerConfig = 400;
+    private const int GarbagePerTopic = 40_000;
 
     private static readonly AdminQuery[] Paging = [AdminQuery.PageSize, AdminQuery.PageToken];
 
@@ -124,19 +125,19 @@ internal sealed class ConfigRoutes(AdminServices services)
         IEnumerable<Resource> topics = call.Caller.VisibleTopics(services.Image, AclOperation.DescribeConfigs)
             .Select(topic => TopicResource(topic.Name)).Where(topic => page.MayBeAhead(KeyOf(topic, "")))
             .OrderBy(topic => KeyOf(topic, ""), StringComparer.Ordinal);
+        call.Budget.Memory.Add(BytesPerConfig * page.Size);
         List<(Resource, DescribedConfig)> entries = [];
         foreach (Resource[] some in topics.Chunk(TopicsPerCall).TakeWhile(_ => entries.Count <= page.Size))
         {
-            call.Aborted.ThrowIfCancellationRequested();
-            int before = entries.Count;
+            // The turn waits for the line's rest. The broker's work for the call is outside of it.
+            services.Budget.ShortTurns.Charge(call.Budget.Key, GarbagePerTopic * some.Length);
+            string[] names = await call.Budget.RunAsync(() => Array.ConvertAll(some, one => one.Name));
             entries.AddRange(
-                from topic in await services.Configs.DescribeAsync(
-                    ConfigResourceType.Topic, Array.ConvertAll(some, one => one.Name))
+                from topic in await services.Configs.DescribeAsync(ConfigResourceType.Topic, names)
                 let resource = TopicResource(topic.Name)
                 from config in topic.Configs
                 where page.IsAhead(KeyOf(resource, config.Name))
                 select (resource, config with { Doc = null }));
-            call.Budget.Memory.Add(BytesPerConfig * (entries.Count - before));
         }
 
         return ListAll(scope, "KafkaTopicConfigList", entries);

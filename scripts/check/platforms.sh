@@ -82,14 +82,19 @@ run_on_arm64() {
   fi
 }
 
+# run_in_folder PLATFORM FOLDER STEP
+run_in_folder() {
+  cd "$2/$3" || return 1
+  unset KRAFTSHARP_KAFKA_HOME # Kafka's tools would need a shell and Java
+  if [ "$1" = win-x64 ]; then run_on_windows "$2" "$3"; else run_on_arm64 "$2" "$3"; fi
+}
+
 # run_step PLATFORM STEP
 run_step() {
-  local folder=$artifacts/platforms/$1 begun=$SECONDS runner=run_on_arm64
-  [ "$1" != win-x64 ] || runner=run_on_windows
+  local folder=$artifacts/platforms/$1 begun=$SECONDS
   rm -rf "${folder:?}/$2"
   mkdir "$folder/$2"
-  # Tests with Kafka's tools need a shell and Java.
-  if (cd "$folder/$2" && KRAFTSHARP_KAFKA_HOME='' "$runner" "$folder" "$2") >"$folder/$2/step.log" 2>&1 </dev/null; then
+  if (run_in_folder "$1" "$folder" "$2") >"$folder/$2/step.log" 2>&1 </dev/null; then
     printf 'ok      %-11s  %-7s %4d s  %s\n' "$1" "$2" $((SECONDS - begun)) "$(tail -1 "$folder/$2/step.log" | tr -d '\r')"
     rm -rf "$folder/$2/data"
   else

@@ -59,7 +59,6 @@ public sealed partial class DocsTests
     [Fact]
     public void Commands_AlsoWorkOnMacOS() => Assert.Empty(
         from page in Pages
-        where page.Name != "README.md"
         from command in Matches(GnuCommand(), [.. page.CodeSpans, .. page.Lines("sh", "console")])
         select $"{page.Name}: {command}");
 

@@ -237,7 +237,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         Clock.Dispose();
         if (_folder is not null)
         {
-            HeldFiles.Retry(() => Directory.Delete(_folder, recursive: true));
+            HeldFiles.DeleteTree(_folder);
         }
     }
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Cli.Server;
+using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Cli.Dev;
 
@@ -106,7 +107,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
         NodeFiles[] nodes = [.. options.Plan.NodeIds.Select(_folder.Node)];
         Array.ForEach(nodes, node => File.WriteAllText(Draft(node), options.Plan.ConfigOf(node.Id, _folder)));
         File.WriteAllText(_folder.ClusterIdFile, $"{StorageRandomUuidCommand.Next()}\n");
-        Array.ForEach(nodes, node => File.Move(Draft(node), node.Config, overwrite: true));
+        Array.ForEach(nodes, node => HeldFiles.Replace(Draft(node), node.Config));
 
         static string Draft(NodeFiles node) => node.LogDirectory + ".new";
     }

@@ -1,3 +1,5 @@
+using KRaftSharp.Log.Storage;
+
 namespace KRaftSharp.Cli.Output;
 
 /// <summary>Writes files that only their owner can read. On Windows they have the rights of their folder.</summary>
@@ -12,12 +14,12 @@ internal static class PrivateFile
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        File.Delete(path + ".new");
+        HeldFiles.Delete(path + ".new");
         using (StreamWriter file = new(path + ".new", options))
         {
             file.Write(text);
         }
 
-        File.Move(path + ".new", path, overwrite: true);
+        HeldFiles.Replace(path + ".new", path);
     }
 }

@@ -11,7 +11,7 @@ internal static class DiskMoves
         string? old = isTargetOpen && OperatingSystem.IsWindows() ? MoveAway(to) : null;
         try
         {
-            HeldFiles.Retry(() => File.Move(from, to, overwrite: true));
+            HeldFiles.Replace(from, to);
         }
         catch when (old is not null)
         {
@@ -29,7 +29,7 @@ internal static class DiskMoves
     {
         if ((isOpen && OperatingSystem.IsWindows() ? MoveAway(path) : path) is { } name)
         {
-            HeldFiles.Retry(() => File.Delete(name));
+            HeldFiles.Delete(name);
         }
     }
 

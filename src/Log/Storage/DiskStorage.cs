@@ -98,7 +98,7 @@ public sealed class DiskStorage : IStorage
                 DiskMoves.DeleteFile(file, isOpen: true);
             }
 
-            HeldFiles.Retry(() => Directory.Delete(path, recursive: true));
+            HeldFiles.DeleteTree(path);
         }
         catch (DirectoryNotFoundException)
         {

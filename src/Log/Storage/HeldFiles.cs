@@ -11,15 +11,22 @@ public static class HeldFiles
     // Access denied, sharing violation, directory not empty, delete pending.
     private static readonly int[] HeldErrors = [5, 32, 145, 303];
 
+    /// <summary>Renames a file, and replaces an existing target.</summary>
+    public static void Replace(string from, string to) => Retry(() => File.Move(from, to, overwrite: true));
+
+    public static void Delete(string path) => Retry(() => File.Delete(path));
+
+    public static void DeleteTree(string folder) => Retry(() => Directory.Delete(folder, recursive: true));
+
     /// <summary>Runs a file operation. On Windows, repeats it for five seconds while the file is held.</summary>
-    public static void Retry(Action operation) => Retry(() =>
+    internal static void Retry(Action operation) => Retry(() =>
     {
         operation();
         return 0;
     });
 
     /// <inheritdoc cref="Retry(Action)"/>
-    public static T Retry<T>(Func<T> operation) =>
+    internal static T Retry<T>(Func<T> operation) =>
         OperatingSystem.IsWindows() ? Retry(operation, Thread.Sleep) : operation();
 
     /// <summary>Unlike <see cref="File.ReadAllBytes"/>, lets others write, rename and delete the file.</summary>

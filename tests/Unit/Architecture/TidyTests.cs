@@ -64,6 +64,15 @@ public sealed class TidyTests
             && SourceTree.Lines(file).Any(line => line.Contains(OwnWords, StringComparison.Ordinal)));
     }
 
+    /// <summary>On Windows, a virus scanner makes these calls fail. HeldFiles repeats them.</summary>
+    [Fact]
+    public void NodeAndTool_RenameAndDeleteThroughTheStorageRoom() => Assert.Empty(
+        from file in SourceTree.CSharpFiles
+        where file.Split('/') is ["src", "Cli" or "Server" or "Testing", ..]
+        from access in SourceTree.Parse(file).DescendantNodes().OfType<MemberAccessExpressionSyntax>()
+        where access.ToString() is "File.Move" or "File.Delete" or "Directory.Move" or "Directory.Delete"
+        select $"{file}: {access}");
+
     /// <summary>State in statics would be shared by the nodes of one simulated cluster.</summary>
     [Fact]
     public void Sources_KeepNoMutableStatics()

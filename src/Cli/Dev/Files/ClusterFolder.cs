@@ -1,3 +1,5 @@
+using KRaftSharp.Log.Storage;
+
 namespace KRaftSharp.Cli.Dev;
 
 /// <summary>The folder with the config, the log output and the data of each node of a local cluster.</summary>
@@ -45,8 +47,8 @@ internal sealed class ClusterFolder(string given)
         foreach (NodeFiles node in ListNodes())
         {
             DeleteTree(node.LogDirectory);
-            File.Delete(node.Log);
-            File.Delete(node.FormatLog);
+            HeldFiles.Delete(node.Log);
+            HeldFiles.Delete(node.FormatLog);
         }
 
         DeleteConfigs();
@@ -63,7 +65,7 @@ internal sealed class ClusterFolder(string given)
         foreach (NodeFiles node in ListNodes())
         {
             node.DeletePid();
-            File.Delete(node.Config);
+            HeldFiles.Delete(node.Config);
         }
 
         if (Secure.IsSet)
@@ -71,14 +73,14 @@ internal sealed class ClusterFolder(string given)
             DeleteTree(SecurityFolder);
         }
 
-        Array.ForEach([Secure.Path, ClusterIdFile, Native.Path, RunsKafka.Path], File.Delete);
+        Array.ForEach([Secure.Path, ClusterIdFile, Native.Path, RunsKafka.Path], HeldFiles.Delete);
     }
 
     private static void DeleteTree(string folder)
     {
         if (Directory.Exists(folder))
         {
-            Directory.Delete(folder, recursive: true);
+            HeldFiles.DeleteTree(folder);
         }
     }
 

@@ -1,3 +1,5 @@
+using KRaftSharp.Log.Storage;
+
 namespace KRaftSharp.Cli.Dev;
 
 /// <summary>An empty file that notes a fact about a cluster.</summary>
@@ -13,7 +15,7 @@ internal sealed record Marker(string Path)
         }
         else
         {
-            File.Delete(Path);
+            HeldFiles.Delete(Path);
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Client.Configuration;
+using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Cli.Dev;
 
@@ -42,8 +43,8 @@ internal sealed record NodeFiles(string Folder, int Id)
 
     public void DeletePid()
     {
-        File.Delete(PidFile);
-        File.Delete(StartFile);
+        HeldFiles.Delete(PidFile);
+        HeldFiles.Delete(StartFile);
     }
 
     /// <summary>Opens the log output, while the node can still write it.</summary>

@@ -26,6 +26,30 @@ public sealed class DailyWorkTests(ToolCluster cluster)
                 one => one.GetProperty(kind).GetString() == name);
     }
 
+    [Fact]
+    public async Task Groups_ClusterWithAnAdminEndpoint_ShowProgressAndAges()
+    {
+        await using KafkaTestCluster own = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Properties = new Dictionary<string, string>
+            {
+                ["kraftsharp.admin.listeners"] = $"http://127.0.0.1:{TestServer.FreePort()}",
+            },
+        });
+        long dayAgo = DateTimeOffset.UtcNow.AddDays(-1).ToUnixTimeMilliseconds();
+        await InOwnAsync("produce aged -f json", $$"""{"value": 1, "timestamp": {{dayAgo}}}""");
+        await InOwnAsync("groups reset-offsets a/b aged --to-earliest --execute");
+
+        await Wait.UntilAsync(async () => (await InOwnAsync("groups describe a/b")).Output.Contains("unread 1 d 0 h"));
+        JsonElement listed = (await InOwnAsync("groups list --output json")).Json[0];
+
+        Assert.Equal(JsonValueKind.String, listed.GetProperty("progress").ValueKind);
+        Assert.InRange(listed.GetProperty("lastCommit").GetInt64(), dayAgo + 80_000_000, long.MaxValue);
+
+        Task<ToolRun> InOwnAsync(string line, string input = "") =>
+            ToolCluster.RunLineAsync($"{line} --timeout-ms 1m", own.BootstrapServers, input);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData(" -g of-both")]

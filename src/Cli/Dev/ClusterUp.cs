@@ -30,20 +30,21 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
 
         _folder.Native.Set(options.IsNative);
         _folder.RunsKafka.Set(options.Start.UsesKafka);
-        if (isNew)
-        {
-            WriteConfigs();
-        }
-
-        NodeFiles[] stopped = Array.FindAll(_folder.ListNodes(), node => !context.IsUp(node));
         NodeStarter starter = new(context, options.Start);
+        NodeFiles[] stopped;
         try
         {
+            if (isNew)
+            {
+                WriteConfigs();
+            }
+
+            stopped = Array.FindAll(_folder.ListNodes(), node => !context.IsUp(node));
             await starter.RequireFreePortsAsync(stopped);
         }
         catch (DevException) when (isNew)
         {
-            _folder.DeleteConfigs(); // so that a retry can use other ports
+            _folder.DeleteConfigs(); // so that a retry can use other options
             throw;
         }
 

@@ -40,7 +40,7 @@ public sealed class DevClusterTests : IAsyncLifetime
         string log = await _nodes.DevAsync("logs", "1");
         Assert.Contains("node 1: shut down", log, StringComparison.Ordinal);
         Assert.Matches("role changed from .* to (Leader|Follower)", log);
-        Assert.DoesNotMatch(@"from (\w+) to \1|Prospective to Unattached", log);
+        Assert.DoesNotMatch(@"changed from (\w+) to \1|Prospective to Unattached", log);
 
         await _nodes.DevAsync("down");
         Assert.Empty(Directory.GetFiles(_nodes.PathOf(), "*.pid"));

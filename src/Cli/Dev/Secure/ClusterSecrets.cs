@@ -35,8 +35,16 @@ internal sealed class ClusterSecrets(ClusterFolder folder)
             UnixFiles.KeepNewFilesPrivate(); // the nodes' properties and the metadata log hold secrets too
         }
 
-        CertificatesCommand.Issue(
-            folder.SecurityFolder, ["node"], [NodeFiles.Host, "localhost"], CertificateDays, TextWriter.Null);
+        try
+        {
+            CertificatesCommand.Issue(
+                folder.SecurityFolder, ["node"], [NodeFiles.Host, "localhost"], CertificateDays, TextWriter.Null);
+        }
+        catch (CryptographicException error)
+        {
+            throw new DevException($"cannot create the certificates, which --secure needs: {error.Message}");
+        }
+
         foreach (string name in (string[])["node", "token", Admin, Alice])
         {
             File.WriteAllText(

@@ -14,6 +14,10 @@ internal sealed class RequestBudget(HttpBudget budget, WorkKey key, Cancellation
 
     public WorkKey Key => key;
 
+    /// <summary>All routes of a caller share one line for long turns, so that another caller waits for one turn at
+    /// most.</summary>
+    public WorkKey LongKey => key with { Kind = "" };
+
     public CancellationToken Aborted => aborted;
 
     /// <summary>The memory that is held until the request ends.</summary>

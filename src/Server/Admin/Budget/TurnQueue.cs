@@ -18,6 +18,9 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
     private static readonly TimeSpan Credit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(15);
 
+    // One turn can cost more than the longest rest. New requests are then rejected until the line has paid.
+    private static readonly TimeSpan MaxDebt = TimeSpan.FromMinutes(2);
+
     private readonly FairQueue _threads = new(time, NodeScheduler.RunInPool, threads);
     private readonly Dictionary<WorkKey, Line> _lines = [];
     private readonly long _createdAt = time.GetTimestamp();
@@ -35,6 +38,24 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
     }
 
     private TimeSpan Now => time.GetElapsedTime(_createdAt);
+
+    /// <summary>Rejects a new request, before it has cost anything, if its line owes more than one rest.</summary>
+    /// <exception cref="BudgetException">It does, and clients have traffic.</exception>
+    public void Admit(WorkKey key)
+    {
+        lock (_lines)
+        {
+            if (!_lines.TryGetValue(key, out Line? line) || line.PaidAt - Now <= Credit + MaxRest)
+            {
+                return;
+            }
+        }
+
+        if (share.HasTraffic)
+        {
+            throw TooBusy(key);
+        }
+    }
 
     /// <summary>Runs work in the caller's next turn.</summary>
     /// <exception cref="BudgetException">The wait is, or would be, too long.</exception>
@@ -95,6 +116,8 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
     private static BudgetException TooBusy(WorkKey key) =>
         new(BudgetLimit.Cpu, $"{key.Owner} has reached its share of the limit of CPU time for HTTP requests");
 
+    private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
+
     private Line Join(WorkKey key, int turns)
     {
         lock (_lines)
@@ -128,7 +151,7 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
     {
         lock (_lines)
         {
-            return line.PaidAt - Credit - Now;
+            return Min(line.PaidAt - Credit - Now, MaxRest);
         }
     }
 
@@ -203,7 +226,7 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
 
             TimeSpan owed = Max(line.PaidAt - now, TimeSpan.Zero) + pause;
             owed = minRest > TimeSpan.Zero ? Max(owed, Credit + minRest) : owed;
-            line.PaidAt = now + (owed < Credit + MaxRest ? owed : Credit + MaxRest);
+            line.PaidAt = now + Min(owed, Credit + (pause > TimeSpan.Zero ? MaxDebt : MaxRest));
             line.UsualTurn += (cost + Max(pause, minRest) - line.UsualTurn) / 2;
         }
 

@@ -44,10 +44,19 @@ internal sealed class AdminCall(
     public void Hold(FairLimit limit) => http.Response.RegisterForDispose(limit.TryTake(Budget.Key.Owner)
         ?? throw new AdminHttpException(503, AdminHttpException.LimitCode, limit.ExplainTo(Budget.Key.Owner)));
 
-    /// <summary>Leases the memory of the request line.</summary>
-    /// <exception cref="BudgetException">It is not available.</exception>
-    public void HoldTarget() => Budget.Memory.Add(
-        BytesPerTargetCharacter * http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Length);
+    /// <summary>Checks the caller's share of the CPU time, and leases the memory of the request line.</summary>
+    /// <exception cref="BudgetException">One of them is not available.</exception>
+    public void Admit()
+    {
+        budget.ShortTurns.Admit(Budget.Key);
+        if (http.Request.ContentLength > MaxInlineBodyBytes)
+        {
+            budget.LongTurns.Admit(Budget.LongKey);
+        }
+
+        Budget.Memory.Add(
+            BytesPerTargetCharacter * http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Length);
+    }
 
     /// <summary>Creates the buffer for the response's body, which lasts until the request ends. Call it once.</summary>
     /// <param name="isExempt">True if the response must not be rejected for its size.</param>
@@ -112,6 +121,10 @@ internal sealed class AdminCall(
                 int size = (int)(declared ?? Math.Min(limit + 1L, Math.Max(1024, 2L * length)));
                 Budget.Memory.Add(size - length);
                 Array.Resize(ref bytes, size);
+                if (size > MaxInlineBodyBytes)
+                {
+                    budget.ShortTurns.Charge(Budget.Key, size);
+                }
             }
 
             Memory<byte> piece = bytes.AsMemory(length, Math.Min(HttpTransfers.PieceBytes, bytes.Length - length));

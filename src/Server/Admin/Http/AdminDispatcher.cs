@@ -102,7 +102,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
     {
         HttpContext http = call.Http;
         CheckNode(http.Request);
-        call.HoldTarget();
+        call.Admit();
         route.Right.Check(call);
         using IDisposable scope = call.Caller.Enter();
         http.Response.Headers.CacheControl = "no-store";

@@ -14,9 +14,8 @@ internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, ID
 
     public long MaxWorkBytes => request.Node.MaxWorkBytes;
 
-    // All routes of a caller share one line for long turns, so that another caller waits for one turn at most.
     public Task<T> RunAsync<T>(Func<T> work, bool isLong) => isLong
-        ? request.Node.LongTurns.RunAsync(request.Key with { Kind = "" }, work, request.Aborted)
+        ? request.Node.LongTurns.RunAsync(request.LongKey, work, request.Aborted)
         : request.RunAsync(work);
 
     public void Spend(long steps) => TurnMeter.Spend(steps * BytesPerStep);

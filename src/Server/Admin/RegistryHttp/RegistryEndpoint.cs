@@ -44,7 +44,7 @@ internal sealed class RegistryEndpoint(
             caller = new AdminCaller(http, principal, "", node.Authorizer);
             string kind = HttpMethods.IsGet(http.Request.Method) ? "GET of the registry" : "POST of the registry";
             using AdminCall call = new(http, caller, RegistryExchange.MaxBodyBytes, budget, kind, logger);
-            call.HoldTarget();
+            call.Admit();
             await RegistryExchange.RunAsync(call, registry, 0);
         }
         catch (Exception) when (http.Response.HasStarted)

@@ -109,6 +109,23 @@ public sealed class HttpBudgetTests
         Assert.Equal((true, 0), (turns[0].IsCanceled, _budget.ShortTurns.Count));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Admit_LineThatOwesMoreThanOneRest_RejectsUntilItHasPaidOrTrafficEnds(bool keepsTraffic)
+    {
+        await WorkASecondAsync(hasTraffic: true);
+        _budget.ShortTurns.Admit(Greedy);
+
+        _budget.ShortTurns.Charge(Greedy, allocated: 0, processed: 1_000_000_000);
+
+        Assert.Equal(BudgetLimit.Cpu, Assert.Throws<BudgetException>(() => _budget.ShortTurns.Admit(Greedy)).Limit);
+        _budget.ShortTurns.Admit(Greedy with { Kind = "overview" });
+        _hasTraffic = keepsTraffic;
+        _time.Advance(keepsTraffic ? 7100 : 1000); // 27 seconds, less the credit and one rest
+        _budget.ShortTurns.Admit(Greedy);
+    }
+
     [Fact]
     public async Task Turn_WhoseCallerIsGone_Ends()
     {

@@ -16,7 +16,7 @@ public sealed class OrderTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions { SchemaRegistry = true });
+        _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions { Nodes = 3, SchemaRegistry = true });
         foreach (string topic in (string[])["orders", "parcels", "orders.shipping.dlq"])
         {
             await _cluster.CreateTopicAsync(topic);
@@ -43,6 +43,19 @@ public sealed class OrderTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
         await Wait.UntilAsync(async () => await _http.GetFromJsonAsync<string[]>("/mail/alice") is [_]);
         Assert.Equal("""["Order 7 is shipped: P-000007"]""", await _http.GetStringAsync("/mail/alice"));
+    }
+
+    [Fact]
+    public async Task Order_AfterANodeHasDied_IsStillShipped()
+    {
+        await _http.PostAsJsonAsync("/orders", new Order(1, "carol", "tea"));
+        await Wait.UntilAsync(async () => await _http.GetFromJsonAsync<string[]>("/mail/carol") is [_, ..]);
+
+        await _cluster.Controller!.KillAsync();
+
+        await _http.PostAsJsonAsync("/orders", new Order(2, "dan", "tea"));
+        await Wait.UntilAsync(async () => await _http.GetFromJsonAsync<string[]>("/mail/dan") is [_, ..]);
+        Assert.Contains("Order 2 is shipped", await _http.GetStringAsync("/mail/dan"));
     }
 
     [Fact]

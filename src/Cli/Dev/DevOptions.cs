@@ -8,8 +8,8 @@ internal sealed class DevOptions
 {
     private const int DefaultTimeoutSeconds = 60;
 
-    private readonly VariableOption _data = new(
-        "--data", "DIR", "DATA", "Folder of the cluster (default: ./data)") { Recursive = true };
+    private readonly VariableOption _data =
+        new("--data", "DIR", "DATA", "Folder of the cluster (default: ./data)") { Recursive = true };
 
     private readonly VariableOption _nodes = new("--nodes", "N", "NODES", "Number of nodes (default: 3)");
 

@@ -12,10 +12,12 @@ internal static class JsonKeys
     private const int BytesPerKey = 64;
 
     /// <summary>Returns a text that only equal values share. The limit holds its memory afterwards.</summary>
-    public static string Of(JsonElement value, WorkLimit limit)
+    /// <param name="maxLength">A longer key may lack its end. A caller that has only shorter keys needs no more.
+    /// </param>
+    public static string Of(JsonElement value, WorkLimit limit, int maxLength = int.MaxValue)
     {
         StringBuilder key = new();
-        Append(key, value, limit);
+        Append(key, value, limit, maxLength);
         limit.Hold(BytesPerKey);
         return key.ToString();
     }
@@ -50,7 +52,7 @@ internal static class JsonKeys
         return null;
     }
 
-    private static void Append(StringBuilder key, JsonElement value, WorkLimit limit)
+    private static void Append(StringBuilder key, JsonElement value, WorkLimit limit, int maxLength)
     {
         limit.Step(StepsPerValue);
         switch (value.ValueKind)
@@ -63,7 +65,11 @@ internal static class JsonKeys
                     .Select(member => (member.Name, member.Value)).OrderBy(one => one.Name, StringComparer.Ordinal))
                 {
                     AppendText(key, '"', name, limit);
-                    Append(key, content, limit);
+                    Append(key, content, limit, maxLength);
+                    if (key.Length > maxLength)
+                    {
+                        return;
+                    }
                 }
 
                 key.Append('}');
@@ -72,7 +78,11 @@ internal static class JsonKeys
                 key.Append('[');
                 foreach (JsonElement item in value.EnumerateArray())
                 {
-                    Append(key, item, limit);
+                    Append(key, item, limit, maxLength);
+                    if (key.Length > maxLength)
+                    {
+                        return;
+                    }
                 }
 
                 key.Append(']');

@@ -65,7 +65,9 @@ internal sealed class ConditionShape(JsonMap keywords, JsonShape condition, Json
 /// <param name="keys">The values, as <see cref="JsonKeys"/> spells them.</param>
 internal sealed class EnumShape(JsonKind kind, JsonMap keywords, HashSet<string> keys) : JsonShape(kind, keywords)
 {
-    public HashSet<string> Keys => keys;
+    public HashSet<string> Keys { get; } = keys;
+
+    public int MaxKeyLength { get; } = keys.Select(key => key.Length).DefaultIfEmpty().Max();
 }
 
 /// <summary>A JSON type with its keywords. Null and boolean have none, and need no class of their own.</summary>

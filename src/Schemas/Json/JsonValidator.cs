@@ -48,7 +48,7 @@ internal sealed class JsonValidator(WorkLimit limit)
     private bool IsListed(EnumShape shape, JsonElement value)
     {
         long held = limit.HeldBytes;
-        bool isListed = shape.Keys.Contains(JsonKeys.Of(value, limit));
+        bool isListed = shape.Keys.Contains(JsonKeys.Of(value, limit, shape.MaxKeyLength));
         limit.ReleaseTo(held);
         return isListed;
     }

@@ -63,7 +63,8 @@ internal readonly record struct ExactNumber(int Sign, string Digits, long Expone
         return Unsigned() * BigInteger.ModPow(10, Exponent - divisor.Exponent, modulus) % modulus == 0;
     }
 
-    public override string ToString() => FormattableString.Invariant($"{(Sign < 0 ? "-" : "")}0{Digits}E{Exponent}");
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"{(Sign < 0 ? "-" : "")}0{Digits}E{Exponent}");
 
     private BigInteger Unsigned() => BigInteger.Parse(Digits, CultureInfo.InvariantCulture);
 }

@@ -18,6 +18,7 @@ public sealed class SchemaLimitTests
 
     private static readonly string SlowName = new string('a', 60) + "-";
     private static readonly string ManyFlags = $"[{string.Join(',', Enumerable.Repeat("{\"a\":true}", Items))}]";
+    private static readonly string TwoLists = $"[{ManyFlags},{ManyFlags}]".Replace("{\"a\":true}", "1");
 
     [Fact]
     public void CheckReads_PatternThatBacktracks_IsCharged() => AssertEnds(LimitKind.Steps, () =>
@@ -36,15 +37,26 @@ public sealed class SchemaLimitTests
     }
 
     [Theory]
-    [InlineData("{'not':{'enum':[1]}}")]
+    [InlineData("{'not':{'enum':['LONG']}}")]
     [InlineData("{'not':{'uniqueItems':true}}")]
     public void Encode_KeywordThatReadsTheWholeValue_IsChargedByItsSize(string rule)
     {
         WorkLimit limit = new();
 
-        EncodeWithin(limit, rule, $"[{ManyFlags},{ManyFlags}]".Replace("{\"a\":true}", "1"));
+        EncodeWithin(limit, rule.Replace("LONG", new string('a', 20 * Items)), TwoLists);
 
         Assert.InRange(limit.UsedSteps, 10 * Items, WorkLimit.OperationSteps);
+    }
+
+    [Fact]
+    public void Encode_EnumOfShortValues_ReadsOnlyTheStartOfALargeOne()
+    {
+        (WorkLimit plain, WorkLimit listed) = (new(), new());
+
+        EncodeWithin(plain, "{}", TwoLists);
+        EncodeWithin(listed, "{'not':{'enum':[[[1]]]}}", TwoLists);
+
+        Assert.InRange(listed.UsedSteps - plain.UsedSteps, 1, 100);
     }
 
     [Theory]

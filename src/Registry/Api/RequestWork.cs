@@ -8,10 +8,11 @@ namespace KRaftSharp.Registry.Api;
 /// <param name="budget">Null runs all on the calling thread.</param>
 public sealed class RequestWork(IRequestBudget? budget)
 {
+    /// <summary>The bytes whose allocation or processing costs about one step.</summary>
+    public const int BytesPerStep = 100;
+
     private const long InlineSteps = 4000;
     private const long ShortSteps = 50_000;
-    private const int BytesPerStep = 100;
-    private const int StepsPerCheck = 256;
 
     /// <summary>The steps of all long turns so far.</summary>
     internal long LongSteps { get; private set; }
@@ -65,7 +66,7 @@ public sealed class RequestWork(IRequestBudget? budget)
         void Check()
         {
             // A parse for the cache has a limit of its own, so only its calls show here.
-            long steps = Math.Max(limit!.UsedSteps - spent, StepsPerCheck);
+            long steps = Math.Max(limit!.UsedSteps - spent, WorkLimit.StepsPerCheck);
             spent += steps;
             long size = Math.Max(spent, limit.HeldBytes / BytesPerStep);
             from.Spend(size <= maxSteps ? steps : throw new OutgrownException(size));

@@ -11,8 +11,8 @@ internal sealed class WorkLimit(
 {
     public const long OperationSteps = 2_000_000;
     public const long RequestSteps = 10_000_000;
+    public const int StepsPerCheck = 256;
     private const int CharactersPerStep = 32;
-    private const int StepsPerCheck = 256;
     private const int TreeBytesPerToken = 100;
 
     private long _checkedAt;

@@ -6,8 +6,6 @@ namespace KRaftSharp.Server.Admin.RegistryHttp;
 /// <summary>Gives the registry's work for one request its turns and its memory.</summary>
 internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, IDisposable
 {
-    private const int BytesPerStep = 100;
-
     private readonly MemoryLease _results = request.NewLease();
 
     public CancellationToken Cancellation => request.Aborted;
@@ -18,7 +16,7 @@ internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, ID
         ? request.Node.LongTurns.RunAsync(request.LongKey, work, request.Aborted)
         : request.RunAsync(work);
 
-    public void Spend(long steps) => TurnMeter.Spend(steps * BytesPerStep);
+    public void Spend(long steps) => TurnMeter.Spend(steps * RequestWork.BytesPerStep);
 
     public void Keep(long bytes) => _results.Resize(bytes);
 

@@ -12,7 +12,6 @@ namespace KRaftSharp.Server.Admin.Routes.Cluster;
 /// <summary>Routes for the live cluster state, as server-sent events or as a snapshot.</summary>
 internal sealed class EventRoutes(AdminServices services, EventHub hub)
 {
-    private const int SliceBytes = 16 * 1024;
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
 
     private readonly FairLimit _streams = new(128, "event streams");
@@ -67,9 +66,10 @@ internal sealed class EventRoutes(AdminServices services, EventHub hub)
         Stream body = call.Http.Response.Body;
         byte[] data = message.DataFor(call.Caller, services.Image.Topics);
         await body.WriteAsync(Encoding.UTF8.GetBytes($"event: {message.Name}\ndata: "), call.Aborted);
-        for (int start = 0; start < data.Length; start += SliceBytes)
+        for (int start = 0; start < data.Length; start += HttpTransfers.PieceBytes)
         {
-            await body.WriteAsync(data.AsMemory(start, Math.Min(SliceBytes, data.Length - start)), call.Aborted);
+            int length = Math.Min(HttpTransfers.PieceBytes, data.Length - start);
+            await body.WriteAsync(data.AsMemory(start, length), call.Aborted);
         }
 
         await body.WriteAsync("\n\n"u8.ToArray(), call.Aborted);

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Topics;
+using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
@@ -47,8 +48,7 @@ internal sealed class FormRoutes(AdminServices services)
         var listeners =
             from broker in services.Image.Cluster.Brokers.Values
             from endpoint in broker.Listeners.Values
-            let host = endpoint.Host.Contains(':') ? $"[{endpoint.Host}]" : endpoint.Host
-            group $"{host}:{endpoint.Port}" by endpoint.Name into addresses
+            group $"{HostText.Bracket(endpoint.Host)}:{endpoint.Port}" by endpoint.Name into addresses
             let config = new ListenerConfig(services.Node.Config, addresses.Key)
             orderby config.Name == services.InterBrokerListener
             select new ClientListenerData(

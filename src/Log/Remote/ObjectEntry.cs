@@ -1,0 +1,5 @@
+namespace KRaftSharp.Log.Remote;
+
+/// <summary>An object in a list.</summary>
+/// <param name="WrittenAt">The time of the write, by the store's clock.</param>
+public readonly record struct ObjectEntry(string Key, long Size, DateTimeOffset WrittenAt);

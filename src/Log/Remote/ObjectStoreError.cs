@@ -1,0 +1,23 @@
+namespace KRaftSharp.Log.Remote;
+
+/// <summary>The cause of an <see cref="ObjectStoreException"/>.</summary>
+public enum ObjectStoreError
+{
+    /// <summary>The store is down, too slow or too busy. A later call can succeed.</summary>
+    Unavailable,
+
+    /// <summary>The store refuses the login, or the login lacks a right.</summary>
+    Denied,
+
+    /// <summary>The store has no space left.</summary>
+    Full,
+
+    /// <summary>The bucket, container or folder does not exist.</summary>
+    NoStore,
+
+    /// <summary>The object does not exist.</summary>
+    Missing,
+
+    /// <summary>The object does not hold what was written.</summary>
+    Damaged,
+}

@@ -53,7 +53,7 @@ public static class ServerRun
                 await start;
                 LogStarted(logger, server);
                 service.Ready();
-                StartupPages.Release();
+                await StartupPages.ReleaseAsync(stop.Received);
             }
 
             BrokerLogMessages.ServerStopping(logger, config.NodeId, await stop.Received);

@@ -12,10 +12,15 @@ internal static partial class StartupPages
     private const string MapsFile = "/proc/self/smaps";
     private const int AdviseDontNeed = 4;
 
-    /// <summary>Unmaps the pages. This does nothing on the .NET runtime, and outside Linux.</summary>
-    public static void Release()
+    // The start goes on after the node is ready: leaders are elected, coordinators load and clients connect again.
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(3);
+
+    /// <summary>Unmaps the pages once the node has settled, unless it stops before.</summary>
+    /// <remarks>This does nothing on the .NET runtime, and outside Linux.</remarks>
+    public static async Task ReleaseAsync(Task stop)
     {
-        if (!OperatingSystem.IsLinux() || RuntimeFeature.IsDynamicCodeSupported || !File.Exists(MapsFile))
+        if (!OperatingSystem.IsLinux() || RuntimeFeature.IsDynamicCodeSupported || !File.Exists(MapsFile)
+            || await Task.WhenAny(stop, Task.Delay(Settling, TimeProvider.System)) == stop)
         {
             return;
         }

@@ -86,5 +86,11 @@ public sealed record LogOptions
     /// <summary>preallocate: a new segment gets its full size at once.</summary>
     public bool IsPreallocated { get; init; }
 
+    /// <summary>Null unless the topic is tiered: it has remote.storage.enable and is neither compacted nor internal.
+    /// </summary>
+    public TopicTieringOptions? Tiering { get; init; }
+
+    public bool IsTiered => Tiering is not null;
+
     internal int PreallocatedBytes => IsPreallocated ? SegmentBytes : 0;
 }

@@ -2,7 +2,7 @@ namespace KRaftSharp.Log.Remote;
 
 /// <summary>A place for whole objects outside the node: a folder, a bucket or a container.</summary>
 /// <remarks>Thread-safe, and no call blocks its caller. A key is relative to the store's URL and uses forward slashes.
-/// A finished write is durable and visible to every later read and list; nobody sees half an object. A failure is an
+/// A finished write is durable and visible to every later read and list, whole or not at all. A failure is an
 /// <see cref="ObjectStoreException"/>, and a write or a deletion that failed may still have happened.</remarks>
 public interface IObjectStore : IDisposable
 {

@@ -12,7 +12,7 @@ internal static partial class StartupPages
     private const string MapsFile = "/proc/self/smaps";
     private const int AdviseDontNeed = 4;
 
-    // The start goes on after the node is ready: leaders are elected, coordinators load and clients connect again.
+    // Parts of the start follow the ready line: leaders are elected, coordinators load and clients connect again.
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(3);
 
     /// <summary>Unmaps the pages once the node has settled, unless it stops before.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Benchmarks.Greedy;
 
@@ -106,12 +107,22 @@ internal sealed class HttpRun(CappedNode node, HttpClient admin, HttpFlood flood
 
     private (double PausedSeconds, double AllocatedBytes, double FullCollections) ReadGarbage()
     {
-        string[] lines = admin.GetStringAsync("/metrics").GetAwaiter().GetResult().Split('\n');
+        // A monitoring system has an address of its own. That of the flood has used up its share of this route.
+        using HttpClient monitor = new(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectAsync });
+        string[] lines = monitor.GetStringAsync($"{admin.BaseAddress}metrics").GetAwaiter().GetResult().Split('\n');
         return (Read("pause_time"), Read("heap_total_allocated"), Read("collections_total{generation=\"gen2"));
 
         double Read(string name) => double.Parse(
             lines.First(line => line.StartsWith($"dotnet_gc_{name}", StringComparison.Ordinal)).Split(' ')[^1],
             CultureInfo.InvariantCulture);
+
+        static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)
+        {
+            Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(new IPAddress([127, 0, 0, 3]), 0));
+            await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, stop);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
     }
 
     private async Task BrowseAsync(CancellationToken stop)

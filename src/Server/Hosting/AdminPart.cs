@@ -2,6 +2,7 @@ using System.Text.Json;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Configs;
@@ -38,11 +39,10 @@ internal sealed class AdminPart(
     public void Start()
     {
         ILogger logger = loggers.CreateLogger("kraftsharp.registry");
-        CpuShare share = new(
-            node.Config.GetInt(OwnConfigs.SearchCpuPercent),
-            () => node.Replicas?.Traffic.Sum(one => one.BytesIn + one.BytesOut + one.ReplicationBytesIn) ?? 0,
-            TimeProvider.System);
-        HttpBudget budget = new(BytePool.HeapLimitBytes, share, TimeProvider.System);
+        CpuShare share = new(node.Config.GetInt(OwnConfigs.SearchCpuPercent), ClientBytes, TimeProvider.System);
+        HttpBudget budget = new(
+            BytePool.HeapLimitBytes, share, TimeProvider.System,
+            static () => (GC.GetTotalPauseDuration(), GC.GetTotalAllocatedBytes()));
         _registry = new LocalRegistry(node, TimeProvider.System, budget.Registry, logger);
 
         // A node without an endpoint needs the services only when the tool asks for the health.
@@ -58,6 +58,10 @@ internal sealed class AdminPart(
         _registryServer = new(node.Config, endpoint, logger);
         _registryServer.Start();
     }
+
+    // The registry must not give way to its own writes.
+    private long ClientBytes() => node.Replicas?.Traffic.Where(one => one.Topic != SchemasTopic.Name)
+        .Sum(one => one.BytesIn + one.BytesOut + one.ReplicationBytesIn) ?? 0;
 
     private async Task<byte[]?> ReportAsync(HealthQuery query)
     {

@@ -7,7 +7,7 @@ namespace KRaftSharp.Broker.Network.Scheduling;
 internal sealed class PauseBudget(TimeProvider time, Func<TimeSpan> totalPause)
 {
     // Pauses within turns get 0.25 % of the time. Later ones add about as much, and both stay out of others' p99.
-    public const int TimePerPause = 400;
+    private const int TimePerPause = 400;
 
     private static readonly TimeSpan MaxCredit = TimeSpan.FromMilliseconds(30);
 

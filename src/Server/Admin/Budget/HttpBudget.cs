@@ -14,7 +14,9 @@ internal sealed class HttpBudget
 
     private readonly long[] _rejections = new long[Enum.GetValues<BudgetLimit>().Length];
 
-    public HttpBudget(long heapBytes, CpuShare share, TimeProvider time)
+    /// <param name="collector">Returns the pauses and the allocated bytes of the process so far.</param>
+    public HttpBudget(
+        long heapBytes, CpuShare share, TimeProvider time, Func<(TimeSpan Paused, long Allocated)> collector)
     {
         (Share, Time) = (share, time);
         Memory = new FairLimit(heapBytes / 16 * 3, "bytes of memory for HTTP requests");
@@ -26,8 +28,9 @@ internal sealed class HttpBudget
             MaxDecodedBytes: (int)Math.Min(heapBytes / 128, 64 << 20));
         int cores = Environment.ProcessorCount;
         ScanThreads = Math.Min(cores, (int)Math.Clamp(heapBytes / HeapBytesPerScanThread, 2, MaxScanThreads));
-        ShortTurns = new TurnQueue(share, time, Math.Clamp(ScanThreads / 2, 2, MaxTurnThreads));
-        LongTurns = new TurnQueue(share, time, threads: 1, GC.GetTotalPauseDuration);
+        GarbageDebts garbage = new(time, collector);
+        ShortTurns = new TurnQueue(share, garbage, time, Math.Clamp(ScanThreads / 2, 2, MaxTurnThreads));
+        LongTurns = new TurnQueue(share, garbage, time, threads: 1, () => collector().Paused);
     }
 
     public CpuShare Share { get; }

@@ -4,6 +4,9 @@ namespace KRaftSharp.Server.Admin.Budget;
 /// <remarks>It counts bytes, not time: a clock would also charge for the JIT compiler and for a busy machine.</remarks>
 internal sealed class TurnMeter : IDisposable
 {
+    /// <summary>Building and sending a byte of a response costs about as much as processing this many.</summary>
+    public const int PerSentByte = 4;
+
     private const int NanosecondsPerByte = 2;
     private const int BytesPerCheck = 25_000;
     private const int BytesPerYield = 128 * 1024;

@@ -7,7 +7,8 @@ namespace KRaftSharp.Server.Admin.Budget;
 /// line rests after its turns, without a thread, so that all lines together keep to the <see cref="CpuShare"/>.
 /// </remarks>
 /// <param name="totalPause">Returns the sum of all garbage collection pauses, if lines must rest for those too.</param>
-internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, Func<TimeSpan>? totalPause = null)
+internal sealed class TurnQueue(
+    CpuShare share, GarbageDebts garbage, TimeProvider time, int threads, Func<TimeSpan>? totalPause = null)
 {
     public const int MaxStarted = 8;
 
@@ -20,6 +21,9 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
 
     // One turn can cost more than the longest rest. New requests are then rejected until the line has paid.
     private static readonly TimeSpan MaxDebt = TimeSpan.FromMinutes(2);
+
+    // One full collection can cost this much rest. It delays a caller, but must not get its next request rejected.
+    private static readonly TimeSpan GarbageCredit = TimeSpan.FromMinutes(1);
 
     private readonly FairQueue _threads = new(time, NodeScheduler.RunInPool, threads);
     private readonly Dictionary<WorkKey, Line> _lines = [];
@@ -45,7 +49,7 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
     {
         lock (_lines)
         {
-            if (!_lines.TryGetValue(key, out Line? line) || line.PaidAt - Now <= Credit + MaxRest)
+            if (!_lines.TryGetValue(key, out Line? line) || DebtOf(key, line) <= Credit + MaxRest)
             {
                 return;
             }
@@ -64,7 +68,7 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
         Line line = Join(key, turns: 1);
         try
         {
-            await WaitAsync(key, line.Gate, () => RestOf(line), cancellation);
+            await WaitAsync(key, line.Gate, () => RestOf(key, line), cancellation);
             try
             {
                 await line.Switch;
@@ -118,14 +122,16 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
+    private static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
+
     private Line Join(WorkKey key, int turns)
     {
         lock (_lines)
         {
             if (!_lines.TryGetValue(key, out Line? line))
             {
-                _lines.Where(one => one.Value.Users == 0 && one.Value.PaidAt + MaxRest < Now).ToList()
-                    .ForEach(one => _lines.Remove(one.Key));
+                _lines.Where(one => one.Value.Users == 0 && one.Value.PaidAt + MaxRest < Now
+                    && DebtOf(one.Key, one.Value) <= TimeSpan.Zero).ToList().ForEach(one => _lines.Remove(one.Key));
                 _lines[key] = line = new Line(_threads, totalPause is null ? null : new PauseBudget(time, totalPause));
             }
 
@@ -147,12 +153,24 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
         }
     }
 
-    private TimeSpan RestOf(Line line)
+    private TimeSpan RestOf(WorkKey key, Line line)
     {
+        TimeSpan rest;
         lock (_lines)
         {
-            return Min(line.PaidAt - Credit - Now, MaxRest);
+            rest = Min(DebtOf(key, line) - Credit, MaxRest);
         }
+
+        return rest > TimeSpan.Zero && share.HasTraffic ? rest : TimeSpan.Zero;
+    }
+
+    // Only heavy lines answer for their caller's garbage, because a console can have the address of a greedy client.
+    private TimeSpan DebtOf(WorkKey key, Line line)
+    {
+        TimeSpan own = line.PaidAt - Now;
+        TimeSpan shared = line.IsHeavy || own > Credit / 2 ? garbage.OwedBy(key.Owner) : TimeSpan.Zero;
+        line.IsHeavy = shared > TimeSpan.Zero;
+        return Max(own, shared > GarbageCredit ? shared : Min(shared, Credit + MaxRest));
     }
 
     /// <summary>Takes a gate, and then waits for the rest.</summary>
@@ -187,6 +205,7 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
     private T Run<T>(WorkKey key, Line line, Func<T> work, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
+        garbage.Add(key.Owner, 0, share.HasTraffic);
         using TurnMeter meter = new(share, cancellation);
         TimeSpan? pausesBefore = line.Pauses?.Begin();
         try
@@ -209,15 +228,12 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
     {
         TimeSpan cost = TurnMeter.CostOf(allocated + processed);
         TimeSpan pause = share.PauseAfter(cost);
+        garbage.Add(key.Owner, allocated, share.HasTraffic);
         lock (_lines)
         {
             TimeSpan now = Now;
             if (pause > TimeSpan.Zero)
             {
-                // Only a line that has used much of its credit pays for garbage. The price is highest while another
-                // caller is greedy, and the console must stay fast then.
-                pause += line.PaidAt - now > Credit / 2 ? line.Garbage.RestFor(allocated) : TimeSpan.Zero;
-
                 // The callers that work divide the share equally, and so do the lines of each caller.
                 object[] owners =
                     [.. _lines.Where(one => one.Value == line || one.Value.PaidAt > now).Select(one => one.Key.Owner)];
@@ -227,10 +243,9 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
             TimeSpan owed = Max(line.PaidAt - now, TimeSpan.Zero) + pause;
             owed = minRest > TimeSpan.Zero ? Max(owed, Credit + minRest) : owed;
             line.PaidAt = now + Min(owed, Credit + (pause > TimeSpan.Zero ? MaxDebt : MaxRest));
+            line.IsHeavy |= owed > Credit / 2;
             line.UsualTurn += (cost + Max(pause, minRest) - line.UsualTurn) / 2;
         }
-
-        static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
     }
 
     private sealed class Line(FairQueue threads, PauseBudget? pauses)
@@ -243,7 +258,9 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads, 
 
         public PauseBudget? Pauses => pauses;
 
-        public GarbagePrice Garbage { get; } = new();
+        /// <summary>True from the time when the line owes half of its credit until its caller's garbage is paid.
+        /// </summary>
+        public bool IsHeavy { get; set; }
 
         public int Users { get; set; }
 

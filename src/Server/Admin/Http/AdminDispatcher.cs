@@ -13,9 +13,6 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
     /// <summary>The header with the id of the node that another node's call is meant for.</summary>
     public const string NodeHeader = "KRaftSharp-Node";
 
-    // Building and sending a byte of a response costs about as much as processing this many.
-    private const int CostPerResponseByte = 3;
-
     /// <summary>Wraps a route for ASP.NET Core, so that authorization always applies to the matched route.</summary>
     public RequestDelegate For(AdminRoute route)
     {
@@ -153,7 +150,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         {
             if (output.Length > HttpTransfers.PieceBytes)
             {
-                budget.ShortTurns.Charge(call.Budget.Key, output.Length, CostPerResponseByte * output.Length);
+                budget.ShortTurns.Charge(call.Budget.Key, output.Length, TurnMeter.PerSentByte * output.Length);
             }
         }
     }

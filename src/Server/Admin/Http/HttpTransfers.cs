@@ -50,7 +50,9 @@ internal static class HttpTransfers
     /// Kafka (KIP-219). Otherwise a client that repeats the request at once would keep a core busy.</summary>
     public static async Task ThrottleAsync(this HttpContext http)
     {
-        double seconds = Math.Min(1, 0.1 + ((http.Request.ContentLength ?? 0) / DrainedBytesPerSecond));
+        double seconds = http.Response.StatusCode == StatusCodes.Status503ServiceUnavailable
+            ? 1 // as its Retry-After says
+            : Math.Min(1, 0.1 + ((http.Request.ContentLength ?? 0) / DrainedBytesPerSecond));
         await http.Response.CompleteAsync();
         await Task.Delay(TimeSpan.FromSeconds(seconds), http.RequestAborted)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

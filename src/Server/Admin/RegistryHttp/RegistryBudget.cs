@@ -13,7 +13,7 @@ internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, ID
     public long MaxWorkBytes => request.Node.MaxWorkBytes;
 
     public Task<T> RunAsync<T>(Func<T> work, bool isLong) => isLong
-        ? request.Node.LongTurns.RunAsync(request.LongKey, work, request.Aborted)
+        ? request.Node.LongTurns.RunAsync(request.LongKey, () => RunLong(work), request.Aborted)
         : request.RunAsync(work);
 
     public void Spend(long steps) => TurnMeter.Spend(steps * RequestWork.BytesPerStep);
@@ -21,4 +21,11 @@ internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, ID
     public void Keep(long bytes) => _results.Resize(bytes);
 
     public void Dispose() => _results.Dispose();
+
+    // The requests before this one may have used up the caller's share while it waited.
+    private T RunLong<T>(Func<T> work)
+    {
+        request.Node.LongTurns.Admit(request.LongKey);
+        return work();
+    }
 }

@@ -110,7 +110,7 @@ internal static class RegistryExchange
                     return false;
                 }
 
-                TurnMeter.Spend(rest.Current.Length);
+                TurnMeter.Spend(TurnMeter.PerSentByte * (long)rest.Current.Length);
                 target.BodyWriter.Write(rest.Current.Span);
             }
 

@@ -12,9 +12,10 @@ public sealed class HttpBudgetTests
     private readonly HttpBudget _budget;
     private bool _hasTraffic;
     private long _traffic;
+    private (TimeSpan Paused, long Allocated) _collector;
 
-    public HttpBudgetTests() =>
-        _budget = new(256 * Megabyte, new CpuShare(10, () => _traffic += _hasTraffic ? 1 : 0, _time), _time);
+    public HttpBudgetTests() => _budget = new(
+        256 * Megabyte, new CpuShare(10, () => _traffic += _hasTraffic ? 1 : 0, _time), _time, () => _collector);
 
     [Fact]
     public void Leases_OfAGreedyCaller_LeaveRoomForOthersAndForItsOtherRoutes()
@@ -124,6 +125,31 @@ public sealed class HttpBudgetTests
         _hasTraffic = keepsTraffic;
         _time.Advance(keepsTraffic ? 7100 : 1000); // 27 seconds, less the credit and one rest
         _budget.ShortTurns.Admit(Greedy);
+    }
+
+    [Theory]
+    [InlineData(true, 200, 0, true)]
+    [InlineData(true, 50, 0, false)] // one full collection
+    [InlineData(true, 200, 100, false)] // the garbage of Kafka clients
+    [InlineData(false, 200, 0, false)]
+    public async Task Admit_AfterPausesForACallersGarbage_RejectsOnlyItsHeavyLines(
+        bool hasTraffic, int pausedMs, long otherGigabytes, bool isRejected)
+    {
+        await WorkASecondAsync(hasTraffic);
+        WorkKey schemas = Greedy with { Kind = "schemas" };
+
+        _collector = (TimeSpan.FromMilliseconds(pausedMs), (100 * Megabyte) + (otherGigabytes << 30));
+        _budget.ShortTurns.Charge(schemas, allocated: 100 * Megabyte);
+        _hasTraffic = true;
+        _time.Advance(50);
+
+        Assert.Equal([isRejected, isRejected], [Rejects(Greedy), Rejects(schemas)]);
+        _budget.ShortTurns.Charge(Greedy with { Kind = "overview" }, allocated: Megabyte);
+        Assert.False(Rejects(Greedy with { Kind = "overview" }));
+        _time.Advance(81_000); // 140 seconds, less the credit
+        Assert.False(Rejects(Greedy));
+
+        bool Rejects(WorkKey key) => Record.Exception(() => _budget.ShortTurns.Admit(key)) is BudgetException;
     }
 
     [Fact]

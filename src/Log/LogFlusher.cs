@@ -63,11 +63,18 @@ internal sealed class LogFlusher(LogState log)
 
         var work = new FlushWork(
             dirty, aborted, epochs, log.Segments.IsDirectoryDirty, IsIdentityDirty, log.EndOffset,
-            log.Recovery.Truncations);
+            log.Recovery.Truncations, SnapshotToFlush());
         IsIdentityDirty &= !log.Segments.IsDirectoryDirty;
         log.Segments.IsDirectoryDirty = false;
         return _flush = RunFlushAsync(_flush, work);
     }
+
+    /// <summary>Returns the offset of the last roll's snapshot. In a tiered log it outlives the batches before it, so
+    /// recovery could not rebuild it.</summary>
+    private long? SnapshotToFlush() =>
+        log.Options.IsTiered && log.Segments is { IsDirectoryDirty: true, All: [_, .., var active] }
+            ? active.BaseOffset
+            : null;
 
     private async Task RunFlushAsync(Task previous, FlushWork work)
     {
@@ -107,6 +114,11 @@ internal sealed class LogFlusher(LogState log)
         {
             log.OpenOptions.Storage.WriteAtomically(
                 SegmentFiles.Path(log.Directory, SegmentFiles.LeaderEpochCheckpoint), epochs);
+        }
+
+        if (work.SnapshotOffset is { } offset && !log.IsClosed)
+        {
+            log.Snapshots.Flush(offset);
         }
 
         if (work.IsDirectoryDirty && !log.IsClosed)
@@ -164,5 +176,6 @@ internal sealed class LogFlusher(LogState log)
         bool IsDirectoryDirty,
         bool IsIdentityDirty,
         long EndOffset,
-        int Truncations);
+        int Truncations,
+        long? SnapshotOffset);
 }

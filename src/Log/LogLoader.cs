@@ -47,7 +47,10 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         }
 
         CheckSegments(firstToRecover);
-        long logStart = PrepareEnds();
+        long localStart = PrepareEnds();
+        long logStart = openOptions.MayBeTiered || openOptions.Options.IsTiered
+            ? Math.Clamp(openOptions.LogStartOffset, 0, localStart)
+            : localStart;
         long logEnd = _segments[^1].NextOffset;
         RestoreEpochs(logStart, logEnd);
         var snapshots = new ProducerSnapshots(_storage, _directory, names);
@@ -58,7 +61,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
 
         LoadAborted(firstToRecover, snapshots);
 
-        ProducerTable producers = LoadProducers(snapshots, logStart, logEnd);
+        ProducerTable producers = LoadProducers(snapshots, localStart, logEnd);
         long recoveryPoint = openOptions.HadCleanShutdown ? logEnd : Math.Min(openOptions.RecoveryPoint, logEnd);
         _damage.CheckEnd(logEnd);
         return new LoadedLog(_segments, _epochs, producers, snapshots, logStart, recoveryPoint)
@@ -76,27 +79,29 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         snapshots.LoadLatest(producers, logStart, nowMs, highWatermark);
         foreach (LogSegment segment in segments)
         {
-            if (segment.NextOffset <= producers.EndOffset || segment.SizeBytes == 0)
-            {
-                continue;
-            }
-
-            int size = segment.SizeBytes;
-            if (!SegmentReader.TryFindBatch(segment, producers.EndOffset, size, out int position, out _))
-            {
-                continue;
-            }
-
-            using var scanner = new BatchScanner(segment.File, position, size);
-            while (scanner.MoveNext())
-            {
-                EndedTransaction? ended = producers.Append(
-                    ProducerHeader.Of(scanner.Header), scanner.IsControl ? scanner.ReadBatch() : default);
-                segment.IndexIfAborted(ended);
-            }
+            Replay(producers, segment);
         }
 
         producers.AdvanceEndOffset(logEnd);
+    }
+
+    /// <summary>Applies the batches of a segment that the producer state does not have yet.</summary>
+    public static void Replay(ProducerTable producers, LogSegment segment)
+    {
+        int size = segment.SizeBytes;
+        if (segment.NextOffset <= producers.EndOffset || size == 0
+            || !SegmentReader.TryFindBatch(segment, producers.EndOffset, size, out int position, out _))
+        {
+            return;
+        }
+
+        using var scanner = new BatchScanner(segment.File, position, size);
+        while (scanner.MoveNext())
+        {
+            EndedTransaction? ended = producers.Append(
+                ProducerHeader.Of(scanner.Header), scanner.IsControl ? scanner.ReadBatch() : default);
+            segment.IndexIfAborted(ended);
+        }
     }
 
     private List<string> RemoveLeftovers(IReadOnlyList<string> names)
@@ -323,8 +328,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         _segments = _segments.GetRange(0, index);
     }
 
-    /// <summary>Ensures that a segment exists and that the log start offset is within the log. Returns that
-    /// offset.</summary>
+    /// <summary>Ensures that a segment exists and that the log start offset is not beyond the log. Returns the
+    /// first local offset.</summary>
     private long PrepareEnds()
     {
         if (_segments.Count > 0)

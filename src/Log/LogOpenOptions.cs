@@ -31,8 +31,13 @@ public sealed record LogOpenOptions
     /// <summary>The offset from which segments are scanned after an unclean shutdown.</summary>
     public long RecoveryPoint { get; init; }
 
-    /// <summary>The checkpointed log start offset. A higher base offset of the first segment overrides it.</summary>
+    /// <summary>The checkpointed log start offset. A higher base offset of the first segment overrides it,
+    /// unless the log may be tiered.</summary>
     public long LogStartOffset { get; init; }
+
+    /// <summary>True if <see cref="Options"/> are not yet those of the topic. The log then keeps its start and its
+    /// epochs as a tiered one does, until <see cref="PartitionLog.UpdateOptions"/>.</summary>
+    public bool MayBeTiered { get; init; }
 
     /// <summary>The checkpointed high watermark. It is clamped to the log.</summary>
     public long HighWatermark { get; init; }

@@ -32,9 +32,9 @@ internal sealed class LogReader(LogState log)
         }
 
         long end = log.EndOffset;
-        if (startOffset < log.StartOffset || startOffset > end)
+        if (startOffset < log.LocalStartOffset || startOffset > end)
         {
-            return new LogSlice { Error = ErrorCode.OffsetOutOfRange };
+            return NotLocal(startOffset, end);
         }
 
         long upper = Math.Min(upperBoundOffset, end);
@@ -98,6 +98,13 @@ internal sealed class LogReader(LogState log)
         }
     });
 
+    private LogSlice NotLocal(long offset, long end) => new()
+    {
+        Error = offset >= log.StartOffset && offset <= end && offset < log.FirstLocalOffset
+            ? ErrorCode.OffsetMovedToTieredStorage
+            : ErrorCode.OffsetOutOfRange,
+    };
+
     private LogReadResult ReadAll(in LogSlice slice)
     {
         ReadBuffer buffer = log.OpenOptions.Buffers.Rent(slice.Length, slice.Position);
@@ -121,9 +128,9 @@ internal sealed class LogReader(LogState log)
         while (at < segments.Length && segments[at].BaseOffset < upper)
         {
             // Retention moves the start before it drops segments. Without this check the read would skip them.
-            if (startOffset < log.StartOffset)
+            if (startOffset < log.LocalStartOffset)
             {
-                return new LogSlice { Error = ErrorCode.OffsetOutOfRange };
+                return NotLocal(startOffset, upper);
             }
 
             LogSegment segment = segments[at];

@@ -3,7 +3,7 @@ using KRaftSharp.Log.Segments;
 namespace KRaftSharp.Log;
 
 /// <summary>Removes records from the start of a log. On the owner's strand.</summary>
-internal sealed class LogRetention(LogState log, LogAppender appender)
+internal sealed class LogRetention(LogState log, LogAppender appender, LogFlusher flusher)
 {
     public bool AdvanceLogStartOffset(long offset)
     {
@@ -13,19 +13,32 @@ internal sealed class LogRetention(LogState log, LogAppender appender)
             return false;
         }
 
-        log.StartOffset = offset;
-        log.Epochs.TruncateFromStart(offset);
-        log.PublishFirstUnstableOffset();
+        MoveStart(offset);
         return true;
+    }
+
+    /// <summary>Moves the start of a log that is not tiered to its first local offset (KIP-950).</summary>
+    public void ForgetRemoteRecords()
+    {
+        log.Tiered = null;
+        if (log.HasRemoteRecords)
+        {
+            MoveStart(log.FirstLocalOffset);
+        }
     }
 
     public int ApplyRetention(long nowMs) => log.Guard(() =>
     {
         int count = DeleteBelowLogStart();
-        if (log.Options.IsDeleted)
+        LogOptions options = log.Options;
+        if (options.Tiering is { } tiering && (!tiering.IsCopyDisabled || log.HasRemoteRecords))
         {
-            count += DeleteByTime(nowMs);
-            count += DeleteBySize();
+            count += DeleteCopied(tiering, nowMs);
+        }
+        else if (options.IsDeleted)
+        {
+            count += DeleteOldest(CountOlder(options.RetentionMs, nowMs, index => log.Segments.All[index].NewestMs));
+            count += DeleteOldest(CountExcess(options.RetentionBytes));
         }
 
         return count;
@@ -44,44 +57,73 @@ internal sealed class LogRetention(LogState log, LogAppender appender)
         return DeleteOldest(count);
     }
 
-    private int DeleteByTime(long nowMs)
+    /// <summary>Applies local retention to the segments that have a recorded copy.</summary>
+    private int DeleteCopied(TopicTieringOptions tiering, long nowMs)
     {
-        if (log.Options.RetentionMs < 0)
-        {
-            return 0;
-        }
-
+        LogSegment[] segments = log.Segments.All;
+        int due = Math.Max(
+            CountOlder(tiering.LocalRetentionMs, nowMs, LocalNewestMs), CountExcess(tiering.LocalRetentionBytes));
         int count = 0;
-        while (count < log.Segments.All.Length && IsBelowHighWatermark(count)
-            && nowMs - NewestMs(log.Segments.All[count]) > log.Options.RetentionMs)
+        while (count < due && count + 1 < segments.Length && segments[count + 1].BaseOffset <= log.Tiered?.CopiedEnd)
         {
             count++;
         }
 
-        return DeleteOldest(count);
-    }
-
-    private int DeleteBySize()
-    {
-        if (log.Options.RetentionBytes < 0)
+        if (count + 1 == segments.Length && due == segments.Length)
         {
-            return 0;
+            appender.RollTo(log.EndOffset); // only a closed segment is copied
         }
 
-        long excess = log.Segments.SizeBytes - log.Options.RetentionBytes;
+        if (count > 0 && log.Recovery.Point < segments[count].BaseOffset)
+        {
+            // Without these segments, recovery needs their epochs and their producers' snapshot from the disk.
+            flusher.Start();
+            count = Math.Max(0, SegmentList.FindFloor(segments.AsSpan(0, count + 1), log.Recovery.Point));
+        }
+
+        if (count > 0)
+        {
+            TieredLog.SnapshotAt(log, segments[count].BaseOffset);
+            log.FirstLocalOffset = segments[count].BaseOffset;
+            DropFiles(count);
+        }
+
+        return count;
+    }
+
+    private int CountOlder(long retentionMs, long nowMs, Func<int, long> newestMs)
+    {
         int count = 0;
-        while (count < log.Segments.All.Length && IsBelowHighWatermark(count)
+        while (retentionMs >= 0 && count < log.Segments.All.Length && IsBelowHighWatermark(count)
+            && nowMs - newestMs(count) > retentionMs)
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    private int CountExcess(long retentionBytes)
+    {
+        long excess = log.Segments.SizeBytes - retentionBytes;
+        int count = 0;
+        while (retentionBytes >= 0 && count < log.Segments.All.Length && IsBelowHighWatermark(count)
             && excess >= log.Segments.All[count].SizeBytes)
         {
             excess -= log.Segments.All[count].SizeBytes;
             count++;
         }
 
-        return DeleteOldest(count);
+        return count;
     }
 
-    private static long NewestMs(LogSegment segment) =>
-        segment.MaxTimestampMs >= 0 ? segment.MaxTimestampMs : segment.CreatedMs;
+    /// <summary>Replaces a time in the future by that of the roll, so that one record cannot fill the disk.</summary>
+    private long LocalNewestMs(int index)
+    {
+        LogSegment[] segments = log.Segments.All;
+        long newestMs = segments[index].NewestMs;
+        return newestMs > log.NowMs() ? segments[Math.Min(index + 1, segments.Length - 1)].CreatedMs : newestMs;
+    }
 
     /// <summary>True if a segment is fully committed and is not an empty active segment.</summary>
     private bool IsBelowHighWatermark(int index) => index + 1 < log.Segments.All.Length
@@ -100,13 +142,21 @@ internal sealed class LogRetention(LogState log, LogAppender appender)
             appender.RollTo(log.EndOffset);
         }
 
-        LogSegment[] old = log.Segments.All.AsSpan(0, count).ToArray();
-        long start = Math.Max(log.StartOffset, log.Segments.All[count].BaseOffset);
-        log.StartOffset = start;
-        log.Segments.Drop(old, log.Options.FileDeleteDelayMs);
-        log.Epochs.TruncateFromStart(start);
-        log.PublishFirstUnstableOffset();
-        log.Snapshots.DeleteBefore(log.Segments.All[0].BaseOffset);
+        MoveStart(Math.Max(log.StartOffset, log.Segments.All[count].BaseOffset));
+        DropFiles(count);
         return count;
+    }
+
+    private void MoveStart(long offset)
+    {
+        log.StartOffset = offset;
+        log.Epochs.TruncateFromStart(offset);
+        log.PublishFirstUnstableOffset();
+    }
+
+    private void DropFiles(int count)
+    {
+        log.Segments.Drop(log.Segments.All[..count], log.Options.FileDeleteDelayMs);
+        log.Snapshots.DeleteBefore(log.Segments.All[0].BaseOffset);
     }
 }

@@ -23,6 +23,7 @@ internal sealed class LogState
         Segments = new SegmentList(openOptions.Storage, openOptions.Time, openOptions.Directory, [.. loaded.Segments]);
         Recovery = new RecoveryState(loaded.RecoveryPoint);
         (StartOffset, EndOffset) = (loaded.LogStartOffset, Segments.Active.NextOffset);
+        FirstLocalOffset = loaded.Segments[0].BaseOffset;
         SetHighWatermark(openOptions.HighWatermark);
         UnconfirmedEnd = Math.Min(openOptions.UnconfirmedEnd, EndOffset);
     }
@@ -42,6 +43,16 @@ internal sealed class LogState
     public LogOptions Options { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public long StartOffset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>The offset below which records are only in the store, unless they are below the log start.</summary>
+    public long FirstLocalOffset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public long LocalStartOffset => Math.Max(StartOffset, FirstLocalOffset);
+
+    public bool HasRemoteRecords => StartOffset < FirstLocalOffset;
+
+    /// <summary>Null until the segments in the store are known.</summary>
+    public TieredRange? Tiered { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public long EndOffset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -70,10 +81,10 @@ internal sealed class LogState
 
     public void OnRecoveryPointLowered() => OpenOptions.RecoveryPointLowered?.Invoke(_owner);
 
-    /// <summary>Sets the high watermark, clamped to the log, and returns it.</summary>
+    /// <summary>Sets the high watermark, clamped to the local log, and returns it.</summary>
     public long SetHighWatermark(long offset)
     {
-        long clamped = Math.Clamp(offset, StartOffset, EndOffset);
+        long clamped = Math.Clamp(offset, LocalStartOffset, EndOffset);
         HighWatermark = clamped;
         Producers.OnHighWatermark(clamped);
         PublishFirstUnstableOffset();

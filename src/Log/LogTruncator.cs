@@ -1,5 +1,7 @@
+using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log;
 
@@ -17,7 +19,8 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
 
         if (offset < log.Segments.All[0].BaseOffset)
         {
-            TruncateFully(offset, null);
+            // A tiered log must not raise its start: as leader it would delete the store's records below it.
+            TruncateFully(Math.Min(offset, log.StartOffset), null);
             return true;
         }
 
@@ -39,7 +42,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
 
         if (MayBeCommitted(end))
         {
-            if (last == 0 && position == 0)
+            if (last == 0 && position == 0 && !log.HasRemoteRecords)
             {
                 TruncateFully(end, null); // keeps the files without a copy
                 return true;
@@ -64,10 +67,40 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         return 0;
     });
 
+    public bool TryStartAfter(LogPrefix prefix) => log.Guard(() =>
+    {
+        if (!flusher.Pending.IsCompleted || log.IsClosed)
+        {
+            return false; // the flush could replace the new epoch file by the old one
+        }
+
+        // These files come first. Beside the old segments recovery ignores them, and the new one is wrong without them.
+        long offset = prefix.EndOffset;
+        log.Snapshots.Write(offset, prefix.ProducerSnapshot);
+        log.Epochs.Replace(LeaderEpochCache.From([.. prefix.Epochs], prefix.LogStartOffset));
+        log.OpenOptions.Storage.WriteAtomically(
+            SegmentFiles.Path(log.Directory, SegmentFiles.LeaderEpochCheckpoint), log.Epochs.TakeChanges());
+
+        (log.FirstLocalOffset, log.Tiered) = (offset, null);
+        log.Segments.Reset(() => log.CreateSegment(offset), log.Options.FileDeleteDelayMs);
+        flusher.SyncNamesIfDirty();
+        log.Snapshots.DeleteBefore(offset);
+        log.Snapshots.DeleteBeyond(offset);
+        log.Producers.Load(ProducerSnapshotFile.TryParse(prefix.ProducerSnapshot)!, offset, log.NowMs());
+        log.Recovery.Restart(offset);
+        log.OnRecoveryPointLowered();
+        log.EndOffset = offset;
+        log.SetHighWatermark(offset);
+        log.StartOffset = prefix.LogStartOffset;
+        log.PublishFirstUnstableOffset();
+        return true;
+    });
+
     /// <summary>Replaces all files by an empty segment. The log's start and end offsets stay.</summary>
     public void RestartFilesAt(long offset)
     {
         log.Segments.Reset(() => log.CreateSegment(offset), log.Options.FileDeleteDelayMs);
+        (log.FirstLocalOffset, log.Tiered) = (0, null);
         log.Epochs.Clear();
         log.CleanedTo = Math.Min(log.CleanedTo, offset);
         log.Snapshots.DeleteAll();
@@ -94,12 +127,12 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
 
     /// <summary>Tests if a record at or after an offset may be committed, and is not deleted.</summary>
     private bool MayBeCommitted(long offset) => log.OpenOptions.Cutting is not null
-        && Math.Max(offset, log.StartOffset) < Math.Max(log.HighWatermark, log.UnconfirmedEnd);
+        && Math.Max(offset, log.LocalStartOffset) < Math.Max(log.HighWatermark, log.UnconfirmedEnd);
 
     private void Keep(long offset, SegmentTail? tail, LogSegment[] segments)
     {
         string reason = $"the leader lacks the records up to offset {log.EndOffset - 1}, and "
-            + (Math.Max(offset, log.StartOffset) < log.HighWatermark
+            + (Math.Max(offset, log.LocalStartOffset) < log.HighWatermark
                 ? $"those below the high watermark {log.HighWatermark} were committed"
                 : "this node cannot tell after an unclean stop whether they were committed");
         log.OpenOptions.Cutting!(new LogCut(log.OpenOptions.TopicPartition, log.TopicId, log.Directory, reason)
@@ -129,6 +162,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
     private void FinishTruncation(long end)
     {
         log.Segments.UpdateSize();
+        log.Tiered = log.Tiered?.CopiedEnd <= end && log.Tiered.HighestOffset < end ? log.Tiered : null;
         log.Epochs.TruncateFromEnd(end);
         log.CleanedTo = Math.Min(log.CleanedTo, end);
         if (log.Recovery.Lower(end))

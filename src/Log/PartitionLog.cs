@@ -31,7 +31,7 @@ public sealed class PartitionLog : IDisposable
         _flusher = new LogFlusher(_state);
         _truncator = new LogTruncator(_state, _flusher);
         _appender = new LogAppender(_state, _flusher, _truncator);
-        _retention = new LogRetention(_state, _appender);
+        _retention = new LogRetention(_state, _appender, _flusher);
         FlushMarker = new FlushMarker(_state, loaded.IsMarkedFlushed);
     }
 
@@ -44,8 +44,18 @@ public sealed class PartitionLog : IDisposable
 
     public LogOptions Options => _state.Options;
 
-    /// <summary>The first offset that can be read.</summary>
+    /// <summary>The first offset that can be read, here or from tiered storage.</summary>
     public long LogStartOffset => _state.StartOffset;
+
+    /// <summary>The first offset on this disk. A read between the log start and it returns
+    /// <see cref="ErrorCode.OffsetMovedToTieredStorage"/>.</summary>
+    public long LocalStartOffset => _state.LocalStartOffset;
+
+    /// <summary>The highest offset in tiered storage; -1 if there is none, or it is not known.</summary>
+    public long HighestTieredOffset => _state.Tiered?.HighestOffset ?? -1;
+
+    /// <summary>True once this replica has compared its log with the segments in the store.</summary>
+    public bool IsTierKnown => _state.Tiered is not null;
 
     /// <summary>The offset the next record gets.</summary>
     public long LogEndOffset => _state.EndOffset;
@@ -217,11 +227,17 @@ public sealed class PartitionLog : IDisposable
     public void TruncateFullyAndStartAt(long offset, long? highWatermark = null) =>
         _truncator.TruncateFullyAndStartAt(offset, highWatermark);
 
+    /// <summary>Removes all local records and continues after those of a prefix, which are in tiered storage.</summary>
+    /// <returns>False while a flush is in progress. Nothing was changed then.</returns>
+    /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
+    public bool TryStartAfter(LogPrefix prefix) => _truncator.TryStartAfter(prefix);
+
     /// <summary>Advances the log start offset, but not beyond the high watermark. Returns true if it moved.
     /// <see cref="ApplyRetention"/> deletes the files.</summary>
     public bool AdvanceLogStartOffset(long offset) => _retention.AdvanceLogStartOffset(offset);
 
-    /// <summary>Drops segments by time, size and log start.</summary>
+    /// <summary>Drops segments by time, size and log start. A tiered log drops only those that are in the store, and
+    /// keeps its start.</summary>
     /// <returns>The number of deleted segments.</returns>
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
     public int ApplyRetention(long nowMs) => _retention.ApplyRetention(nowMs);
@@ -245,6 +261,10 @@ public sealed class PartitionLog : IDisposable
         }
 
         _state.Options = options;
+        if (!options.IsTiered)
+        {
+            _retention.ForgetRemoteRecords();
+        }
     }
 
     /// <summary>Flushes, takes a producer snapshot and closes all files.</summary>

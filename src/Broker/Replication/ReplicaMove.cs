@@ -73,7 +73,7 @@ internal sealed class ReplicaMove(
 
     private async Task CatchUpAsync(PartitionLog future)
     {
-        while (!pacer.IsStopped && Copy(future) is var bytes and > 0)
+        while (!pacer.IsStopped && await CopyAsync(future) is var bytes and > 0)
         {
             await pacer.NextSliceAsync(bytes);
         }
@@ -84,7 +84,7 @@ internal sealed class ReplicaMove(
     {
         try
         {
-            while (Copy(future) > 0)
+            while (await CopyAsync(future) > 0)
             {
             }
 
@@ -97,21 +97,25 @@ internal sealed class ReplicaMove(
     }
 
     /// <summary>Copies one slice and returns its size in bytes.</summary>
-    private int Copy(PartitionLog future)
+    private async Task<int> CopyAsync(PartitionLog future)
     {
         int truncations = _source.Truncations;
-        if (truncations != _truncations || future.LogEndOffset < _source.LogStartOffset)
+        if (truncations != _truncations || future.LogEndOffset < _source.LocalStartOffset)
         {
             // The copy may no longer match the source, so start again.
             _truncations = truncations;
-            future.TruncateFullyAndStartAt(_source.LogStartOffset);
+            if (!await TryRestartAsync(future))
+            {
+                return 0;
+            }
         }
 
         using LogReadResult read = _source.Read(
             future.LogEndOffset, SliceBytes, _source.LogEndOffset, minOneBatch: true);
-        if (read.Error == ErrorCode.OffsetOutOfRange && future.LogEndOffset < _source.LogStartOffset)
+        if (read.Error is ErrorCode.OffsetOutOfRange or ErrorCode.OffsetMovedToTieredStorage
+            && future.LogEndOffset < _source.LocalStartOffset)
         {
-            return 1; // the log start has just moved, and the next slice begins there
+            return 1; // the start has just moved, and the next slice begins there
         }
 
         if (read.Error != ErrorCode.None || read.Records.IsEmpty)
@@ -121,5 +125,45 @@ internal sealed class ReplicaMove(
 
         LogAppendResult result = future.AppendAsFollower(read.Records);
         return result.IsSuccess && _source.Truncations == truncations ? read.Records.Length : 0;
+    }
+
+    /// <summary>Empties the copy. That of a tiered log takes over the epochs and producers of the remote records.
+    /// </summary>
+    private async Task<bool> TryRestartAsync(PartitionLog future)
+    {
+        long start = _source.LogStartOffset;
+        if (start >= _source.LocalStartOffset)
+        {
+            future.TruncateFullyAndStartAt(start);
+            return true;
+        }
+
+        await future.FlushAsync();
+        LogPrefix? prefix = await TakePrefixAsync();
+        if (prefix is null && !_source.IsClosed)
+        {
+            return await TryRestartAsync(future); // the log start has just caught up
+        }
+
+        return prefix is not null && future.TryStartAfter(prefix);
+    }
+
+    private async Task<LogPrefix?> TakePrefixAsync()
+    {
+        TaskCompletionSource<LogPrefix?> taken = new();
+        partition.Post(() =>
+        {
+            try
+            {
+                taken.SetResult(_source.TakePrefix());
+            }
+            catch (StorageException error)
+            {
+                taken.SetException(error);
+            }
+        });
+        LogPrefix? prefix = await taken.Task;
+        await pacer.NextSliceAsync(0); // leaves the strand
+        return prefix;
     }
 }

@@ -23,14 +23,13 @@ internal static class CheckpointText
     }
 
     /// <summary>Returns the fields of each entry, or null if the file is missing or malformed.</summary>
-    public static List<string[]>? TryRead(IStorage storage, string path, int fieldCount)
-    {
-        if (!storage.FileExists(path))
-        {
-            return null;
-        }
+    public static List<string[]>? TryRead(IStorage storage, string path, int fieldCount) =>
+        storage.FileExists(path) ? TryParse(storage.ReadAllBytes(path), fieldCount) : null;
 
-        string[] lines = Encoding.UTF8.GetString(storage.ReadAllBytes(path)).Split('\n');
+    /// <summary>Returns the fields of each entry, or null if the bytes are malformed.</summary>
+    public static List<string[]>? TryParse(byte[] bytes, int fieldCount)
+    {
+        string[] lines = Encoding.UTF8.GetString(bytes).Split('\n');
         if (lines.Length < 2
             || !int.TryParse(lines[0].Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out int version)
             || version != Version

@@ -83,8 +83,8 @@ internal sealed class DirectoryLoader(
         {
             if (scan.CleanEpoch is null && log.LogEndOffset > 0)
             {
-                openOptions.Report?.Invoke(
-                    $"{log.TopicPartition}: recovered {log.LogStartOffset}..{log.LogEndOffset} after an unclean stop");
+                openOptions.Report?.Invoke($"{log.TopicPartition}: recovered "
+                    + $"{log.LocalStartOffset}..{log.LogEndOffset} after an unclean stop");
             }
 
             PartitionLog? other = manager.Get(log.TopicPartition);

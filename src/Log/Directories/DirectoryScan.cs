@@ -64,6 +64,7 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
             HadCleanShutdown = CleanEpoch is not null,
             RecoveryPoint = recoveryPoint,
             LogStartOffset = _logStarts.GetValueOrDefault(partition),
+            MayBeTiered = true,
             HighWatermark = _highWatermarks.GetValueOrDefault(partition),
             UnconfirmedEnd = CleanEpoch is not null && _highWatermarks.ContainsKey(partition)
                 ? _unconfirmedEnds.GetValueOrDefault(partition)

@@ -61,6 +61,8 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
             Time = time,
             LogStartOffset = SegmentFiles.BaseOffsets(storage, stray.Path).FirstOrDefault(),
         });
+        LogPrefix? prefix = isNewTopic ? null : PrefixOf(stray, copy.LogEndOffset);
+        bool keepsHistory = prefix is not null && copy.TryStartAfter(prefix);
         long skipped = SegmentFiles.BaseOffsets(storage, stray.Path).Sum(offset =>
             CopySegment(SegmentFiles.Path(stray.Path, offset, SegmentFiles.Log), copy, isNewTopic));
         if (isNewTopic)
@@ -78,7 +80,7 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
                 storage, directory, OffsetCheckpoint.LogStarts).GetValueOrDefault(target));
         }
 
-        long start = Math.Min(stray.LogStartOffset, copy.LogEndOffset);
+        long start = keepsHistory ? copy.LogStartOffset : Math.Min(stray.LogStartOffset, copy.LogEndOffset);
         SetCheckpoint(directory, OffsetCheckpoint.RecoveryPoints, target, copy.LogEndOffset);
         SetCheckpoint(directory, OffsetCheckpoint.LogStarts, target, start);
         SetCheckpoint(directory, OffsetCheckpoint.HighWatermarks, target, start);
@@ -88,6 +90,19 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
         return new RestoreResult(path, start, copy.LogEndOffset, current is not null, skipped);
 
         string NewPath(string suffix) => $"{directory}/{DirectoryNames.WithSuffix(target, random.NextUuid(), suffix)}";
+    }
+
+    /// <summary>Returns the link of a tiered log to its records in the store, or null. Without it the replica would
+    /// delete them as leader.</summary>
+    private LogPrefix? PrefixOf(StrayLog stray, long firstOffset)
+    {
+        long start = OffsetCheckpoint.Read(storage, stray.Path, OffsetCheckpoint.LogStarts)
+            .GetValueOrDefault(stray.Partition, firstOffset);
+        string epochs = SegmentFiles.Path(stray.Path, SegmentFiles.LeaderEpochCheckpoint);
+        string snapshot = SegmentFiles.Path(stray.Path, firstOffset, SegmentFiles.ProducerSnapshot);
+        return start < firstOffset && storage.FileExists(epochs) && storage.FileExists(snapshot)
+            ? LogPrefix.TryParse(start, firstOffset, storage.ReadAllBytes(epochs), storage.ReadAllBytes(snapshot))
+            : null;
     }
 
     /// <summary>Copies up to the first invalid batch, and returns the number of bytes from there on.</summary>

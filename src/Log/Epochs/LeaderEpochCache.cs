@@ -10,7 +10,7 @@ namespace KRaftSharp.Log.Epochs;
 /// batches that recovery scans.</remarks>
 public sealed class LeaderEpochCache
 {
-    private const int Fields = 2;
+    internal const int Fields = 2;
 
     private EpochEntry[] _entries = [];
     private bool _isDirty;
@@ -107,17 +107,24 @@ public sealed class LeaderEpochCache
     /// <summary>Removes epochs that end at or below an offset, and moves the start of the next one to it.</summary>
     internal void TruncateFromStart(long startOffset)
     {
-        EpochEntry[] entries = _entries;
+        if (From(_entries, startOffset) is var kept && kept != _entries)
+        {
+            Replace(kept);
+        }
+    }
+
+    /// <summary>Returns the entries as they are from an offset on; the same array if that changes nothing.</summary>
+    internal static EpochEntry[] From(EpochEntry[] entries, long startOffset)
+    {
         int kept = entries.Length - 1;
         while (kept >= 0 && entries[kept].StartOffset > startOffset)
         {
             kept--;
         }
 
-        if (kept > 0 || (kept == 0 && entries[0].StartOffset < startOffset))
-        {
-            Replace([entries[kept] with { StartOffset = startOffset }, .. entries[(kept + 1)..]]);
-        }
+        return kept > 0 || (kept == 0 && entries[0].StartOffset < startOffset)
+            ? [entries[kept] with { StartOffset = startOffset }, .. entries[(kept + 1)..]]
+            : entries;
     }
 
     internal void Clear()
@@ -128,11 +135,14 @@ public sealed class LeaderEpochCache
         }
     }
 
-    /// <summary>Reads the file up to the first malformed or non-increasing entry.</summary>
-    internal void Load(IStorage storage, string path)
+    internal void Load(IStorage storage, string path) =>
+        Volatile.Write(ref _entries, Parse(CheckpointText.TryRead(storage, path, Fields) ?? []));
+
+    /// <summary>Reads the lines of a file up to the first malformed or non-increasing entry.</summary>
+    internal static EpochEntry[] Parse(List<string[]> lines)
     {
         List<EpochEntry> entries = [];
-        foreach (string[] fields in CheckpointText.TryRead(storage, path, Fields) ?? [])
+        foreach (string[] fields in lines)
         {
             if (!int.TryParse(fields[0], NumberStyles.None, CultureInfo.InvariantCulture, out int epoch)
                 || !long.TryParse(fields[1], NumberStyles.None, CultureInfo.InvariantCulture, out long startOffset)
@@ -144,8 +154,11 @@ public sealed class LeaderEpochCache
             entries.Add(new EpochEntry(epoch, startOffset));
         }
 
-        Volatile.Write(ref _entries, [.. entries]);
+        return [.. entries];
     }
+
+    internal static byte[] Format(EpochEntry[] entries) => CheckpointText.Format(entries, static (text, entry) =>
+        text.Append(CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset}"));
 
     /// <summary>Returns the file contents if they changed since the last call, otherwise null. On the owner's
     /// strand.</summary>
@@ -157,11 +170,10 @@ public sealed class LeaderEpochCache
         }
 
         _isDirty = false;
-        return CheckpointText.Format(_entries, static (text, entry) =>
-            text.Append(CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset}"));
+        return Format(_entries);
     }
 
-    private void Replace(EpochEntry[] entries)
+    internal void Replace(EpochEntry[] entries)
     {
         Invariant.Require(
             entries.Length < 2 || (entries[^2].Epoch < entries[^1].Epoch

@@ -109,6 +109,11 @@ internal sealed class AbortedIndex
         }
 
         _isWritten = true;
+        return ToBytes();
+    }
+
+    public byte[] ToBytes()
+    {
         AbortedTransaction[] entries = _entries;
         byte[] bytes = new byte[entries.Length * EntrySize];
         for (int i = 0; i < entries.Length; i++)

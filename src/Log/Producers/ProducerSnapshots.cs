@@ -58,6 +58,34 @@ internal sealed class ProducerSnapshots
         }
     }
 
+    /// <summary>Returns the file at an offset, or null if it is missing or corrupt.</summary>
+    public byte[]? TryRead(long offset) =>
+        _offsets.Contains(offset) && _storage.ReadAllBytes(PathOf(offset)) is var bytes
+        && ProducerSnapshotFile.TryParse(bytes) is not null
+            ? bytes
+            : null;
+
+    /// <summary>Writes a file durably.</summary>
+    public void Write(long offset, byte[] bytes)
+    {
+        _storage.WriteAtomically(PathOf(offset), bytes);
+        _offsets.Add(offset);
+    }
+
+    /// <summary>Flushes the file at an offset, if there is one. Any thread.</summary>
+    public void Flush(long offset)
+    {
+        try
+        {
+            using IStorageFile file = _storage.Open(PathOf(offset), StorageOpenMode.Existing);
+            file.Flush();
+        }
+        catch (StorageException error) when (error.Kind == StorageErrorKind.NotFound)
+        {
+            // The owner can delete it at any time.
+        }
+    }
+
     /// <summary>Deletes all snapshots except the latest and those at segment base offsets.</summary>
     public void RemoveStrays(IReadOnlySet<long> segmentOffsets)
     {

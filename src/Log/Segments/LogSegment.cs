@@ -49,6 +49,9 @@ internal sealed class LogSegment : IDisposable
 
     public long MaxTimestampMs => Volatile.Read(ref _maxTimestampMs);
 
+    /// <summary>The time from which the segment's age counts.</summary>
+    public long NewestMs => MaxTimestampMs is >= 0 and var timestampMs ? timestampMs : CreatedMs;
+
     public OffsetIndex Offsets => _offsets;
 
     public TimeIndex Times => _times;

@@ -1,0 +1,79 @@
+using KRaftSharp.Log.Epochs;
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log.Segments;
+
+/// <summary>A closed segment with its indexes, and the state of its log at its end. Any thread.</summary>
+/// <remarks>It stays readable until it is disposed, even if retention drops the segment or the log is closed.</remarks>
+public sealed class SealedSegment : IDisposable
+{
+    private readonly LogSegment _segment;
+    private readonly Func<bool> _wasTruncated;
+    private int _isDisposed;
+
+    /// <param name="segment">An acquired segment, which this object releases.</param>
+    internal SealedSegment(LogSegment segment, Func<bool> wasTruncated)
+    {
+        (_segment, _wasTruncated) = (segment, wasTruncated);
+        (BaseOffset, SizeBytes, MaxTimestampMs) = (segment.BaseOffset, segment.SizeBytes, segment.NewestMs);
+    }
+
+    public long BaseOffset { get; }
+
+    /// <summary>The base offset of the next segment, minus one.</summary>
+    public required long EndOffset { get; init; }
+
+    public int SizeBytes { get; }
+
+    /// <summary>The highest time of a record. As in Kafka, that of the file if no record has one.</summary>
+    public long MaxTimestampMs { get; }
+
+    /// <summary>The leader epochs with their first offsets in this segment.</summary>
+    public required IReadOnlyList<EpochEntry> Epochs { get; init; }
+
+    public required byte[] OffsetIndex { get; init; }
+
+    public required byte[] TimeIndex { get; init; }
+
+    /// <summary>Empty if no transaction is aborted in this segment.</summary>
+    public required byte[] TransactionIndex { get; init; }
+
+    /// <summary>The snapshot file at the base offset of the next segment.</summary>
+    public required byte[] ProducerSnapshot { get; init; }
+
+    /// <summary>The leader epoch file from the log start to the end of this segment.</summary>
+    public required byte[] EpochFile { get; init; }
+
+    /// <summary>Fills a buffer with bytes of the segment file.</summary>
+    /// <exception cref="OperationCanceledException">The log was truncated, or this object is disposed.</exception>
+    /// <exception cref="StorageException">The disk failed.</exception>
+    public void Read(long position, Span<byte> buffer)
+    {
+        // A store can still read after its cancelled write has returned.
+        if (!_segment.TryAcquire())
+        {
+            throw new OperationCanceledException("The segment was closed during its copy.");
+        }
+
+        using LogSegment segment = _segment;
+        int count = segment.File.Read(buffer, position);
+        if (_wasTruncated() || segment.SizeBytes < SizeBytes)
+        {
+            throw new OperationCanceledException("The log was truncated during the copy of a segment.");
+        }
+
+        if (count < buffer.Length)
+        {
+            throw new StorageException(
+                StorageErrorKind.Io, segment.File.Path, new EndOfStreamException("the file was truncated"));
+        }
+    }
+
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
+        {
+            _segment.Dispose();
+        }
+    }
+}

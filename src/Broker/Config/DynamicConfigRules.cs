@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Config;
 
 /// <summary>Rules for dynamic broker configs, in addition to the startup rules (KIP-226).</summary>
 internal static class DynamicConfigRules
 {
-    private const string LocalMs = "log.local.retention.ms";
-    private const string LocalBytes = "log.local.retention.bytes";
+    private const string NodePrefix = "log.";
 
     // These keys can be updated only with a listener prefix.
     private static readonly string[] OfListeners =
@@ -107,13 +107,12 @@ internal static class DynamicConfigRules
             return $"Invalid {zero} 0";
         }
 
-        long retentionMs = after.TryGetLong("log.retention.ms")
-            ?? (after.TryGetLong("log.retention.minutes") ?? (after.GetLong("log.retention.hours") * 60)) * 60_000;
-        return CheckMax(after, LocalMs, retentionMs, "log.retention.ms")
-            ?? CheckMax(after, LocalBytes, after.GetLong("log.retention.bytes"), "log.retention.bytes")
-            ?? CheckMax(after, "log.remote.copy.lag.ms", Effective(after, LocalMs, retentionMs), LocalMs)
-            ?? CheckMax(after, "log.remote.copy.lag.bytes",
-                Effective(after, LocalBytes, after.GetLong("log.retention.bytes")), LocalBytes);
+        EffectiveConfigs configs = new(after.Properties, after.NodeId);
+        (TieringLimits time, TieringLimits bytes) = (TieringLimits.OfTime(Default), TieringLimits.OfBytes(Default));
+        return time.CheckLocal(NodePrefix) ?? bytes.CheckLocal(NodePrefix)
+            ?? time.CheckCopyLag(NodePrefix) ?? bytes.CheckCopyLag(NodePrefix);
+
+        string? Default(string key) => configs.TopicValue(ConfigsImage.Empty, topic: "", key);
     }
 
     private static string? Validate(string name, string value)
@@ -140,17 +139,4 @@ internal static class DynamicConfigRules
             ? $"Validation of dynamic config update of Set({name}) failed"
             : null;
     }
-
-    // The value -2 inherits the limit. A negative limit means unlimited.
-    private static string? CheckMax(NodeConfig config, string key, long limit, string limitKey)
-    {
-        long value = config.GetLong(key);
-        bool isUnlimited = value == -1 && !key.StartsWith("log.remote.", StringComparison.Ordinal);
-        return limit >= 0 && (isUnlimited || value > limit)
-            ? $"Invalid value {value} for configuration {key}: Value must not be more than {limitKey} ({limit})"
-            : null;
-    }
-
-    private static long Effective(NodeConfig config, string key, long otherwise) =>
-        config.GetLong(key) is var value && value == -2 ? otherwise : value;
 }

@@ -24,14 +24,20 @@ internal static class IgnoredKeys
         [
             "sasl.oauthbearer.scope.claim.name",
         ]),
-        ("tiered storage is not supported",
-            ["remote.*", "log.local.retention.*", "log.remote.*", "follower.fetch.last.tiered.offset.enable"]),
+        ("remote reads need no threads or files, and one memory limit bounds them",
+            ["remote.log.reader.*", "remote.log.index.file.cache.*"]),
+        ("tiered storage is built in, and its tasks retry in their next round",
+        [
+            "remote.log.metadata.manager.class.path", "remote.log.metadata.manager.listener.name",
+            "remote.log.metadata.custom.metadata.max.bytes", "remote.log.manager.task.retry.*",
+        ]),
         ("work runs on the .NET thread pool",
         [
             "background.threads", "num.io.threads", "num.network.threads", "num.replica.alter.log.dirs.threads",
             "group.coordinator.threads", "group.coordinator.background.threads", "share.coordinator.threads",
             "group.consumer.assignor.offload.enable", "group.share.assignor.offload.enable",
-            "group.streams.assignor.offload.enable",
+            "group.streams.assignor.offload.enable", "remote.log.manager.thread.pool.size",
+            "remote.log.manager.follower.thread.pool.size",
         ]),
         ("metrics are served by the admin endpoint and over OTLP",
             ["metric.reporters", "metrics.*", "kafka.metrics.*", "controller.performance.*"]),
@@ -80,7 +86,7 @@ internal static class IgnoredKeys
     {
         if (!key.StartsWith("listener.name.", StringComparison.Ordinal))
         {
-            return Find(key);
+            return Find(key) ?? CatalogOptions.ReasonFor(config, key);
         }
 
         string? prefix = ListenerConfig.UsedBy(config).Select(listener => listener.Prefix)

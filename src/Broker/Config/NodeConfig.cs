@@ -93,7 +93,7 @@ public sealed class NodeConfig
     private static NodeConfig Read(IEnumerable<KeyValuePair<string, string>> properties, Func<string>? hostName)
     {
         Dictionary<string, string> known = new(StringComparer.Ordinal);
-        List<string> unknown = [];
+        List<KeyValuePair<string, string>> others = [];
         Dictionary<string, string> providers = new(StringComparer.Ordinal);
         foreach ((string key, string value) in properties)
         {
@@ -117,6 +117,20 @@ public sealed class NodeConfig
                 known[key] = ConfigValue.Trim(value);
             }
             else if (!providers.ContainsKey(key))
+            {
+                others.Add(new(key, value));
+            }
+        }
+
+        // The prefixes of plugins can be set after their keys.
+        List<string> unknown = [];
+        foreach ((string key, string value) in others)
+        {
+            if (TieringKeys.IsOfPlugin(known, key))
+            {
+                known[key] = ConfigValue.Trim(value);
+            }
+            else
             {
                 unknown.Add(key);
             }
@@ -180,7 +194,7 @@ public sealed class NodeConfig
     {
         if (!condition)
         {
-            bool isSecret = Declared(key) is { IsSensitive: true }
+            bool isSecret = Declared(key) is { IsSensitive: true } || TieringKeys.IsOfPlugin(_properties, key)
                 || key.EndsWith(".sasl.jaas.config", StringComparison.Ordinal);
             throw NodeConfigException.InvalidValue(
                 key, isSecret ? "[hidden]" : _properties.GetValueOrDefault(key, "(not set)"), allowed);

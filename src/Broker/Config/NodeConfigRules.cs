@@ -46,6 +46,11 @@ internal static class NodeConfigRules
             _ = ReplicaSelectorConfig.IsRackAware(config);
         }
 
+        if (TieringOptions.IsEnabled(config))
+        {
+            _ = CatalogOptions.From(config);
+        }
+
         if (GroupConfigRules.Validate(config) is { } reason)
         {
             throw new NodeConfigException(reason);

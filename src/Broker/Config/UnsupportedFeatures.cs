@@ -10,8 +10,6 @@ internal static class UnsupportedFeatures
 {
     private const string PrincipalBuilder = "principal.builder.class";
     private const string ClientAuth = "ssl.client.auth";
-    private const string NoTieredStorage =
-        "tiered storage is not supported, so records in remote storage would be unreadable and could be deleted";
 
     // Every value but the default and the standard authorizer is refused.
     private static readonly (string Key, string Reason)[] Keys =
@@ -21,7 +19,6 @@ internal static class UnsupportedFeatures
         ("create.topic.policy.class.name", "Java plugins cannot be loaded, so the policy would not be enforced"),
         ("alter.config.policy.class.name", "Java plugins cannot be loaded, so the policy would not be enforced"),
         ("client.quota.callback.class", "Java plugins cannot be loaded, so its quotas would not be enforced"),
-        ("remote.log.storage.system.enable", NoTieredStorage),
     ];
 
     /// <exception cref="NodeConfigException">The config needs such a feature. The message lists every key.</exception>
@@ -47,13 +44,6 @@ internal static class UnsupportedFeatures
                 + $"dynamic {SecurityProtocolMap.Key}, but only the file's value applies. Put it into the file."
             : CheckClientAuth(config, values);
     }
-
-    /// <summary>Checks the configs of a topic in the metadata (KIP-405). Returns the error, or null.</summary>
-    public static string? CheckTopic(string topic, IReadOnlyDictionary<string, string> values) =>
-        bool.TryParse(values.GetValueOrDefault("remote.storage.enable"), out bool isTiered) && isTiered
-            ? $"Topic {topic} has remote.storage.enable=true: {NoTieredStorage}. "
-                + "Keep this broker on Apache Kafka until no topic uses remote storage."
-            : null;
 
     private static string? CheckClientAuth(NodeConfig config, IReadOnlyDictionary<string, string> values) => (
         from address in config.Listeners

@@ -1,11 +1,12 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>
 /// Ends the broker before its replicas act on metadata that needs one of the <see cref="UnsupportedFeatures"/>,
-/// which Apache Kafka can have written, or on a config whose value is unknown.
+/// which Apache Kafka can have written, on a tiered topic while tiering is off, or on a config whose value is unknown.
 /// </summary>
 internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber replicas, Action<Exception> abort)
     : IMetadataSubscriber
@@ -23,7 +24,7 @@ internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber repli
 
         foreach (ConfigResource topic in delta.ChangedConfigs.Where(static one => one.Type == ConfigResourceType.Topic))
         {
-            if (UnsupportedFeatures.CheckTopic(topic.Name, image.Configs.For(topic)) is { } found)
+            if (CheckTopic(topic.Name, image.Configs.For(topic)) is { } found)
             {
                 _topicErrors[topic.Name] = found;
             }
@@ -43,6 +44,13 @@ internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber repli
         _hasStarted = true;
         replicas.OnMetadataUpdate(delta, image);
     }
+
+    private string? CheckTopic(string topic, IReadOnlyDictionary<string, string> values) =>
+        TieredTopics.IsEnabled(values) && !TieringOptions.IsEnabled(config)
+            ? $"Topic {topic} has {TieredTopics.EnableKey}=true, but this broker lacks {TieringKeys.Enable}=true. "
+                + "You have to delete all topics with the property remote.storage.enable=true before disabling tiered "
+                + "storage cluster-wide"
+            : null;
 
     private string? CheckStart(MetadataImage image) => _topicErrors.Values.FirstOrDefault()
         ?? UnsupportedFeatures.CheckDynamic(config, image.Configs.For(ConfigResource.Broker(config.NodeId)))

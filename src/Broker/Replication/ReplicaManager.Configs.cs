@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
 
@@ -40,8 +41,12 @@ public sealed partial class ReplicaManager
         }
     }
 
-    private TopicReplicaOptions OptionsOf(string topic, MetadataImage image) => _managerServices.TopicReplicaOptions(
-        image.Configs.For(ConfigResource.Topic(topic)),
-        image.Configs.For(ConfigResource.Broker(Options.BrokerId)),
-        image.Configs.For(ConfigResource.DefaultBroker));
+    private TopicReplicaOptions OptionsOf(string topic, MetadataImage image)
+    {
+        TopicReplicaOptions options = _managerServices.TopicReplicaOptions(
+            image.Configs.For(ConfigResource.Topic(topic)),
+            image.Configs.For(ConfigResource.Broker(Options.BrokerId)),
+            image.Configs.For(ConfigResource.DefaultBroker));
+        return TopicNames.CanBeTiered(topic) ? options : options with { Log = options.Log with { Tiering = null } };
+    }
 }

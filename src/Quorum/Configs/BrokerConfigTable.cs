@@ -132,7 +132,7 @@ internal static class BrokerConfigTable
             "Maximum size of a fetch response."),
         new("fetch.purgatory.purge.interval.requests", ConfigType.Int, "1000", null,
             "Number of requests between purges of completed fetch operations."),
-        new("follower.fetch.last.tiered.offset.enable", ConfigType.Boolean, "false", null,
+        new("follower.fetch.last.tiered.offset.enable", ConfigType.Boolean, "true", null,
             "Starts a new follower of a tiered topic after the last offset in remote storage.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("group.consumer.assignment.interval.ms", ConfigType.Int, "1000", new ConfigValidator.Range(0, null),

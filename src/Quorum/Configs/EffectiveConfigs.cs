@@ -75,7 +75,9 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
         .Where(entry => entry.Source != ConfigSource.Default
             || (!entry.Key.IsInternal && BrokerConfigs.All.TryGet(entry.Name, out _)))
         .Concat(configs.For(_self).Keys.Union(configs.For(ConfigResource.DefaultBroker).Keys)
-            .Union(staticConfigs.Keys.Where(name => IsOfAuthorizer(name) || FindBase(name) is not null)
+            .Union(staticConfigs.Keys
+                .Where(name => IsOfAuthorizer(name) || FindBase(name) is not null
+                    || TieringKeys.IsOfPlugin(staticConfigs, name))
                 .Order(StringComparer.Ordinal))
             .Where(name => !BrokerConfigs.All.TryGet(name, out _) && !BrokerConfigs.Dynamic.TryGet(name, out _))
             .Select(name => Additional(configs, name)));

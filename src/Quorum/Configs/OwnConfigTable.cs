@@ -40,6 +40,8 @@ internal static class OwnConfigTable
         new(OwnConfigs.DiskStallTimeout, ConfigType.Int, "5000", new ConfigValidator.Range(0, null),
             "The time after which a replica whose write hangs leaves its partition to replicas that can write. "
             + "Disabled by 0."),
+        new(OwnConfigs.RemoteStorageUrl, ConfigType.String, null, null,
+            "The store of tiered topics: file:///FOLDER, s3://BUCKET/PREFIX or a container of Azure Blob Storage."),
         new(OwnConfigs.RegistryListeners, ConfigType.List, "", null,
             "Addresses of the schema registry, as comma-separated http://host:port or https://host:port."),
         new(OwnConfigs.RegistryOptionalListeners, ConfigType.List, "", null,

@@ -89,6 +89,7 @@ public static class TopicConfigs
             FlushMessages = Long(value("flush.messages")),
             FlushMs = Long(value("flush.ms")),
             IsPreallocated = bool.TryParse(value("preallocate"), out bool isPreallocated) && isPreallocated,
+            Tiering = TieredTopics.OptionsOf(value),
         };
     }
 
@@ -101,10 +102,7 @@ public static class TopicConfigs
                 + $"({min}) > max.compaction.lag.ms ({max})";
         }
 
-        return configs.TryGetValue("remote.storage.enable", out string? remote) && remote == "true"
-            ? "Tiered Storage functionality is disabled in the broker. "
-                + "Topic cannot be configured with remote log storage."
-            : null;
+        return null;
     }
 
     // For gzip, -1 selects the default level.

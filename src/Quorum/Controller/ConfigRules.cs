@@ -14,7 +14,7 @@ internal static class ConfigRules
         EffectiveConfigs configs,
         ConfigsImage image) => resource.Type switch
         {
-            ConfigResourceType.Topic => CheckTopic(resource.Name, values),
+            ConfigResourceType.Topic => CheckTopic(resource.Name, values, configs, image),
             ConfigResourceType.Broker => CheckBroker(resource.Name, values),
             ConfigResourceType.Group => CheckGroup(resource.Name, values, configs, image),
             ConfigResourceType.ClientMetrics => CheckClientMetrics(resource.Name, values),
@@ -23,7 +23,8 @@ internal static class ConfigRules
             _ => new(ErrorCode.UnsupportedVersion, $"Unknown resource type {(sbyte)resource.Type}"),
         };
 
-    private static ApiError CheckTopic(string name, IReadOnlyDictionary<string, string> values)
+    private static ApiError CheckTopic(
+        string name, IReadOnlyDictionary<string, string> values, EffectiveConfigs configs, ConfigsImage image)
     {
         if (name.Length == 0)
         {
@@ -35,7 +36,11 @@ internal static class ConfigRules
             return new(ErrorCode.InvalidTopic, wrong);
         }
 
-        return TopicConfigs.Validate(values) is { } error ? new(ErrorCode.InvalidConfig, error) : ApiError.None;
+        string? error = TopicConfigs.Validate(values) ?? TieredTopics.Validate(
+            key => configs.Topic(image, values, TopicConfigs.All[key]).Value,
+            wasEnabled: TieredTopics.IsEnabled(image.For(ConfigResource.Topic(name))),
+            nodeHasTiering: configs.BrokerValue(image, TieringKeys.Enable) == "true");
+        return error is null ? ApiError.None : new(ErrorCode.InvalidConfig, error);
     }
 
     private static ApiError CheckBroker(string name, IReadOnlyDictionary<string, string> values)

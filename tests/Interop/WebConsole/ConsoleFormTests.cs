@@ -43,7 +43,6 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await console.CreateAsync("console-shrink", Orders(12));
         await page.GoAsync("topics/console-shrink/configs?edit=retention.ms");
         await page.ShowsAsync("retention.bytes", "tr[data-key='retention.ms'] + tr");
-        await page.ShowsAsync("Read-only", "[data-key='remote.storage.enable']");
         await page.FillAsync("retention.ms", "30");
         await page.ShowsAsync("= 30 milliseconds", ".words");
         await page.ClickAsync("Save");

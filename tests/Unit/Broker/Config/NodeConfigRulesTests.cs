@@ -11,10 +11,10 @@ public sealed class NodeConfigRulesTests
 
     private static readonly string[] Values = ["", "-2", "-1", "0", "1", "1000", "2147483647", "x", "true"];
 
-    // Kafka's config classes accept these. The first four protect or keep data; Kafka fails later on the others.
+    // Kafka's config classes accept these. The first two protect or keep data; Kafka fails later on the others.
     private static readonly string[] RefusedOnlyHere =
     [
-        "only PLAINTEXT is supported", "authorizer.class.name=", "remote.log.storage.system.enable=true",
+        "only PLAINTEXT is supported", "authorizer.class.name=",
         "value  for configuration metadata.log.dir", ":99999", "replica.selector.class",
     ];
 
@@ -30,7 +30,6 @@ public sealed class NodeConfigRulesTests
     [Theory]
     [InlineData(Map + "PLAINTEXT:sasl_plaintext,CONTROLLER:PLAINTEXT~sasl.enabled.mechanisms=", "one or more of")]
     [InlineData("listener.name.plaintext.principal.builder.class=a.B", "plaintext.principal.builder.class=a.B")]
-    [InlineData("remote.log.storage.system.enable=TRUE", "tiered storage")]
     [InlineData("inter.broker.listener.name=PLAINTEXT\u00a0", "invisible character U+00A0")]
     [InlineData("-process.roles", "Missing required configuration \"process.roles\"")]
     [InlineData("log.retention.minutes=0", "configuration log.retention.minutes")]

@@ -22,7 +22,7 @@ jobs:
       options: --init
     steps:
       - name: Install the tools that the image lacks
-        run: apt-get -q update && apt-get -q -y install --no-install-recommends ca-certificates curl git libicu72 procps
+        run: apt-get -q update && apt-get -q -y install --no-install-recommends bzip2 ca-certificates curl git libicu72 procps
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # the version of a package counts the commits
@@ -33,6 +33,9 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
+      - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS
+        with:
+          init-shell: none
       - run: .ci/run
         env:
           CI: 'true'

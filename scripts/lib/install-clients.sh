@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Installs the missing third-party clients for the tests, and the checkers for check.sh lint. Packages of npm and
-# conda-forge go into artifacts/. Debian's packages are installed only with CI=true.
+# Installs the missing third-party clients and stores for the tests, and the checkers for check.sh lint. Packages of npm
+# and conda-forge go into artifacts/. Debian's packages are installed only with CI=true.
 # Prints a line for each program that is still missing. With CI=true, the exit code is then non-zero.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-PATH=$PATH:/usr/sbin:$artifacts/shellcheck/bin
+PATH=$PATH:/usr/sbin:$artifacts/shellcheck/bin:$artifacts/seaweedfs/bin
 
 # PACKAGE:PROGRAM, or PACKAGE:FOLDER for a library.
 debian_packages=(
@@ -15,7 +15,7 @@ debian_packages=(
 )
 # FOLDER:PACKAGE@VERSION
 npm_packages=(
-  kafkajs:kafkajs@2.2.4 platformatic:@platformatic/kafka@1.35.0 typescript:typescript@5.9.3
+  kafkajs:kafkajs@2.2.4 platformatic:@platformatic/kafka@1.35.0 typescript:typescript@5.9.3 azurite:azurite@3.35.0
   schema-clients:@kafkajs/confluent-schema-registry@4.1.0 schema-clients:@confluentinc/schemaregistry@1.10.1
 )
 
@@ -56,11 +56,15 @@ install_missing() {
   if ! has_program shellcheck && has_program micromamba; then
     micromamba create -q -y -p "$artifacts/shellcheck" --override-channels -c conda-forge shellcheck || true
   fi
+  if ! has_program weed && has_program micromamba; then
+    micromamba create -q -y -p "$artifacts/seaweedfs" --override-channels -c conda-forge seaweedfs=4.18 || true
+  fi
 }
 
 list_missing() {
   missing_of_debian | sed "s/$/ is not installed (a package of Debian)/"
   missing_of_npm | sed 's/^[^:]*://; s/$/ is not installed (a package of npm)/'
+  has_program weed || echo "seaweedfs is not installed (a package of conda-forge, for which micromamba is needed)"
 }
 
 install_missing >&2

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Directories;
+using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
@@ -15,6 +16,9 @@ public sealed record NodeEnvironment(
 {
     /// <summary>The connections to controller listeners, whose security can differ from that between brokers.</summary>
     public ITransport ControllerTransport { get => field ?? Transport; init; }
+
+    /// <summary>The store of tiered storage, or null without it. Its owner disposes it.</summary>
+    public IObjectStore? ObjectStore { get; init; }
 
     /// <summary>The same clock as <see cref="Time"/>, with timers that do not wait for other work.</summary>
     internal TimeProvider PulseTime { get => field ?? Time; init; }

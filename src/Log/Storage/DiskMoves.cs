@@ -1,10 +1,12 @@
+using System.Runtime.InteropServices;
+
 namespace KRaftSharp.Log.Storage;
 
 /// <summary>Renames and deletions that also work while this process has the files open.</summary>
 /// <remarks>Windows can rename an open file, but cannot replace it or rename its directory. Except on recent NTFS, a
 /// deleted file also keeps its name until it is closed. The ways around take several steps, so they are not atomic.
 /// </remarks>
-internal static class DiskMoves
+internal static partial class DiskMoves
 {
     public static void MoveFile(string from, string to, bool isTargetOpen)
     {
@@ -22,6 +24,28 @@ internal static class DiskMoves
         if (old is not null)
         {
             DeleteFile(old, isOpen: false);
+        }
+    }
+
+    /// <summary>Renames a closed file unless the target exists.</summary>
+    /// <remarks>On Unix, .NET looks for the target and then renames, so two callers can both succeed. That remains only
+    /// for file systems without hard links.</remarks>
+    public static bool TryMoveToNewName(string from, string to)
+    {
+        if (!OperatingSystem.IsWindows() && Link(from, to) == 0)
+        {
+            File.Delete(from);
+            return true;
+        }
+
+        try
+        {
+            HeldFiles.Retry(() => File.Move(from, to));
+            return true;
+        }
+        catch (IOException) when (File.Exists(to))
+        {
+            return false;
         }
     }
 
@@ -88,4 +112,7 @@ internal static class DiskMoves
             return false;
         }
     }
+
+    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Link(string from, string to);
 }

@@ -7,6 +7,7 @@ public sealed class DiskStorage : IStorage
 {
     private const string TemporarySuffix = ".tmp";
     private const string LockFile = ".lock";
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     // For the runtime, short-lived files and the sockets that are not counted.
     private const int SpareDescriptors = 512;
@@ -51,6 +52,49 @@ public sealed class DiskStorage : IStorage
     public string? LinkTarget(string path) => Guard(path, () => new DirectoryInfo(path).LinkTarget);
 
     public void CreateDirectory(string path) => Guard(path, () => Directory.CreateDirectory(path));
+
+    public void CreatePrivateDirectory(string path) => Guard(path, () => OperatingSystem.IsWindows()
+        ? Directory.CreateDirectory(path)
+        : Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute));
+
+    public IStorageFile CreatePrivate(string path) => Guard(path, () =>
+    {
+        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = OwnerOnly;
+        }
+
+        new FileStream(path, options).Dispose();
+        return Open(path, StorageOpenMode.Existing);
+    });
+
+    public (long Size, DateTimeOffset WrittenAt) InfoOf(string path) => Guard(path, () =>
+    {
+        FileInfo file = new(path);
+        return (file.Length, new DateTimeOffset(file.LastWriteTimeUtc));
+    });
+
+    public bool TryRename(string from, string to) => Guard(from, () => DiskMoves.TryMoveToNewName(from, to));
+
+    public bool TryDeleteEmpty(string directory)
+    {
+        try
+        {
+            // Deleting a link would cut off the files behind it.
+            if (LinkTarget(directory) is not null)
+            {
+                return false;
+            }
+
+            Directory.Delete(directory);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     public IReadOnlyList<string> ListFiles(string directory) =>
         Guard(directory, () => Sorted(NamesIn(directory)));

@@ -18,6 +18,19 @@ public interface IStorage
     /// <summary>Creates a directory and its parents if they do not exist.</summary>
     void CreateDirectory(string path);
 
+    /// <summary>Creates a directory for its owner only, if it does not exist. The parent must exist.</summary>
+    void CreatePrivateDirectory(string path) => CreateDirectory(path);
+
+    /// <summary>Creates and opens a new file for its owner only.</summary>
+    IStorageFile CreatePrivate(string path) => Open(path, StorageOpenMode.CreateOrTruncate);
+
+    /// <summary>Returns the size of a file and the time of its last write, which only a real disk has.</summary>
+    (long Size, DateTimeOffset WrittenAt) InfoOf(string path)
+    {
+        using IStorageFile file = Open(path, StorageOpenMode.Read);
+        return (file.Length, DateTimeOffset.UnixEpoch);
+    }
+
     /// <summary>Names (without path) of the files in a directory, in ordinal order.</summary>
     IReadOnlyList<string> ListFiles(string directory);
 
@@ -26,6 +39,21 @@ public interface IStorage
 
     /// <summary>Atomically renames a file or directory. A file replaces an existing target.</summary>
     void Rename(string from, string to);
+
+    /// <summary>Renames a file unless the target exists, in one step also for other processes.</summary>
+    bool TryRename(string from, string to)
+    {
+        bool isFree = !FileExists(to);
+        if (isFree)
+        {
+            Rename(from, to);
+        }
+
+        return isFree;
+    }
+
+    /// <summary>Deletes a directory if it is empty. Returns false if it stays.</summary>
+    bool TryDeleteEmpty(string directory) => false;
 
     /// <summary>Deletes a file; does nothing when there is none.</summary>
     void Delete(string path);

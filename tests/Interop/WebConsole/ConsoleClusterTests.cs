@@ -15,10 +15,26 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
 {
     private const string FirstRow = "main tbody tr:first-child";
 
+    /// <summary>A module that only <c>import()</c> names does not count.</summary>
     [Fact]
-    public void Files_Together_StayBelow200KB() => Assert.InRange(
-        new DirectoryInfo(Repository.PathOf("src", "Server", "Admin", "Console", "Page"))
-            .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length), 1, 199_999);
+    public void Files_OfTheFirstPage_StayBelow200KB()
+    {
+        string folder = Repository.PathOf("src", "Server", "Admin", "Console", "Page");
+        List<string> files = [.. Directory.GetFiles(folder)];
+        for (int i = 0; i < files.Count; i++)
+        {
+            string parent = Path.GetDirectoryName(files[i])!;
+            string[] imports =
+            [
+                .. Regex.Matches(File.ReadAllText(files[i]), @"(?:\bfrom|\bimport) '(\.[^']+\.js)';")
+                    .Select(match => Path.GetFullPath(match.Groups[1].Value, parent)).Except(files),
+            ];
+            files.AddRange(imports);
+        }
+
+        Assert.Contains(Path.Combine(folder, "lib", "json.js"), files);
+        Assert.InRange(files.Sum(file => new FileInfo(file).Length), 1, 199_999);
+    }
 
     [ChromiumTheory]
     [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups operations")]

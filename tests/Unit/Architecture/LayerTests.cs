@@ -13,6 +13,7 @@ public sealed class LayerTests(ITestOutputHelper output)
         ["KRaftSharp.Protocol"] = [],
         ["KRaftSharp.Log"] = ["KRaftSharp.Protocol"],
         ["KRaftSharp.Quorum"] = ["KRaftSharp.Log", "KRaftSharp.Protocol"],
+        ["KRaftSharp.CloudStores"] = ["KRaftSharp.Log", "KRaftSharp.Protocol"],
         ["KRaftSharp.Schemas"] = [],
         ["KRaftSharp.Registry"] = ["KRaftSharp.Schemas"],
         ["KRaftSharp.Client.SchemaRegistry"] = ["KRaftSharp.Client", "KRaftSharp.Schemas", "KRaftSharp.Protocol"],
@@ -33,7 +34,7 @@ public sealed class LayerTests(ITestOutputHelper output)
         ["kraftsharp"] =
         [
             "KRaftSharp.Server", "KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Client.SchemaRegistry",
-            "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol",
+            "KRaftSharp.CloudStores", "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol",
         ],
     };
 
@@ -117,6 +118,15 @@ public sealed class LayerTests(ITestOutputHelper output)
     public void Broker_DoesNotUseAspNetCore() => Assert.DoesNotContain(
         Assembly.Load("KRaftSharp.Broker").GetReferencedAssemblies(),
         reference => reference.Name!.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal));
+
+    [Fact]
+    public void Packages_ExceptTheTool_DependOnNoCloudSdk() => Assert.Equal(
+        ["Cli", "CloudStores"],
+        Directory.GetDirectories(Path.Combine(SourceTree.Root, "src")).Order(StringComparer.Ordinal)
+            .Where(folder => File.ReadAllText(Path.Combine(folder, "packages.lock.json")) is var text
+                && (text.Contains("\"AWSSDK.", StringComparison.Ordinal)
+                    || text.Contains("\"Azure.Storage.", StringComparison.Ordinal)))
+            .Select(Path.GetFileName));
 
     /// <summary>The controller sees the quorum through its interface, so that tests can replace the driver.</summary>
     [Fact]

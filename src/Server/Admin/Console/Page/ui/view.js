@@ -60,6 +60,13 @@ export class View {
     return h('div.panel', error, body);
   }
 
+  /** An element for the content that `load` resolves to. It imports a module that the first page does not need. */
+  lazy(load) {
+    const holder = h('div', h('p.empty.loading', 'Loading…'));
+    load().then(content => holder.replaceWith(h('div', content)), error => fill(holder, note('bad', error.message)));
+    return holder;
+  }
+
   filter(label) {
     let timer;
     const oninput = ({ target }) => {

@@ -1,0 +1,170 @@
+using System.Net.Http.Headers;
+using System.Runtime.CompilerServices;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Stores;
+
+namespace KRaftSharp.CloudStores;
+
+/// <summary>A bucket or a container: time limits, pages and errors for the requests of any cloud.</summary>
+internal sealed class CloudStore : IObjectStore
+{
+    private const int MinBytesPerMs = 256;
+    private const int ParallelDeletions = 16;
+
+    private readonly string _prefix;
+    private readonly ICloudApi _api;
+    private readonly PartWriter _parts;
+
+    public CloudStore(StoreAddress address, ICloudApi api)
+    {
+        (_prefix, _api, Name) = (address.Prefix, api, address.ToString());
+        _parts = new PartWriter(api, address.PartBytes);
+    }
+
+    public string Name { get; }
+
+    /// <summary>The time for a request with its retries, besides the time for its bytes.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    public Task WriteAsync(string key, IObjectContent content, CancellationToken cancellation) => Task.Run(
+        () => _parts.WriteAsync(
+            _prefix + key, content, (bytes, send, token) => RequestAsync("write", key, bytes, send, token),
+            cancellation),
+        cancellation);
+
+    public async Task<bool> TryCreateAsync(string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
+    {
+        // Some compatible stores ignore the condition, and would replace the object.
+        try
+        {
+            await ReadAsync(key, 0, new byte[1], cancellation);
+            return false;
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
+        {
+            using MemoryStream body = new(bytes.ToArray(), writable: false);
+            return await RequestAsync(
+                "write", key, bytes.Length, limit => _api.TryPutNewAsync(_prefix + key, body, limit), cancellation);
+        }
+    }
+
+    public Task<ObjectRead> ReadAsync(string key, long position, Memory<byte> buffer, CancellationToken cancellation) =>
+        RequestAsync("read", key, buffer.Length, limit => FillAsync(key, position, buffer, limit), cancellation);
+
+    public async IAsyncEnumerable<ObjectEntry> ListAsync(
+        string prefix, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        string? token = null;
+        do
+        {
+            (ObjectEntry[] page, token) = await RequestAsync(
+                "list", prefix, 0, limit => _api.ListAsync(_prefix + prefix, token, limit), cancellation);
+            foreach (ObjectEntry entry in page)
+            {
+                yield return entry with { Key = entry.Key[_prefix.Length..] };
+            }
+        }
+        while (!string.IsNullOrEmpty(token));
+    }
+
+    // One request for each key: the request for many needs a checksum that several compatible stores refuse.
+    public Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellation) => Parallel.ForEachAsync(
+        keys, new ParallelOptions { MaxDegreeOfParallelism = ParallelDeletions, CancellationToken = cancellation },
+        async (key, stopped) =>
+        {
+            try
+            {
+                await RequestAsync("delete", key, 0, limit => _api.DeleteAsync(_prefix + key, limit), stopped);
+            }
+            catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
+            {
+                // The goal is reached.
+            }
+        });
+
+    public async Task AbortWritesAsync(string prefix, DateTimeOffset before, CancellationToken cancellation)
+    {
+        string? token = null;
+        do
+        {
+            token = await RequestAsync(
+                "remove the unfinished uploads of", prefix, 0,
+                limit => _api.AbortOldAsync(_prefix + prefix, before, token, limit), cancellation);
+        }
+        while (token is not null);
+    }
+
+    public void Dispose() => _api.Dispose();
+
+    private async Task<ObjectRead> FillAsync(string key, long position, Memory<byte> buffer, CancellationToken limit)
+    {
+        if (await _api.GetAsync(_prefix + key, position, Math.Max(buffer.Length, 1), limit) is not { } body)
+        {
+            return default;
+        }
+
+        using IDisposable response = body.Owner;
+        _ = ContentRangeHeaderValue.TryParse(body.ContentRange, out ContentRangeHeaderValue? range);
+        if (body.Length > 0 && (range?.From ?? 0) != position)
+        {
+            throw new InvalidDataException("the server has ignored the range of the request");
+        }
+
+        int count = (int)Math.Min(body.Length, buffer.Length);
+        long size = range?.Length ?? (position + body.Length);
+        if (count < Math.Min(size - position, buffer.Length))
+        {
+            throw new InvalidDataException("the server has sent only a part of the range");
+        }
+
+        await body.Content.ReadExactlyAsync(buffer[..count], limit);
+        return new ObjectRead(count, size);
+    }
+
+    private Task<bool> RequestAsync(
+        string action, string key, long bytes, Func<CancellationToken, Task> send, CancellationToken cancellation) =>
+        RequestAsync(
+            action, key, bytes,
+            async limit =>
+            {
+                await send(limit);
+                return true;
+            },
+            cancellation);
+
+    private async Task<T> RequestAsync<T>(
+        string action, string key, long bytes, Func<CancellationToken, Task<T>> send, CancellationToken cancellation)
+    {
+        TimeSpan timeout = RequestTimeout + TimeSpan.FromMilliseconds(bytes / MinBytesPerMs);
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(timeout);
+        try
+        {
+            // An SDK reads files and hashes the body before its first await.
+            return await Task.Run(() => send(limit.Token), limit.Token);
+        }
+        catch (Exception error)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            (ObjectStoreError cause, string detail) = limit.IsCancellationRequested
+                ? (ObjectStoreError.Unavailable, $"no response in {(int)timeout.TotalSeconds} s")
+                : _api.Explain(error) ?? (ObjectStoreError.Unavailable, DetailOf(error));
+            throw StoreErrors.Of(cause, this, action, key, detail);
+        }
+    }
+
+    // The exception of a connection names the address, and the innermost one the cause.
+    private static string DetailOf(Exception error)
+    {
+        string cause = error.GetBaseException().Message;
+        for (Exception? inner = error; inner is not null; inner = inner.InnerException)
+        {
+            if (inner is HttpRequestException && inner.Message.Contains(cause, StringComparison.Ordinal))
+            {
+                return inner.Message;
+            }
+        }
+
+        return cause;
+    }
+}

@@ -1,0 +1,32 @@
+namespace KRaftSharp.Log.Remote.Stores;
+
+/// <summary>Words the failures of all stores alike.</summary>
+public static class StoreErrors
+{
+    private const int MaxDetailLength = 300;
+
+    /// <param name="action">A verb, such as "write".</param>
+    /// <param name="key">The object or the prefix. It is empty for the whole store.</param>
+    /// <param name="detail">The text of the store or of the system. It must hold no secret.</param>
+    public static ObjectStoreException Of(
+        ObjectStoreError error, IObjectStore store, string action, string key, string? detail = null)
+    {
+        string place = key.Length == 0 ? store.Name : $"{key} in {store.Name}";
+        string more = string.IsNullOrWhiteSpace(detail) ? "" : $" ({OneLine(detail)})";
+        return new ObjectStoreException(error, $"Cannot {action} {place}: {CauseOf(error)}{more}");
+    }
+
+    private static string CauseOf(ObjectStoreError error) => error switch
+    {
+        ObjectStoreError.Denied => "the store refuses the login, or the login lacks this right",
+        ObjectStoreError.Full => "the store is full",
+        ObjectStoreError.NoStore => "the bucket, container or folder does not exist",
+        ObjectStoreError.Missing => "the object does not exist",
+        ObjectStoreError.Damaged => "the object is damaged",
+        _ => "the store is not available",
+    };
+
+    // A proxy can respond with a whole page.
+    private static string OneLine(string text) =>
+        new string([.. text.Take(MaxDetailLength).Select(c => char.IsControl(c) ? ' ' : c)]).Trim().TrimEnd('.');
+}

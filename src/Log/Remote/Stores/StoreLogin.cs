@@ -1,0 +1,16 @@
+namespace KRaftSharp.Log.Remote.Stores;
+
+/// <summary>The secrets that a config gives for a store. Without any, a driver reads the usual variables.</summary>
+/// <remarks>It is no record, so that its text shows none of them.</remarks>
+public sealed class StoreLogin
+{
+    /// <summary>The id of an S3 access key.</summary>
+    public string? KeyId { get; init; }
+
+    /// <summary>The secret of an S3 access key, or the key of an Azure account.</summary>
+    public string? Secret { get; init; }
+
+    public string? SasToken { get; init; }
+
+    public string? ConnectionString { get; init; }
+}

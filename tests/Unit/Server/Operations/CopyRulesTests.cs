@@ -1,0 +1,74 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Tests.Unit.Server.Operations;
+
+public sealed class CopyRulesTests
+{
+    private const sbyte OnTopic = 1;
+    private const sbyte OnBroker = 4;
+    private const sbyte BuiltIn = 5;
+
+    [Theory]
+    [InlineData(null, "orders", true)]
+    [InlineData(null, "_schemas", true)]
+    [InlineData(null, "__consumer_offsets", false)]
+    [InlineData(".*", "__own", false)]
+    [InlineData("order", "orders", false)]
+    [InlineData("a|orders", "orders", true)]
+    [InlineData("a|orders", "a-orders", false)]
+    [InlineData(@"\p{Lower}++", "orders", true)]
+    public void Pattern_Name_MatchesOnlyAsAWhole(string? pattern, string topic, bool expected) =>
+        Assert.Equal(expected, new TopicPattern(pattern).Matches(topic));
+
+    [Fact]
+    public void Pattern_Glob_IsRejectedWithAnExample() =>
+        Assert.Contains("logs-.*", Assert.Throws<ArgumentException>(() => new TopicPattern("*")).Message);
+
+    [Fact]
+    public void Configs_OfAnOlderKafka_KeepItsRetentionAndOurDurability()
+    {
+        CopiedConfigs copy = CopiedConfigs.Of(
+        [
+            Entry("retention.ms", "-1", OnBroker), Entry("cleanup.policy", "compact", BuiltIn),
+            Entry("max.message.bytes", "5", OnTopic), Entry("segment.ms", "9", OnBroker),
+            Entry("min.compaction.lag.ms", "7", OnBroker), Entry("delete.retention.ms", "86400000", BuiltIn),
+            Entry("min.insync.replicas", "3", OnTopic), Entry("remote.storage.enable", "true", OnTopic),
+            Entry("leader.replication.throttled.replicas", "*", OnTopic), Entry("local.retention.ms", "1", OnTopic),
+            Entry("message.format.version", "2.1", OnTopic), Entry("segment.bytes", "100", OnTopic),
+        ]);
+
+        Assert.Equal(
+            [
+                "cleanup.policy=compact", "max.message.bytes=5", "message.timestamp.type=CreateTime",
+                "min.compaction.lag.ms=7", "retention.bytes=-1", "retention.ms=-1",
+            ],
+            copy.Values.Select(one => $"{one.Key}={one.Value}"));
+        Assert.Equal(["message.format.version=2.1", "segment.bytes=100"], copy.Skipped);
+    }
+
+    [Fact]
+    public void Configs_ChangedAndRemovedAtTheOriginal_FollowExceptOurOwn()
+    {
+        CopiedConfigs copy = CopiedConfigs.Of([Entry("retention.ms", "5", OnTopic)]);
+        Dictionary<string, string> current = new(copy.Values)
+        {
+            ["retention.ms"] = "6",
+            ["segment.ms"] = "9",
+            ["min.insync.replicas"] = "2",
+        };
+
+        Assert.Equal(
+            [ConfigChange.Set("retention.ms", "5"), ConfigChange.Delete("segment.ms")], copy.ChangesFor(current));
+        Assert.Empty(copy.ChangesFor(copy.Values));
+    }
+
+    [Theory]
+    [InlineData(40, 40)]
+    [InlineData(200, 100)]
+    public void Offset_OfAnotherCluster_StaysInTheLogAndLosesItsEpoch(long committed, long expected) => Assert.Equal(
+        new OffsetAndMetadata(expected, "text"), CopiedOffsets.Of(new OffsetAndMetadata(committed, "text", 7), 100));
+
+    private static ConfigEntry Entry(string name, string value, sbyte source) => new(name, value, source, false, false);
+}

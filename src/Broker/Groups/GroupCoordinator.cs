@@ -138,14 +138,17 @@ internal sealed class GroupCoordinator(
     {
         CoordinatorResult<OffsetWriteResult> result = await Run<OffsetWriteResult>(groupId, (shard, deferred) =>
         {
-            ErrorCode groupError = shard.CheckCommit(groupId, origin, commits);
+            // A group that has committed here has moved, and its offsets in the source are outdated.
+            ErrorCode groupError = origin.IsCopy && shard.Offsets.HasOwn(groupId)
+                ? ErrorCode.PolicyViolation
+                : shard.CheckCommit(groupId, origin, commits);
             for (int i = 0; origin.IsReset && groupError == ErrorCode.None && i < commits.Count; i++)
             {
                 shard.Offsets.ExpectReset(groupId, commits[i].Partition);
             }
 
             return groupError == ErrorCode.None
-                ? shard.Commits.Commit(groupId, commits, retentionMs, transaction, deferred)
+                ? shard.Commits.Commit(groupId, commits, retentionMs, transaction, deferred, origin.IsCopy)
                 : deferred.AfterPendingWrites(OffsetWriteResult.Reject(groupError));
         });
         return result.Value is { } value ? (value.RequestError, value.Errors) : (result.Error, []);

@@ -235,7 +235,10 @@ internal sealed class GroupShard : ICoordinatorState
             ? null
             : new CommittedOffset(
                 value.Offset, value.LeaderEpoch, value.Metadata, value.CommitTimestamp, value.ExpireTimestamp,
-                isOfConsumer, value.TopicId, logOffset);
+                isOfConsumer, value.TopicId, logOffset)
+            {
+                IsCopy = OffsetTags.IsCopy(value.UnknownTags),
+            };
         Offsets.Replay(key.Group, new TopicPartition(key.Topic, key.Partition), committed, producer);
         if (committed is not null)
         {

@@ -2,11 +2,14 @@ using System.Buffers.Binary;
 
 namespace KRaftSharp.Protocol;
 
-/// <summary>The tagged fields that tell a reset of offsets from consumption. Apache Kafka ignores them.</summary>
+/// <summary>The tagged fields that tell a reset or a copy of offsets from consumption. Apache Kafka ignores them.
+/// </summary>
 public static class OffsetTags
 {
     /// <summary>Far above Kafka's tags, which count from 0.</summary>
     private const int Tag = 10_000;
+
+    private const int CopyTag = 10_001;
 
     private const int ActivityBytes = 3 * sizeof(long);
 
@@ -14,6 +17,13 @@ public static class OffsetTags
     public static TaggedFields Flag() => new() { { Tag, new byte[] { 1 } } };
 
     public static bool HasFlag(TaggedFields? request) => TaggedFields.DataOf(request, Tag) is [1];
+
+    /// <summary>Marks an OffsetCommit, and the record that it becomes, as a mirror's copy from another cluster.
+    /// </summary>
+    public static TaggedFields CopyFlag() => new() { { CopyTag, new byte[] { 1 } } };
+
+    public static bool IsCopy(TaggedFields? fields) =>
+        fields is not null && TaggedFields.DataOf(fields, CopyTag) is [1];
 
     public static TaggedFields ToFields(OffsetActivity activity)
     {

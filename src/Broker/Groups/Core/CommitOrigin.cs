@@ -4,4 +4,8 @@ namespace KRaftSharp.Broker.Groups.Core;
 /// <param name="Epoch">The generation or member epoch; negative outside of group management.</param>
 /// <param name="IsReset">True if the sender is known to be an admin client.</param>
 internal readonly record struct CommitOrigin(
-    string MemberId, string? InstanceId, int Epoch, bool IsTransactional, short Version, bool IsReset = false);
+    string MemberId, string? InstanceId, int Epoch, bool IsTransactional, short Version, bool IsReset = false)
+{
+    /// <summary>True if a mirror has read the offsets in another cluster.</summary>
+    public bool IsCopy { get; init; }
+}

@@ -15,6 +15,9 @@ internal sealed record CommittedOffset(
     /// <summary>The steps up to this offset. They are not in the log, and no decision depends on them.</summary>
     public OffsetProgress Progress { get; set; } = new(0, TimestampMs);
 
+    /// <summary>True if a mirror has committed it, and not a client of this cluster.</summary>
+    public bool IsCopy { get; init; }
+
     public OffsetActivity Activity => new(TimestampMs, Progress.MovedMs, Progress.Consumed);
 
     /// <summary>True if the topic ids match or either is unknown.</summary>

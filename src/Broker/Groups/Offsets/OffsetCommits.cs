@@ -12,7 +12,7 @@ internal sealed class OffsetCommits(GroupServices services)
     /// <param name="retentionMs">-1 uses the broker's retention.</param>
     public CoordinatorDecision Commit(
         string groupId, IReadOnlyList<PartitionCommit> commits, long retentionMs,
-        CommitTransaction? transaction, DeferredResponse<OffsetWriteResult> deferred)
+        CommitTransaction? transaction, DeferredResponse<OffsetWriteResult> deferred, bool isCopy = false)
     {
         long now = services.WallClockMs;
         List<CoordinatorRecord> records = new(commits.Count);
@@ -34,6 +34,7 @@ internal sealed class OffsetCommits(GroupServices services)
                 CommitTimestamp = now,
                 ExpireTimestamp = retentionMs >= 0 ? now + retentionMs : -1,
                 TopicId = commit.TopicId,
+                UnknownTags = isCopy ? OffsetTags.CopyFlag() : null,
             }));
         }
 

@@ -34,6 +34,9 @@ internal sealed class OffsetStore
 
     public bool HasPending(string groupId) => _pendingCounts.ContainsKey(groupId);
 
+    /// <summary>True if a client of this cluster has committed one of the group's offsets.</summary>
+    public bool HasOwn(string groupId) => HasPending(groupId) || Of(groupId).Values.Any(static one => !one.IsCopy);
+
     /// <summary>Keeps the next commit of a partition from counting as consumption.</summary>
     public void ExpectReset(string groupId, TopicPartition partition)
     {

@@ -94,7 +94,10 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         bool isReset = commit.GenerationIdOrMemberEpoch < 0 && (OffsetTags.HasFlag(commit.UnknownTags)
             || context.ClientId.StartsWith(AdminClientId, StringComparison.Ordinal));
         CommitOrigin origin = new(
-            commit.MemberId, commit.GroupInstanceId, commit.GenerationIdOrMemberEpoch, false, context.Version, isReset);
+            commit.MemberId, commit.GroupInstanceId, commit.GenerationIdOrMemberEpoch, false, context.Version, isReset)
+        {
+            IsCopy = OffsetTags.IsCopy(commit.UnknownTags),
+        };
         (ErrorCode error, IReadOnlyList<ErrorCode> byPartition) = await groups.CommitAsync(
             commit.GroupId, origin, commits, context.Version <= LastWithRetention ? commit.RetentionTimeMs : -1, null);
         for (int i = 0; i < open.Count; i++)

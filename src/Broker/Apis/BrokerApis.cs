@@ -71,8 +71,8 @@ internal sealed class BrokerApis(
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(new ForwardingHandler(forwarder)))
             .Add(ApiKey.Metadata, new NewLeaderDelay(
                 new MetadataHandler(image, node.ClusterId, config.NodeId, creator), replicas, imageApplied))
-            .Add(ApiKey.DescribeCluster, node.Health.After(new DescribeClusterHandler(
-                ListenerKind.Broker, node.ClusterId, image, () => MetadataHandler.AnyBroker(image(), config.NodeId))))
+            .Add(ApiKey.DescribeCluster, node.MirrorCommands.After(node.Health.After(new DescribeClusterHandler(
+                ListenerKind.Broker, node.ClusterId, image, () => MetadataHandler.AnyBroker(image(), config.NodeId)))))
             .Add(ApiKey.DescribeTopicPartitions, new DescribeTopicPartitionsHandler(
                 image, config.GetInt("max.request.partition.size.limit")))
             .Add(ApiKey.DescribeClientQuotas, new DescribeClientQuotasHandler(image))

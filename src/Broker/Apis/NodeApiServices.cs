@@ -14,4 +14,6 @@ internal sealed record NodeApiServices(
     TimeProvider Time, AccessServices Access, HealthSource Health)
 {
     public required LoginTerminator Terminator { get; init; }
+
+    public required MirrorCommandSource MirrorCommands { get; init; }
 }

@@ -104,6 +104,8 @@ public sealed class KafkaNode
 
     internal HealthSource Health => _core.Health;
 
+    internal MirrorCommandSource MirrorCommands => _core.MirrorCommands;
+
     internal LoginTerminator Terminator => _core.Terminator;
 
     public IQuorum Quorum => _core.Quorum;

@@ -39,6 +39,8 @@ internal sealed record NodeCore(
 
     public HealthSource Health { get; } = new();
 
+    public MirrorCommandSource MirrorCommands { get; } = new();
+
     public LoginTerminator Terminator { get; } = new();
 
     public NodeApiServices NewApiServices() => new(
@@ -50,6 +52,7 @@ internal sealed record NodeCore(
         Health)
     {
         Terminator = Terminator,
+        MirrorCommands = MirrorCommands,
     };
 
     public ControllerChannel NewControllerChannel(string purpose) => new(

@@ -63,10 +63,7 @@ public static class KeyStores
 
     /// <summary>Reads a small regular file. Devices and pipes, which could block, have length 0 and are
     /// rejected.</summary>
-    public static byte[] ReadFile(string path) => Guarded("", () =>
-        new FileInfo(Properties.ProcessSources.Instance.RealPath(path) ?? path).Length is > 0 and <= MaxFileBytes
-            ? File.ReadAllBytes(path)
-            : throw new IOException($"the file is empty or larger than {MaxFileBytes} bytes"));
+    public static byte[] ReadFile(string path) => Guarded("", () => MemoryFiles.Find(path) ?? ReadFromDisk(path));
 
     /// <summary>Reads a small text file, without a byte order mark and surrounding blanks.</summary>
     public static string ReadText(string path) => Encoding.UTF8.GetString(ReadFile(path)).TrimStart('\uFEFF').Trim();
@@ -89,6 +86,11 @@ public static class KeyStores
             ? read(ReadFile(path))
             : throw new CryptographicException($"{inlineKey} is set too; remove one of them"));
     }
+
+    private static byte[] ReadFromDisk(string path) =>
+        new FileInfo(Properties.ProcessSources.Instance.RealPath(path) ?? path).Length is > 0 and <= MaxFileBytes
+            ? File.ReadAllBytes(path)
+            : throw new IOException($"the file is empty or larger than {MaxFileBytes} bytes");
 
     private static bool IsJks(byte[] store) => store is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..];
 

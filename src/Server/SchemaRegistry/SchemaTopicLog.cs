@@ -25,6 +25,15 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
     private readonly EffectiveConfigs _configs = new(node.Config.Properties, node.Config.NodeId);
     private long _checkedLeadership;
 
+    /// <summary>Describes the topic with the durability that schemas need.</summary>
+    public static CreateTopicsRequest.CreatableTopic NewTopic(KafkaNode node, params (string, string)[] configs)
+    {
+        int wanted = Math.Min(WantedReplicas, node.Image.Cluster.Brokers.Count);
+        int factor = Math.Max(wanted, node.Config.GetInt("default.replication.factor"));
+        return PeerMessages.NewTopic(
+            SchemasTopic.Name, partitions: 1, factor, [.. configs, ("unclean.leader.election.enable", "false")]);
+    }
+
     public async Task<SchemaPage> ReadAsync(string topicId, long offset)
     {
         if (Find(_reads) is not { Image: var image } topic)
@@ -179,13 +188,8 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
 
     private async Task CreateAsync()
     {
-        var brokers = node.Image.Cluster.Brokers;
-        int factor =
-            Math.Max(Math.Min(WantedReplicas, brokers.Count), node.Config.GetInt("default.replication.factor"));
+        int anyBroker = node.Image.Cluster.Brokers.Values.FirstOrDefault(one => !one.IsFenced)?.Id ?? -1;
         Check(await _writes.CreateTopicAsync(
-            node.Config.IsBroker ? node.Config.NodeId : brokers.Values.FirstOrDefault(one => !one.IsFenced)?.Id ?? -1,
-            PeerMessages.NewTopic(
-                SchemasTopic.Name, partitions: 1, factor, ("cleanup.policy", "compact"),
-                ("unclean.leader.election.enable", "false"))));
+            node.Config.IsBroker ? node.Config.NodeId : anyBroker, NewTopic(node, ("cleanup.policy", "compact"))));
     }
 }

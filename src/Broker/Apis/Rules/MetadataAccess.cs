@@ -101,9 +101,21 @@ internal static class MetadataAccess
             return access.Cluster(AclOperation.Alter);
         }
 
-        bool asksForHealth =
-            HealthTag.QueryOf(((DescribeClusterRequest)access.Request).UnknownTags) == HealthQuery.Full;
-        return asksForHealth ? access.Cluster(AclOperation.Describe) : null;
+        TaggedFields? tags = access.Request.UnknownTags;
+        Denial? health = HealthTag.QueryOf(tags) == HealthQuery.Full ? access.Cluster(AclOperation.Describe) : null;
+        MirrorAccess mirrors = MirrorTag.AccessOf(tags);
+        if (mirrors == MirrorAccess.Read)
+        {
+            access.Silent.FilterTopics(AclOperation.Describe);
+        }
+
+        return health ?? mirrors switch
+        {
+            MirrorAccess.Read => access.Cluster(AclOperation.Describe),
+            MirrorAccess.Change => access.Cluster(AclOperation.Alter),
+            MirrorAccess.Node => access.Cluster(AclOperation.ClusterAction),
+            _ => null,
+        };
     }
 
     private static Denial? Create(RequestAccess access, string topic) =>

@@ -103,9 +103,17 @@ public sealed class ClusterAdmin
             response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation);
 
     /// <summary>Returns the JSON of the route <c>/v1/health</c>, or null if no broker reports it.</summary>
-    internal async Task<byte[]?> DescribeHealthAsync(CancellationToken cancellation)
+    internal Task<byte[]?> DescribeHealthAsync(CancellationToken cancellation) =>
+        AskAsync(HealthTag.Ask(HealthQuery.Full), HealthTag.JsonOf, cancellation);
+
+    /// <summary>Runs a command for mirrors. Returns its result, or null if no broker knows mirrors.</summary>
+    internal Task<byte[]?> CommandMirrorsAsync(MirrorAccess access, byte[] json, CancellationToken cancellation) =>
+        AskAsync(MirrorTag.Ask(access, json), MirrorTag.ResultOf, cancellation);
+
+    private async Task<byte[]?> AskAsync(
+        TaggedFields question, Func<TaggedFields?, byte[]?> read, CancellationToken cancellation)
     {
-        DescribeClusterRequest request = new() { UnknownTags = HealthTag.Ask(HealthQuery.Full) };
+        DescribeClusterRequest request = new() { UnknownTags = question };
         if (await _calls.AnyAsync<DescribeClusterResponse, byte[]?>(request, Read, cancellation) is { } json)
         {
             return json;
@@ -123,8 +131,8 @@ public sealed class ClusterAdmin
 
         return null;
 
-        static Outcome<byte[]?> Read(DescribeClusterResponse response) =>
-            Outcome.Of(response.ErrorCode, response.ErrorMessage, HealthTag.JsonOf(response.UnknownTags));
+        Outcome<byte[]?> Read(DescribeClusterResponse response) =>
+            Outcome.Of(response.ErrorCode, response.ErrorMessage, read(response.UnknownTags));
     }
 
     internal Task<FeatureDescription> DescribeNodeFeaturesAsync(int nodeId, CancellationToken cancellation = default) =>

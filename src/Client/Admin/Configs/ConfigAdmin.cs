@@ -86,26 +86,28 @@ public sealed class ConfigAdmin
                     (ConfigResourceType)resource.ResourceType, resource.ResourceName))]),
             cancellation);
 
+    internal static IncrementalAlterConfigsRequest AlterRequest(
+        IEnumerable<(ConfigResource Resource, IEnumerable<ConfigChange> Changes)> resources, bool validateOnly) => new()
+        {
+            ValidateOnly = validateOnly,
+            Resources = [.. resources.Select(one => new IncrementalAlterConfigsRequest.AlterConfigsResource
+            {
+                ResourceType = (sbyte)one.Resource.Type,
+                ResourceName = one.Resource.Name,
+                Configs = [.. one.Changes.Select(change => new IncrementalAlterConfigsRequest.AlterableConfig
+                {
+                    Name = change.Name,
+                    ConfigOperation = (sbyte)change.Operation,
+                    Value = change.Value,
+                })],
+            })],
+        };
+
     private Task<IReadOnlyDictionary<ConfigResource, Outcome<bool>>> AlterEachAsync(
         IReadOnlyDictionary<ConfigResource, IReadOnlyCollection<ConfigChange>> changes, bool validateOnly,
         CancellationToken cancellation) => EachAsync<bool, IncrementalAlterConfigsResponse>(
             changes.Keys,
-            requested => new IncrementalAlterConfigsRequest
-            {
-                ValidateOnly = validateOnly,
-                Resources = [.. requested.Select(resource => new IncrementalAlterConfigsRequest.AlterConfigsResource
-                {
-                    ResourceType = (sbyte)resource.Type,
-                    ResourceName = resource.Name,
-                    Configs = [.. changes[resource].Select(
-                        change => new IncrementalAlterConfigsRequest.AlterableConfig
-                        {
-                            Name = change.Name,
-                            ConfigOperation = (sbyte)change.Operation,
-                            Value = change.Value,
-                        })],
-                })],
-            },
+            requested => AlterRequest(requested.Select(one => (one, changes[one].AsEnumerable())), validateOnly),
             response => response.Responses.Select(result => (
                 new ConfigResource((ConfigResourceType)result.ResourceType, result.ResourceName),
                 Items.Done(result.ErrorCode, result.ErrorMessage))),

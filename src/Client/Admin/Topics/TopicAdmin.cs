@@ -101,6 +101,20 @@ public sealed class TopicAdmin
         IEnumerable<string> names, CancellationToken cancellation = default) =>
         DescribePagesAsync(names, pageSize: null, cancellation);
 
+    /// <summary>Returns one response, so that the topics surely belong to its cluster id.</summary>
+    /// <param name="names">Null for all topics.</param>
+    /// <param name="withRights">True to ask for the allowed operations on each topic (KIP-430).</param>
+    internal Task<MetadataResponse> MetadataAsync(
+        IEnumerable<string>? names, bool withRights, CancellationToken cancellation) =>
+        _calls.AnyAsync<MetadataResponse, MetadataResponse>(
+            new MetadataRequest
+            {
+                Topics = names?.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToList(),
+                AllowAutoTopicCreation = false,
+                IncludeTopicAuthorizedOperations = withRights,
+            },
+            response => Outcome.Of(response.ErrorCode, null, response), cancellation);
+
     /// <summary>Makes a broker with <c>auto.create.topics.enable</c> create a topic that does not exist.</summary>
     internal Task AutoCreateAsync(string name, CancellationToken cancellation) =>
         _calls.AnyAsync<MetadataResponse, bool>(

@@ -1,0 +1,48 @@
+using System.Globalization;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Log.Remote.Layout;
+
+/// <summary>The keys of a segment's objects: <c>PREFIX TOPIC-TOPICID/PARTITION/STARTOFFSET-SEGMENTID.ENDING</c>.
+/// </summary>
+public static class ObjectNames
+{
+    public const string Log = ".log";
+    public const string Indexes = ".indexes";
+    public const string Manifest = ".rsm-manifest";
+
+    private const int IdLength = 22;
+    private const int OffsetLength = 20;
+
+    /// <summary>Returns the start that the keys of a partition have in common. It ends in a slash.</summary>
+    public static string FolderOf(string prefix, string topic, Uuid topicId, int partition) =>
+        string.Create(CultureInfo.InvariantCulture, $"{prefix}{topic}-{topicId}/{partition}/");
+
+    /// <summary>Returns false for every key that is not exactly one of a segment's three.</summary>
+    public static bool TryParse(string key, string prefix, out ObjectName name)
+    {
+        name = default;
+        const int FileLength = OffsetLength + 1 + IdLength;
+        if (!key.StartsWith(prefix, StringComparison.Ordinal)
+            || key[prefix.Length..].Split('/') is not
+                [{ Length: > IdLength + 1 } topic, var partition, { Length: > FileLength } file]
+            || file[FileLength..] is not (Log or Indexes or Manifest)
+            || !Uuid.TryParse(topic[^IdLength..], out Uuid topicId)
+            || !int.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out int index)
+            || !long.TryParse(file[..OffsetLength], NumberStyles.None, CultureInfo.InvariantCulture, out long start)
+            || !Uuid.TryParse(file[(OffsetLength + 1)..FileLength], out Uuid id))
+        {
+            return false;
+        }
+
+        name = new ObjectName(topic[..^(IdLength + 1)], topicId, index, start, id);
+        return key == prefix + PathOf(name) + file[FileLength..];
+    }
+
+    /// <summary>Returns a segment's key without prefix and ending.</summary>
+    internal static string PathOf(RemoteSegment segment) => PathOf(new ObjectName(
+        segment.Partition.Topic, segment.Partition.TopicId, segment.Partition.Index, segment.StartOffset, segment.Id));
+
+    private static string PathOf(in ObjectName name) => FolderOf("", name.Topic, name.TopicId, name.Partition)
+        + string.Create(CultureInfo.InvariantCulture, $"{name.StartOffset:D20}-{name.SegmentId}");
+}

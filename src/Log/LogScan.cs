@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Indexes;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
@@ -28,7 +29,7 @@ public sealed class LogScan(PartitionLog log, long from, long to, bool isBackwar
 
     /// <summary>Replaces the content of a buffer with the next whole batches, in offset order.</summary>
     /// <param name="bytes">The approximate size of the chunk.</param>
-    /// <returns>False at the end of the range.</returns>
+    /// <returns>False at the end of the range, and where its next offsets are only in tiered storage.</returns>
     /// <exception cref="IOException">The disk failed, or the log was closed.</exception>
     public bool TryRead(PooledBytes chunk, int bytes)
     {
@@ -55,14 +56,7 @@ public sealed class LogScan(PartitionLog log, long from, long to, bool isBackwar
         for (int at = Math.Max(0, SegmentList.FindFloor(_segments, offset)); at < _segments.Length; at++)
         {
             IReadOnlyList<AbortedTransaction> entries = _segments[at].Aborted.Entries;
-            int low = 0;
-            for (int high = entries.Count; low < high;)
-            {
-                int middle = (low + high) >>> 1;
-                (low, high) = entries[middle].LastOffset < offset ? (middle + 1, high) : (low, middle);
-            }
-
-            for (; low < entries.Count; low++)
+            for (int low = AbortedIndex.FirstFrom(entries, offset); low < entries.Count; low++)
             {
                 if (entries[low].ProducerId == producerId || entries[low].LastStableOffset > offset)
                 {
@@ -84,7 +78,8 @@ public sealed class LogScan(PartitionLog log, long from, long to, bool isBackwar
     {
         Dispose();
         _segments = log.Segments;
-        if (_from >= _to || _to <= _segments[0].BaseOffset)
+        bool isTiered = !isBackward && Math.Max(_from, log.LogStartOffset) < log.LocalStartOffset;
+        if (_from >= _to || _to <= _segments[0].BaseOffset || isTiered)
         {
             return false;
         }

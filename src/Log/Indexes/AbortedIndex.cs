@@ -42,10 +42,17 @@ internal sealed class AbortedIndex
             return true;
         }
 
-        ReadOnlySpan<byte> bytes = storage.ReadAllBytes(path);
+        AbortedTransaction[]? entries = TryParse(storage.ReadAllBytes(path), baseOffset, limitOffset);
+        _entries = entries ?? [];
+        return entries is not null;
+    }
+
+    /// <summary>Returns null if the bytes are malformed or do not match the segment.</summary>
+    public static AbortedTransaction[]? TryParse(ReadOnlySpan<byte> bytes, long baseOffset, long limitOffset)
+    {
         if (bytes.Length % EntrySize != 0)
         {
-            return false;
+            return null;
         }
 
         var entries = new AbortedTransaction[bytes.Length / EntrySize];
@@ -61,14 +68,26 @@ internal sealed class AbortedIndex
             if (entries[i].LastOffset <= last || entries[i].LastOffset >= limitOffset
                 || entries[i].FirstOffset > entries[i].LastOffset)
             {
-                return false;
+                return null;
             }
 
             last = entries[i].LastOffset;
         }
 
-        _entries = entries;
-        return true;
+        return entries;
+    }
+
+    /// <summary>Returns the index of the first entry whose marker is at or after an offset, or the count.</summary>
+    public static int FirstFrom(IReadOnlyList<AbortedTransaction> entries, long offset)
+    {
+        int low = 0;
+        for (int high = entries.Count; low < high;)
+        {
+            int middle = (low + high) >>> 1;
+            (low, high) = entries[middle].LastOffset < offset ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
     }
 
     /// <summary>Appends a transaction if its marker is after the last entry.</summary>

@@ -17,17 +17,26 @@ internal static class TimestampSearch
                 continue;
             }
 
-            if (RecordBatchView.TryParse(scanner.ReadBatch(), out RecordBatchView batch))
+            if (RecordBatchView.TryParse(scanner.ReadBatch(), out RecordBatchView batch)
+                && FindFirst(batch, timestampMs, firstOffset) is { } found)
             {
-                using var records = new RecordReader(batch, skipsContents: true);
-                while (records.MoveNext())
-                {
-                    ref readonly RecordView record = ref records.Current;
-                    if (record.Timestamp >= timestampMs && record.Offset >= firstOffset)
-                    {
-                        return new TimestampedOffset(record.Timestamp, record.Offset, batch.PartitionLeaderEpoch);
-                    }
-                }
+                return found;
+            }
+        }
+
+        return null;
+    }
+
+    /// <inheritdoc cref="FindFirst(LogSegment, long, long)"/>
+    public static TimestampedOffset? FindFirst(RecordBatchView batch, long timestampMs, long firstOffset)
+    {
+        using var records = new RecordReader(batch, skipsContents: true);
+        while (records.MoveNext())
+        {
+            ref readonly RecordView record = ref records.Current;
+            if (record.Timestamp >= timestampMs && record.Offset >= firstOffset)
+            {
+                return new TimestampedOffset(record.Timestamp, record.Offset, batch.PartitionLeaderEpoch);
             }
         }
 

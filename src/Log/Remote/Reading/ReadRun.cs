@@ -1,0 +1,19 @@
+namespace KRaftSharp.Log.Remote.Reading;
+
+/// <summary>One reader's way through consecutive blocks. The blocks that are loaded ahead hand it on.</summary>
+internal sealed class ReadRun
+{
+    private const int MaxWindow = 64;
+    private const int Growth = 4;
+
+    /// <summary>The number of blocks to load ahead.</summary>
+    public int Window { get; private set; } = 1;
+
+    /// <summary>The blocks that no reader has reached. <see cref="AheadShares"/> owns them.</summary>
+    public List<CachedPart> Blocks { get; } = [];
+
+    public long Bytes { get; set; }
+
+    /// <summary>Grows the window after the reader had to wait. A slow reader therefore holds little memory.</summary>
+    public void Widen() => Window = Math.Min(MaxWindow, Growth * Window);
+}

@@ -1,8 +1,10 @@
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Remote.Reading;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;
@@ -19,6 +21,7 @@ internal sealed class DeadLetters(
 {
     private const int MaxAttempts = 5;
     private const int ReadBytes = 1024 * 1024;
+    private const long ReadTimeoutMs = 30_000;
     private const long FirstBackoffMs = 1_000;
     private const long MaxBackoffMs = 8_000;
 
@@ -47,7 +50,7 @@ internal sealed class DeadLetters(
         {
             int maxBytes = topics.MaxMessageBytes(queue);
             IReadOnlyDictionary<long, OriginalRecord> originals = options.CopiesDeadLetters
-                ? Originals(from, next, records.LastOffset, maxBytes)
+                ? await OriginalsAsync(from, next, records.LastOffset, maxBytes)
                 : new Dictionary<long, OriginalRecord>();
             long first = next;
             byte[] batch = letters.Write(first, originals, maxBytes, time.WallClockMs(), out next, out bool lacksCopy);
@@ -74,7 +77,7 @@ internal sealed class DeadLetters(
     }
 
     /// <summary>Reads the records of a range that still exist, until they reach the size limit.</summary>
-    private Dictionary<long, OriginalRecord> Originals(
+    private async Task<Dictionary<long, OriginalRecord>> OriginalsAsync(
         SharePartitionKey from, long firstOffset, long lastOffset, int maxBytes)
     {
         Dictionary<long, OriginalRecord> found = [];
@@ -87,8 +90,7 @@ internal sealed class DeadLetters(
         long next = firstOffset;
         while (next <= lastOffset && size < maxBytes)
         {
-            using LogReadResult read = PartitionReader.ForConsumer(partition, isReadCommitted: false)
-                .Read(next, ReadBytes, minOneBatch: true);
+            using LogReadResult read = await ReadAsync(from, partition, next, lastOffset);
             long before = next;
             var batches = new RecordBatchEnumerator(read.Records.Span);
             while (read.Error == ErrorCode.None && batches.MoveNext() && next <= lastOffset && size < maxBytes)
@@ -104,6 +106,36 @@ internal sealed class DeadLetters(
         }
 
         return found;
+    }
+
+    private async Task<LogReadResult> ReadAsync(
+        SharePartitionKey from, Partition partition, long offset, long lastOffset)
+    {
+        Backoff backoff = new(time, FirstBackoffMs, MaxBackoffMs) { MaxAttempts = MaxAttempts };
+        while (true)
+        {
+            PartitionReader reader = PartitionReader.ForConsumer(partition, isReadCommitted: false);
+            LogReadResult read = reader.Read(offset, ReadBytes, minOneBatch: true);
+            if (read.Error != ErrorCode.OffsetMovedToTieredStorage)
+            {
+                return read;
+            }
+
+            try
+            {
+                RemoteRecords remote =
+                    await reader.ReadRemoteAsync(offset, lastOffset + 1, ReadBytes, isBackward: false, ReadTimeoutMs);
+                return new LogReadResult { Records = remote.Records, Lease = remote };
+            }
+            catch (RemoteReadException error)
+            {
+                if (!await backoff.WaitAsync())
+                {
+                    SharePartitionLogMessages.DeadLetterUnreadable(logger, from, offset, error.Message);
+                    return read;
+                }
+            }
+        }
     }
 
     private static long Collect(

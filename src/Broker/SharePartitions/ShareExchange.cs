@@ -44,7 +44,7 @@ internal sealed class ShareExchange(GroupShares group, ShareRequest request, Act
             });
             if (operation.Start())
             {
-                group.Services.Replicas.Deadlines.Add(operation, request.ReceivedAtMs + fetch.MaxWaitMs);
+                group.Services.Replicas.Deadlines.Add(operation, request.ReceivedAtMs + operation.MaxWaitMs);
             }
         }
 

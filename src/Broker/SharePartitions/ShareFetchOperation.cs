@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Reading;
+using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
@@ -15,6 +16,7 @@ internal sealed class ShareFetchOperation : IWaiter
     private readonly List<SharePartResult> _failed = [];
     private readonly long[] _parked;
     private readonly Action<IReadOnlyList<SharePartResult>> _done;
+    private RemoteParts? _remote;
     private volatile bool _isDone;
     private volatile bool _isExpired;
 
@@ -45,12 +47,14 @@ internal sealed class ShareFetchOperation : IWaiter
 
     public bool IsDone => _isDone;
 
+    /// <summary>The time for which the fetch stays parked. It is known after <see cref="Start"/>.</summary>
+    public int MaxWaitMs => Math.Max(_fetch.MaxWaitMs, _remote?.MaxWaitMs ?? 0);
+
     public bool IsFor(SharePartition partition) => _partitions.Contains(partition);
 
     /// <summary>Tries to complete the fetch. Returns true if it is parked.</summary>
     public bool Start()
     {
-        _isExpired = _fetch.MaxWaitMs <= 0;
         if (_partitions.Count == 0 || _fetch.MaxRecords <= 0 || _fetch.MaxBytes <= 0)
         {
             Finish(_failed);
@@ -102,6 +106,8 @@ internal sealed class ShareFetchOperation : IWaiter
                 _partitions[i].Partition.HighWatermarkGate.Park(this, seen[i]);
             }
         }
+
+        _remote?.Gates.ForEach(gate => gate.Park(this, RemoteFetch.PendingVersion));
     }
 
     private bool TryTake()
@@ -125,9 +131,19 @@ internal sealed class ShareFetchOperation : IWaiter
         }
 
         bool allFailed = hasFailed && _partitions.TrueForAll(static partition => partition.Error != ErrorCode.None);
-        if (!_isExpired && !allFailed && (open.Count == 0 || !HasEnough(open, options)))
+        bool hasRemoteResult = ReadRemote(open, options);
+        bool isWaitingForStore = _remote is { Gates.Count: > 0 };
+        bool mayWait = !_isExpired && !allFailed && !hasRemoteResult && (_fetch.MaxWaitMs > 0 || isWaitingForStore);
+
+        // Local records never wait for remote ones.
+        if (mayWait && (open.Count == 0 || !HasEnough(open, options, isWaitingForStore ? 1 : _fetch.MinBytes)))
         {
             return false;
+        }
+
+        if (_isExpired)
+        {
+            _remote?.Expire();
         }
 
         List<SharePartResult> results = [.. _failed];
@@ -144,6 +160,23 @@ internal sealed class ShareFetchOperation : IWaiter
         return true;
     }
 
+    /// <summary>Starts or continues the reads from tiered storage. Returns true if one has a result.</summary>
+    private bool ReadRemote(List<SharePartition> open, ShareGroupOptions options)
+    {
+        _remote?.NextRound();
+        for (int i = 0; i < open.Count; i++)
+        {
+            PartitionReader reader = PartitionReader.ForConsumer(open[i].Partition, options.IsReadCommitted);
+            if (reader.IsRemote(open[i].State.NextOffset))
+            {
+                _remote ??= new RemoteParts(open[i].Partition.Services.RemoteReads);
+                ShareLogReader.ReadRemote(open[i], reader, _remote, Budget(i, open.Count));
+            }
+        }
+
+        return _remote is { HasResult: true };
+    }
+
     private void Take(List<SharePartition> open, ShareGroupOptions options, List<SharePartResult> results)
     {
         long taken = 0;
@@ -151,7 +184,8 @@ internal sealed class ShareFetchOperation : IWaiter
         for (int i = 0; i < open.Count; i++)
         {
             SharePartResult result = ShareLogReader.Acquire(
-                open[i], _fetch, options, Budget(i, open.Count), isFirst, (int)Math.Max(0, _fetch.MaxRecords - taken));
+                open[i], _fetch, options, _remote, Budget(i, open.Count), isFirst,
+                (int)Math.Max(0, _fetch.MaxRecords - taken));
             open[i].Partition.Traffic.Fetched(result.Records.Length, isFollower: false);
             isFirst &= result.Records.Length == 0;
             taken += result.Acquired.Sum(static range => range.Count);
@@ -169,7 +203,7 @@ internal sealed class ShareFetchOperation : IWaiter
         ? (_fetch.MaxBytes / count) + (_fetch.MaxBytes % count)
         : _fetch.MaxBytes / count;
 
-    private bool HasEnough(List<SharePartition> open, ShareGroupOptions options)
+    private bool HasEnough(List<SharePartition> open, ShareGroupOptions options, int minBytes)
     {
         long total = 0;
         for (int i = 0; i < open.Count; i++)
@@ -182,13 +216,13 @@ internal sealed class ShareFetchOperation : IWaiter
             }
 
             total += reader.Measure(offset, Budget(i, open.Count));
-            if (total >= _fetch.MinBytes && total > 0)
+            if (total >= minBytes && total > 0)
             {
                 return true;
             }
         }
 
-        return _fetch.MinBytes <= 0;
+        return minBytes <= 0;
     }
 
     private (SharePartition? Partition, ErrorCode Error) Find(TopicIdPartition name) => _fetch.MayRead switch
@@ -202,6 +236,7 @@ internal sealed class ShareFetchOperation : IWaiter
     private void Finish(IReadOnlyList<SharePartResult> results)
     {
         _isDone = true;
+        _remote?.Dispose();
         _done(results);
     }
 

@@ -1,9 +1,12 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
+using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.SharePartitions.Core;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Producers;
+using KRaftSharp.Log.Remote.Reading;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
@@ -13,36 +16,74 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// <summary>Reads a partition's log for a share group.</summary>
 internal static class ShareLogReader
 {
-    /// <summary>Returns the start offset for a group that has never read the partition. Returns null while a new
-    /// leader's high watermark may be stale.</summary>
-    /// <exception cref="Log.Storage.StorageException">The disk failed.</exception>
-    public static long? BeginOffset(Partition partition, ShareGroupOptions options, long wallClockMs)
+    // A member acquires a few hundred records at a time, and the rest of a read is thrown away.
+    private const int MaxRemoteBytes = 1024 * 1024;
+
+    /// <summary>Finds the start offset for a group that has never read the partition. Fails while a new leader's high
+    /// watermark may be stale.</summary>
+    public static async Task<(ErrorCode Error, long Offset)> FindBeginAsync(
+        Partition partition, ShareGroupOptions options, long wallClockMs)
     {
         PartitionReader reader = PartitionReader.ForConsumer(partition, isReadCommitted: false);
         if (options.ResetsToEarliest)
         {
-            return reader.StartOffset;
+            return (ErrorCode.None, reader.StartOffset);
         }
 
-        if (options.ResetDuration is { } before
-            && reader.FindOffset(wallClockMs - (long)before.TotalMilliseconds) is { } found)
+        try
         {
-            return found.Offset;
+            if (options.ResetDuration is { } before
+                && await reader.FindOffsetAsync(wallClockMs - (long)before.TotalMilliseconds) is { } found)
+            {
+                return (ErrorCode.None, found.Offset);
+            }
+        }
+        catch (Exception error) when (error is StorageException or RemoteReadException)
+        {
+            return (error is StorageException ? ErrorCode.KafkaStorageError : ErrorCode.OffsetNotAvailable, -1);
         }
 
-        return partition.View.IsBehind(reader.EndOffset) ? null : reader.EndOffset;
+        return partition.View.IsBehind(reader.EndOffset)
+            ? (ErrorCode.OffsetNotAvailable, -1)
+            : (ErrorCode.None, reader.EndOffset);
     }
 
+    /// <summary>Returns the state of the read for a partition whose next offset is only in tiered storage.</summary>
+    public static RemoteFetch ReadRemote(
+        SharePartition from, in PartitionReader reader, RemoteParts parts, int maxBytes) => parts.Read(
+            from.Partition, reader, from.State.NextOffset, Math.Clamp(maxBytes, 1, MaxRemoteBytes), int.MaxValue,
+            minOneBatch: true);
+
     /// <summary>Reads the log once and acquires records for a member. The result owns the read buffer.</summary>
+    /// <param name="remote">The reads of the fetch from tiered storage, or null.</param>
     /// <param name="maxBytes">The first batch may exceed it if <paramref name="minOneBatch"/> is set.</param>
     public static SharePartResult Acquire(
-        SharePartition from, ShareFetchOptions fetch, ShareGroupOptions options, int maxBytes, bool minOneBatch,
-        int maxRecords)
+        SharePartition from, ShareFetchOptions fetch, ShareGroupOptions options, RemoteParts? remote, int maxBytes,
+        bool minOneBatch, int maxRecords)
     {
         TopicIdPartition name = new(from.Key.TopicId, from.Key.Partition);
         PartitionReader reader = PartitionReader.ForConsumer(from.Partition, options.IsReadCommitted);
         long offset = from.State.NextOffset;
         LogReadResult read = reader.Read(offset, maxBytes, minOneBatch);
+        IReadOnlyList<AbortedTransaction>? aborted = null;
+        if (read.Error == ErrorCode.OffsetMovedToTieredStorage)
+        {
+            RemoteFetch tiered = remote is null ? default : ReadRemote(from, reader, remote, maxBytes);
+            if (!tiered.HasResult)
+            {
+                return SharePartResult.Empty(name);
+            }
+
+            remote!.Detach(tiered);
+            aborted = tiered.Records?.Aborted;
+            read = new LogReadResult
+            {
+                Error = tiered.Error,
+                Records = RemoteParts.Fit(tiered.Records?.Records ?? default, maxBytes, minOneBatch),
+                Lease = tiered.Records,
+            };
+        }
+
         if (read.Error != ErrorCode.None || !from.IsLeader)
         {
             read.Dispose();
@@ -63,7 +104,7 @@ internal static class ShareLogReader
         if (options.IsReadCommitted && acquired.Count > 0)
         {
             acquired = from.State.WithoutAborted(
-                acquired, AbortedOf(read.Records.Span, reader.AbortedIn(offset, read)));
+                acquired, AbortedOf(read.Records.Span, aborted ?? reader.AbortedIn(offset, read)));
         }
 
         if (acquired.Count == 0)

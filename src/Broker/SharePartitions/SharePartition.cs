@@ -1,8 +1,8 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions.Core;
-using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
@@ -114,12 +114,33 @@ internal sealed class SharePartition : IDisposable
 
     private void OnRead(ShareStateResult response)
     {
+        if (response is { Error: ErrorCode.None, State.StartOffset: PersistedState.NoOffset })
+        {
+            Services.Observe(BeginAsync(response));
+        }
+        else
+        {
+            OnLoaded(response, ErrorCode.None, response.State?.StartOffset ?? PersistedState.NoOffset);
+        }
+    }
+
+    private async Task BeginAsync(ShareStateResult response)
+    {
+        (ErrorCode error, long start) =
+            await ShareLogReader.FindBeginAsync(Partition, _group.Options, Services.Time.WallClockMs());
+        _group.Post(() => OnLoaded(response, error, start));
+    }
+
+    /// <param name="startError">The error of the search for the start offset.</param>
+    private void OnLoaded(ShareStateResult response, ErrorCode startError, long start)
+    {
         if (Status != SharePartitionStatus.Loading)
         {
             return;
         }
 
-        ErrorCode error = response.Error == ErrorCode.None ? Restore(response.State!) : ForMembers(response.Error);
+        ErrorCode error = response.Error == ErrorCode.None ? startError : ForMembers(response.Error);
+        error = error == ErrorCode.None ? Restore(response.State!, start) : error;
         if (error != ErrorCode.None)
         {
             SharePartitionLogMessages.LoadFailed(Services.Logger, Key, response.Error, response.Message);
@@ -137,32 +158,16 @@ internal sealed class SharePartition : IDisposable
         _group.Changed(this);
     }
 
-    private ErrorCode Restore(PersistedState persisted)
+    private ErrorCode Restore(PersistedState persisted, long start)
     {
-        try
+        if (InFlightRecords.Load(start, persisted.Batches) is not { } records)
         {
-            long? start = persisted.StartOffset == PersistedState.NoOffset
-                ? ShareLogReader.BeginOffset(
-                    Partition, _group.Options, Services.Time.GetUtcNow().ToUnixTimeMilliseconds())
-                : persisted.StartOffset;
-            if (start is not { } known)
-            {
-                return ErrorCode.OffsetNotAvailable;
-            }
-
-            if (InFlightRecords.Load(known, persisted.Batches) is not { } records)
-            {
-                return ErrorCode.UnknownServerError;
-            }
-
-            _stateEpoch = persisted.StateEpoch;
-            _state = new SharePartitionState(records);
-            return ErrorCode.None;
+            return ErrorCode.UnknownServerError;
         }
-        catch (StorageException)
-        {
-            return ErrorCode.KafkaStorageError;
-        }
+
+        _stateEpoch = persisted.StateEpoch;
+        _state = new SharePartitionState(records);
+        return ErrorCode.None;
     }
 
     private void Persist(DeliveryTransition transition, Action<ShareError?> done)

@@ -32,4 +32,9 @@ internal static partial class SharePartitionLogMessages
         + "{Topic}, so its dead letter has no copy. Raise max.message.bytes of that topic")]
     public static partial void DeadLetterTooLarge(
         ILogger logger, SharePartitionKey partition, long offset, string topic);
+
+    [LoggerMessage(4506, LogLevel.Warning,
+        "{Partition}: the dead letters from offset {Offset} have no copy of their records: {Reason}")]
+    public static partial void DeadLetterUnreadable(
+        ILogger logger, SharePartitionKey partition, long offset, string reason);
 }

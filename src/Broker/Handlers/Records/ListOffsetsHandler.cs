@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
+using KRaftSharp.Log.Remote.Reading;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
@@ -12,8 +13,8 @@ namespace KRaftSharp.Broker.Handlers.Records;
 
 /// <summary>
 /// ListOffsets v1-11. v2 isolation; v4 leader epochs; v5 OFFSET_NOT_AVAILABLE; v7 max timestamp (-3); v8 local log
-/// start (-4); v9 last tiered offset (-5); v10 remote timeout; v11 earliest pending upload (-6). This broker has no
-/// tiered storage.
+/// start (-4); v9 last tiered offset (-5); v10 remote timeout; v11 earliest pending upload (-6). Lookups in tiered
+/// storage run side by side (KIP-1075).
 /// </summary>
 public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandler
 {
@@ -29,11 +30,12 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
     private const int DebuggingReplica = -2;
     private const sbyte ReadCommitted = 1;
 
-    public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
+    public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var list = (ListOffsetsRequest)request;
         var response = new ListOffsetsResponse();
         HashSet<(string, int)> repeated = [];
+        List<Task> lookups = [];
         foreach (ListOffsetsRequest.ListOffsetsTopic topic in RequestTopics.Merge(
             list.Topics, static topic => topic.Name, static topic => topic.Partitions,
             static partition => partition.PartitionIndex, repeated))
@@ -41,23 +43,27 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
             var results = new ListOffsetsResponse.ListOffsetsTopicResponse { Name = topic.Name };
             foreach (ListOffsetsRequest.ListOffsetsPartition requested in topic.Partitions)
             {
-                ListOffsetsResponse.ListOffsetsPartitionResponse result =
-                    repeated.Contains((topic.Name, requested.PartitionIndex))
-                        ? Failed(requested, ErrorCode.InvalidRequest)
-                        : Respond(context, list, topic.Name, requested);
-                result.LeaderEpoch = context.Version >= FirstVersionWithEpoch ? result.LeaderEpoch : -1;
-                results.Partitions.Add(result);
+                results.Partitions.Add(repeated.Contains((topic.Name, requested.PartitionIndex))
+                    ? Failed(requested, ErrorCode.InvalidRequest)
+                    : Respond(context, list, topic.Name, requested, lookups));
             }
 
             response.Topics.Add(results);
         }
 
-        return new(response);
+        await Task.WhenAll(lookups);
+        if (context.Version < FirstVersionWithEpoch)
+        {
+            response.Topics.ForEach(static topic => topic.Partitions.ForEach(static one => one.LeaderEpoch = -1));
+        }
+
+        return response;
     }
 
+    /// <param name="lookups">Receives the task that completes the result, if it is one of a lookup by time.</param>
     private ListOffsetsResponse.ListOffsetsPartitionResponse Respond(
         RequestContext context, ListOffsetsRequest list, string topic,
-        ListOffsetsRequest.ListOffsetsPartition requested)
+        ListOffsetsRequest.ListOffsetsPartition requested, List<Task> lookups)
     {
         if (list.IsolationLevel is < 0 or > ReadCommitted)
         {
@@ -78,24 +84,14 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
         ReplicaView view = partition.View;
         bool requiresLeader = list.ReplicaId != DebuggingReplica;
         ErrorCode error = PartitionReader.CheckEpoch(view, requested.CurrentLeaderEpoch, requiresLeader);
-        if (error != ErrorCode.None)
-        {
-            return Failed(requested, error);
-        }
-
-        try
-        {
-            return FindOffset(context, list, partition, view, requested);
-        }
-        catch (StorageException)
-        {
-            return Failed(requested, ErrorCode.KafkaStorageError);
-        }
+        return error == ErrorCode.None
+            ? FindOffset(context, list, partition, view, requested, lookups)
+            : Failed(requested, error);
     }
 
     private static ListOffsetsResponse.ListOffsetsPartitionResponse FindOffset(
         RequestContext context, ListOffsetsRequest list, Partition partition, ReplicaView view,
-        ListOffsetsRequest.ListOffsetsPartition requested)
+        ListOffsetsRequest.ListOffsetsPartition requested, List<Task> lookups)
     {
         bool isConsumer = list.ReplicaId == Consumer;
 
@@ -110,23 +106,49 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
         switch (requested.Timestamp)
         {
             case Latest:
-                return isBehind ? Failed(requested, behind) : Found(requested, -1, reader.EndOffset, view.LeaderEpoch);
-            case Earliest or EarliestLocal:
-                long start = reader.StartOffset;
-                return Found(requested, -1, start, reader.EpochOf(start));
-            case LatestTiered or EarliestPendingUpload:
-                return Found(requested, -1, -1, -1);
+                return isBehind ? Failed(requested, behind) : Found(requested, reader.EndOffset, view.LeaderEpoch);
+            case Earliest or EarliestLocal or LatestTiered or EarliestPendingUpload:
+                long offset = BoundaryOf(reader, requested.Timestamp);
+                return Found(requested, offset, reader.EpochOf(offset));
         }
 
-        TimestampedOffset? found = requested.Timestamp == MaxTimestamp
-            ? reader.FindMaxTimestamp()
-            : reader.FindOffset(requested.Timestamp);
-        if (found is { } at)
+        ListOffsetsResponse.ListOffsetsPartitionResponse result = Failed(requested, isBehind ? behind : ErrorCode.None);
+        lookups.Add(FindByTimeAsync(reader, requested.Timestamp, list.TimeoutMs, result));
+        return result;
+    }
+
+    private static long BoundaryOf(in PartitionReader reader, long timestamp) => timestamp switch
+    {
+        Earliest => reader.StartOffset,
+        EarliestLocal => reader.LocalStartOffset,
+        LatestTiered => reader.HighestTieredOffset ?? -1,
+        _ => reader.HighestTieredOffset is { } tiered ? Math.Max(tiered + 1, reader.StartOffset) : -1,
+    };
+
+    /// <param name="result">Stays as it is if no record matches.</param>
+    private static async Task FindByTimeAsync(
+        PartitionReader reader, long timestamp, int timeoutMs, ListOffsetsResponse.ListOffsetsPartitionResponse result)
+    {
+        try
         {
-            return Found(requested, at.TimestampMs, at.Offset, at.LeaderEpoch);
+            TimestampedOffset? found = timestamp == MaxTimestamp
+                ? await reader.FindMaxTimestampAsync(timeoutMs)
+                : await reader.FindOffsetAsync(timestamp, timeoutMs);
+            if (found is { } at)
+            {
+                (result.Timestamp, result.Offset, result.LeaderEpoch) = at;
+                result.ErrorCode = ErrorCode.None;
+            }
         }
-
-        return isBehind ? Failed(requested, behind) : Found(requested, -1, -1, -1);
+        catch (StorageException)
+        {
+            result.ErrorCode = ErrorCode.KafkaStorageError;
+        }
+        catch (RemoteReadException error)
+        {
+            // Retention has overtaken the lookup twice. The client must ask again, not reset its position.
+            result.ErrorCode = error.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.ReplicaNotAvailable : error.Error;
+        }
     }
 
     private static bool IsSupported(long timestamp, short version) => timestamp switch
@@ -140,13 +162,8 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
     };
 
     private static ListOffsetsResponse.ListOffsetsPartitionResponse Found(
-        ListOffsetsRequest.ListOffsetsPartition requested, long timestamp, long offset, int epoch) => new()
-        {
-            PartitionIndex = requested.PartitionIndex,
-            Timestamp = timestamp,
-            Offset = offset,
-            LeaderEpoch = epoch,
-        };
+        ListOffsetsRequest.ListOffsetsPartition requested, long offset, int epoch) =>
+        new() { PartitionIndex = requested.PartitionIndex, Offset = offset, LeaderEpoch = epoch };
 
     private static ListOffsetsResponse.ListOffsetsPartitionResponse Failed(
         ListOffsetsRequest.ListOffsetsPartition requested, ErrorCode error) =>

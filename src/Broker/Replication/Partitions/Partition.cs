@@ -57,6 +57,8 @@ public sealed partial class Partition
     /// <summary>The gate at which consumer fetches wait for the high watermark.</summary>
     internal WaitGate HighWatermarkGate { get; } = new();
 
+    internal PartitionServices Services => _services;
+
     /// <summary>Applies new metadata and becomes leader or follower.</summary>
     internal void Assign(PartitionAssignment assignment, int minIsr) =>
         _strand.Post(() => OnAssigned(assignment, minIsr));

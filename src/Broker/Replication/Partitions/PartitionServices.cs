@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Replication.Core;
+using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Throttling;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Protocol.Scheduling;
@@ -30,6 +31,9 @@ internal sealed class PartitionServices
 
     /// <summary>Takes a failed log directory offline. Any other error ends the node.</summary>
     public required Action<Exception> OnStorageError { get; init; }
+
+    /// <summary>Null on a node without tiered storage. Set before the node serves.</summary>
+    public IRemoteReads? RemoteReads { get; set; }
 
     /// <summary>The traffic of every topic that has had a partition here. Any thread.</summary>
     public IEnumerable<TopicTraffic> Traffic => _traffic.Values;

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
@@ -68,6 +69,12 @@ internal static class EntryReader
             return ErrorCode.OffsetOutOfRange;
         }
 
+        // Followers are never served from the store. They start after it (KIP-405).
+        if (fetch.IsFollower && entry.FetchOffset < log.LocalStartOffset)
+        {
+            return ErrorCode.OffsetMovedToTieredStorage;
+        }
+
         // A negative limit is an error only if there are records to read.
         return (entry.MaxBytes < 0 || fetch.MaxBytes < 0) && entry.FetchOffset < ReaderOf(entry, fetch).EndOffset
             ? ErrorCode.UnknownServerError
@@ -87,7 +94,7 @@ internal static class EntryReader
         ErrorCode error = Check(entry, fetch, view, out LogPoint? diverging);
         if (error != ErrorCode.None)
         {
-            return FetchResult.Failed(error);
+            return Failed(error, partition.Log);
         }
 
         PartitionLog log = partition.Log;
@@ -117,10 +124,11 @@ internal static class EntryReader
                 : DeferredBytesInLargeResponse;
             LogReadResult read = reader.Read(
                 entry.FetchOffset, limit, minOneBatch, fetch.IsFollower ? int.MaxValue : deferred);
-            if (read.Error != ErrorCode.None)
+            result.IsRemote = read.Error == ErrorCode.OffsetMovedToTieredStorage && !fetch.IsFollower;
+            if (read.Error != ErrorCode.None && !result.IsRemote)
             {
                 read.Dispose();
-                return FetchResult.Failed(read.Error);
+                return Failed(read.Error, log);
             }
 
             result.Records = read.Records;
@@ -142,4 +150,29 @@ internal static class EntryReader
 
         return result;
     }
+
+    /// <summary>Completes a result that <see cref="FetchResult.IsRemote"/> with as many batches as fit.</summary>
+    public static void ReadRemote(
+        FetchEntry entry, in FetchParameters fetch, int maxBytes, bool minOneBatch, RemoteParts parts,
+        ref FetchResult result)
+    {
+        int limit = Math.Min(entry.MaxBytes, maxBytes);
+        RemoteFetch read = parts.Read(
+            entry.Partition!, ReaderOf(entry, fetch), entry.FetchOffset, limit, maxBytes, minOneBatch);
+        if (read.Error != ErrorCode.None)
+        {
+            result = FetchResult.Failed(read.Error);
+        }
+        else if (read.Records is { } found)
+        {
+            result.Records = RemoteParts.Fit(found.Records, limit, minOneBatch);
+            result.Aborted = fetch.IsReadCommitted ? found.Aborted : null;
+        }
+    }
+
+    /// <summary>A follower that must start from tiered storage takes the leader's log start from the error.</summary>
+    private static FetchResult Failed(ErrorCode error, PartitionLog log) =>
+        error == ErrorCode.OffsetMovedToTieredStorage
+            ? FetchResult.Failed(error) with { HighWatermark = log.HighWatermark, LogStartOffset = log.LogStartOffset }
+            : FetchResult.Failed(error);
 }

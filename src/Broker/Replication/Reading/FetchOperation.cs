@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Protocol.Messages;
@@ -10,7 +11,7 @@ namespace KRaftSharp.Broker.Replication.Reading;
 /// <remarks>
 /// A consumer parks at the high watermark gate of each partition, a follower at its own gate. The thread that wakes the
 /// fetch runs it. A wake-up during a run is ignored but not lost: the run reads the gates' versions first, and parking
-/// with an outdated version wakes the fetch again.
+/// with an outdated version wakes the fetch again. A consumer of remote records also parks at the gate of each read.
 /// </remarks>
 internal sealed class FetchOperation(
     FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services, long receivedAtMs)
@@ -21,6 +22,7 @@ internal sealed class FetchOperation(
     private readonly long[] _gateVersions = new long[fetch.IsFollower ? 1 : plan.Entries.Count];
     private volatile State _state = State.Running;
     private volatile bool _isExpired;
+    private bool _mayWait;
     private DetachableWaiter? _waiter;
 
     private enum State
@@ -54,10 +56,10 @@ internal sealed class FetchOperation(
 
         long waitMs = Math.Max(0, fetch.MaxWaitMs);
         int partitions = active.Count;
-        _isExpired = waitMs == 0 || !plan.Entries.Exists(static entry => entry.Partition is not null);
+        _mayWait = waitMs > 0 && plan.Entries.Exists(static entry => entry.Partition is not null);
         Run();
         waitMs = Math.Min(waitMs, _followerGate?.MaxPollMs(services.NowMs, partitions) ?? waitMs);
-        DeadlineMs = receivedAtMs + waitMs;
+        DeadlineMs = receivedAtMs + (_reader.Remote?.MaxWaitMs ?? waitMs);
         return !IsDone;
     }
 
@@ -94,10 +96,16 @@ internal sealed class FetchOperation(
             }
 
             IWaiter waiter = Waiter;
+            List<WaitGate>? remote = _reader.Remote?.Gates;
             _state = State.Parked;
             for (int i = 0; i < _gateVersions.Length && !IsDone; i++)
             {
                 GateAt(i)?.Park(waiter, _gateVersions[i]);
+            }
+
+            for (int i = 0; i < remote?.Count && !IsDone; i++)
+            {
+                remote[i].Park(waiter, RemoteFetch.PendingVersion);
             }
         }
         while (_isExpired && TryUnpark()); // The deadline may have passed during the run.
@@ -108,7 +116,7 @@ internal sealed class FetchOperation(
         FetchResponse? response;
         try
         {
-            response = _reader.TryRead(_isExpired);
+            response = _reader.TryRead(_mayWait, _isExpired);
         }
         catch (OutOfMemoryException error)
         {

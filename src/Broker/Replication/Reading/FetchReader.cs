@@ -21,18 +21,24 @@ internal sealed class FetchReader(
     /// <summary>The owners of the records in the response.</summary>
     public List<IDisposable> Leases { get; } = [];
 
+    /// <summary>Null until the fetch meets a remote partition. It is the first of the leases, so that other fetches
+    /// need no memory for it.</summary>
+    public RemoteParts? Remote => Leases is [RemoteParts parts, ..] ? parts : null;
+
     // Such a session holds everything that the follower replicates, so idle partitions are skipped without a read.
     private bool IsFollowerSession => fetch.IsFollower && plan.IsIncremental;
 
     /// <summary>Returns the response, or null if the fetch has to wait for more records.</summary>
-    public FetchResponse? TryRead(bool isExpired)
+    /// <param name="mayWait">False if the request does not wait for new records. It still waits for the store.</param>
+    public FetchResponse? TryRead(bool mayWait, bool isExpired)
     {
+        Remote?.NextRound();
         if (IsFollowerSession)
         {
             Entries = InReadOrder(plan.ActiveEntries(fetch.ReplicaId, services).FindAll(static entry => !entry.IsIdle));
         }
 
-        int minBytes = isExpired ? 0 : Math.Min(fetch.MinBytes, fetch.MaxBytes);
+        int minBytes = mayWait && !isExpired ? Math.Min(fetch.MinBytes, fetch.MaxBytes) : 0;
         if (minBytes > 1 && !IsWorthReading(minBytes))
         {
             return null;
@@ -42,9 +48,14 @@ internal sealed class FetchReader(
         try
         {
             long bytes = ReadAll(results, out bool isUrgent);
-            if (bytes < minBytes && !isUrgent)
+            if (!isUrgent && !isExpired && MustWait(results, bytes < minBytes))
             {
                 return null;
+            }
+
+            if (isExpired)
+            {
+                Remote?.Expire();
             }
 
             // A throttled client gets no partitions. Its session is unchanged, so its next fetch reads them again.
@@ -81,6 +92,18 @@ internal sealed class FetchReader(
     private bool NeedsHighWatermark(FetchEntry entry) => services.Options.HasRackAwareReads && IsFollowerSession
         && entry.Partition!.HighWatermark != entry.Sent.HighWatermark;
 
+    /// <summary>Local records never wait for remote ones, and remote ones never wait for MinBytes.</summary>
+    private bool MustWait(FetchResult[] results, bool lacksBytes)
+    {
+        if (Remote is not { } remote || (remote.Gates.Count == 0 && !remote.HasResult))
+        {
+            return lacksBytes;
+        }
+
+        return remote.MustWait
+            && Array.FindIndex(results, 0, Entries.Count, static one => !one.IsRemote && !one.Records.IsEmpty) < 0;
+    }
+
     /// <summary>Checks, without reading records, for enough bytes or an urgent result.</summary>
     private bool IsWorthReading(int minBytes)
     {
@@ -93,6 +116,7 @@ internal sealed class FetchReader(
             }
 
             if (EntryReader.Check(entry, fetch, view, out var diverging) != ErrorCode.None || diverging is not null
+                || entry.FetchOffset < entry.Partition.Log.LocalStartOffset
                 || fetch.Selector?.Select(view, entry.FetchOffset) is not null || NeedsHighWatermark(entry))
             {
                 return true;
@@ -129,6 +153,11 @@ internal sealed class FetchReader(
             int maxBytes = isThrottled ? 0 : (int)Math.Max(0, fetch.MaxBytes - bytes);
             results[i] = EntryReader.Read(entry, fetch, maxBytes, minOneBatch: bytes == 0 && !isThrottled);
             isUrgent |= results[i].IsUrgent || NeedsHighWatermark(entry);
+            if (results[i].IsRemote)
+            {
+                EntryReader.ReadRemote(entry, fetch, maxBytes, bytes == 0, Remote ?? AddRemote(), ref results[i]);
+            }
+
             bytes += results[i].Records.Length;
             if (IsFollowerSession && !results[i].IsNewFor(entry))
             {
@@ -137,6 +166,13 @@ internal sealed class FetchReader(
         }
 
         return bytes;
+    }
+
+    private RemoteParts AddRemote()
+    {
+        RemoteParts parts = new(services.RemoteReads);
+        Leases.Add(parts);
+        return parts;
     }
 
     /// <summary>True if a replication throttle applies (KIP-73). It counts all followers, but delays only those that

@@ -28,6 +28,9 @@ internal struct FetchResult
     /// <summary>Owns <see cref="Records"/>; null when there are none.</summary>
     public IDisposable? Lease;
 
+    /// <summary>True if a consumer's records are only in tiered storage, so that the result has none yet.</summary>
+    public bool IsRemote;
+
     public static FetchResult Failed(ErrorCode error) =>
         new() { Error = error, HighWatermark = -1, LastStableOffset = -1, LogStartOffset = -1 };
 

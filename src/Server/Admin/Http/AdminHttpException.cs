@@ -31,6 +31,16 @@ internal sealed class AdminHttpException(int status, int code, string message) :
         return new AdminHttpException(status, code, message) { Error = ErrorCode.NotController, IsLasting = true };
     }
 
+    /// <summary>Creates the exception for a read that fails in a broker's tiered storage.</summary>
+    public static AdminHttpException OfStore(ErrorCode error, string failure)
+    {
+        (int status, int code) = KafkaErrorMap.StatusOf(ErrorCode.ReplicaNotAvailable);
+        string cause = error == ErrorCode.RequestTimedOut
+            ? "The store is too slow, or the quota of remote fetches is used up"
+            : "The broker's log and the cluster's health name the cause";
+        return new AdminHttpException(status, code, $"{failure}. {cause}") { Error = error, IsLasting = true };
+    }
+
     /// <summary>Converts a <see cref="BudgetException"/> and counts it. Returns one of this type as it is.</summary>
     public static AdminHttpException Of(Exception rejection, HttpBudget budget)
     {

@@ -50,6 +50,11 @@ internal sealed class KafkaGateway(
         }
     }
 
+    /// <summary>Returns true if a topic's older records can be in tiered storage.</summary>
+    public bool IsTiered(string topic) =>
+        Image.Configs.For(ConfigResource.Topic(topic)).TryGetValue("remote.storage.enable", out string? text)
+        && bool.TryParse(text, out bool isEnabled) && isEnabled;
+
     /// <summary>Sends a request to one broker. The response is valid only during <paramref name="read"/>.</summary>
     /// <exception cref="AdminHttpException">The broker is unknown, does not respond, or does not support the
     /// API.</exception>
@@ -62,8 +67,7 @@ internal sealed class KafkaGateway(
             throw AdminHttpException.Outage($"Broker {broker} is needed for this request. {outage.Message}");
         }
 
-        // Responses come in order, so requests that wait for a controller have their own connections.
-        IRpcChannel channel = peers.ChannelTo(broker, IsForwarded(request) ? "admin-forwarded" : "admin-http")
+        IRpcChannel channel = peers.ChannelTo(broker, LaneOf(request))
             ?? throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, $"Broker {broker} is not available");
         TimeSpan timeout = Image.Cluster.Broker(broker) is { IsFenced: false } ? RequestTimeout : FencedTimeout;
         using RpcResult response = await (AdminCaller.CurrentUser is { } user
@@ -167,6 +171,15 @@ internal sealed class KafkaGateway(
     }
 
     private static bool IsForwarded(IApiMessage request) => ApiTable.Get(request.Key)!.IsForwardable;
+
+    // Responses come in order, so requests that wait for a controller or for a store have their own connections.
+    private string LaneOf(IApiMessage request) => request switch
+    {
+        FetchRequest fetch when fetch.Topics.Exists(topic => IsTiered(topic.Topic)) => "admin-tiered",
+        ListOffsetsRequest list when list.Topics.Exists(
+            topic => topic.Partitions is [{ Timestamp: >= 0 }, ..] && IsTiered(topic.Name)) => "admin-tiered",
+        _ => IsForwarded(request) ? "admin-forwarded" : "admin-http",
+    };
 
     // Topic ids come from this node's image, so a broker that does not know one is behind.
     private async Task<T> RetryAsync<T>(Func<Task<T>> send, Func<bool>? mayRetry = null)

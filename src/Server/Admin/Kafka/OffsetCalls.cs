@@ -18,6 +18,7 @@ internal sealed class OffsetCalls(KafkaGateway kafka, TimeProvider time)
     /// <param name="timestamp">See <see cref="PeerMessages.ListOffsets"/>.</param>
     /// <param name="isUncommitted">True to return the leader's log end instead of the high watermark.</param>
     /// <param name="isStable">True to end at the last stable offset.</param>
+    /// <exception cref="AdminHttpException">A lookup by time fails in tiered storage.</exception>
     public async Task<IReadOnlyDictionary<(string Topic, int Partition), long>> ListAsync(
         IEnumerable<(string Topic, int Partition)> partitions, long timestamp, bool isUncommitted = false,
         bool isStable = false)
@@ -39,6 +40,12 @@ internal sealed class OffsetCalls(KafkaGateway kafka, TimeProvider time)
                 else if (IsLeaderChanging(lookup))
                 {
                     missing.Add(lookup.Key);
+                }
+                else if (timestamp >= 0 && kafka.IsTiered(lookup.Key.Topic) && lookup.Error
+                    is ErrorCode.UnknownServerError or ErrorCode.RequestTimedOut or ErrorCode.ReplicaNotAvailable)
+                {
+                    throw AdminHttpException.OfStore(lookup.Error, $"Broker {lookup.Leader} cannot search "
+                        + $"{lookup.Key.Topic}-{lookup.Key.Partition} by time in tiered storage");
                 }
             }
         }

@@ -22,6 +22,7 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, Effecti
 
     private const int FetchBytes = 1024 * 1024;
     private const int SmallFetchBytes = 64 * 1024;
+    private const int StoreTimeoutMs = 10_000;
 
     private int _roundRobin;
 
@@ -81,9 +82,8 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, Effecti
         memory.Resize(0);
         FetchRequest request = PeerMessages.Fetch(Topic(from.Topic), from.Partition, offset, bytes, onlyCommitted);
         FetchResponse.PartitionData fetched = await kafka.AtLeaderAsync(
-            from.Topic, from.Partition, leader => kafka.CallAsync(leader, request, (FetchResponse response) =>
+            from.Topic, from.Partition, leader => FetchAsync(leader, request, data =>
             {
-                FetchResponse.PartitionData data = PeerMessages.DataOf(response);
                 AdminHttpException.ThrowIf(data.ErrorCode, data.ErrorCode == ErrorCode.OffsetOutOfRange
                     ? $"Offset {offset} is outside {data.LogStartOffset} to {data.HighWatermark}" : null);
                 memory.Resize(data.Records?.Length ?? 0);
@@ -92,6 +92,41 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, Effecti
             }));
         long next = await budget.RunAsync(() => Read(fetched, offset, budget.Node.MaxPageBytes, visit));
         return new RecordPage(next, fetched.LogStartOffset, fetched.HighWatermark, fetched.LastStableOffset);
+    }
+
+    /// <summary>Sends a fetch for one partition. Repeats it while the leader waits for tiered storage or for its
+    /// quota, so that a response without records means the end.</summary>
+    /// <param name="read">The data is valid only during this call.</param>
+    /// <exception cref="AdminHttpException">The broker is unavailable, or gets no records from the store.</exception>
+    public async Task<T> FetchAsync<T>(int leader, FetchRequest request, Func<FetchResponse.PartitionData, T> read)
+        where T : class
+    {
+        (string topic, FetchRequest.FetchPartition wanted) = (request.Topics[0].Topic, request.Topics[0].Partitions[0]);
+        string failure = $"Broker {leader} cannot read offset {wanted.FetchOffset} of {topic}-{wanted.Partition} from "
+            + "tiered storage";
+        Backoff backoff = new(time, firstMs: 10, maxMs: 200) { TimeoutMs = StoreTimeoutMs };
+        do
+        {
+            if (await kafka.CallAsync<FetchResponse, T?>(leader, request, Read) is { } result)
+            {
+                return result;
+            }
+        }
+        while (await backoff.WaitAsync());
+        throw AdminHttpException.OfStore(ErrorCode.RequestTimedOut, failure);
+
+        T? Read(FetchResponse response)
+        {
+            FetchResponse.PartitionData data = PeerMessages.DataOf(response);
+            long end = request.IsolationLevel == 0 ? data.HighWatermark : data.LastStableOffset;
+            return data.ErrorCode switch
+            {
+                _ when !kafka.IsTiered(topic) => read(data),
+                ErrorCode.UnknownServerError => throw AdminHttpException.OfStore(data.ErrorCode, failure),
+                ErrorCode.None when data.Records is not { IsEmpty: false } && wanted.FetchOffset < end => null,
+                _ => read(data),
+            };
+        }
     }
 
     /// <returns>The offset for the next read.</returns>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
+using KRaftSharp.Log.Remote.Reading;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Search.Scanning;
 using KRaftSharp.Server.Admin.Services;
@@ -86,7 +87,7 @@ internal sealed class LeaderScans(AdminServices services)
                 }
             }
         }
-        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        catch (Exception error) when (error is IOException or ObjectDisposedException or RemoteReadException)
         {
             reason = error.Message;
         }

@@ -17,7 +17,36 @@ internal sealed class FetchScan(
     private const int MaxFetchBytes = 1024 * 1024;
     private const int MaxInFlight = 8;
 
+    /// <summary>Returns the base offsets of the aborted batches.</summary>
+    public static HashSet<long> AbortedIn(
+        ReadOnlySpan<byte> records, IEnumerable<FetchResponse.AbortedTransaction> transactions)
+    {
+        AbortedRanges ranges = new(transactions);
+        HashSet<long> aborted = [];
+        foreach (RecordBatchView batch in new RecordBatchEnumerator(records))
+        {
+            if (ranges.IsAborted(batch))
+            {
+                aborted.Add(batch.BaseOffset);
+            }
+        }
+
+        return aborted;
+    }
+
     public async Task<ScanResult[]> RunAsync(ScanRange[] ranges, CancellationToken cancellation)
+    {
+        try
+        {
+            return await ScanAllAsync(ranges, cancellation);
+        }
+        catch (AdminHttpException error)
+        {
+            return Array.ConvertAll(ranges, range => new ScanResult(range.Partition) { Error = error.Message });
+        }
+    }
+
+    private async Task<ScanResult[]> ScanAllAsync(ScanRange[] ranges, CancellationToken cancellation)
     {
         (string, int)[] keys = Array.ConvertAll(ranges, range => (topic.Name, range.Partition));
         var ends = await ListAsync(OffsetCalls.Latest);
@@ -89,9 +118,8 @@ internal sealed class FetchScan(
     private Task<Chunk> FetchAsync(ScanResult range, long offset, int bytes)
     {
         FetchRequest request = PeerMessages.Fetch(topic, range.Partition, offset, bytes, options.IsCommitted);
-        return services.Kafka.CallAsync(leader, request, (FetchResponse response) =>
+        return services.Records.FetchAsync(leader, request, data =>
         {
-            FetchResponse.PartitionData data = PeerMessages.DataOf(response);
             AdminHttpException.ThrowIf(data.ErrorCode);
             AdminHttpException.ThrowIf(data.HighWatermark < range.To ? ErrorCode.OffsetNotAvailable : ErrorCode.None);
             return Read(data, range.To);
@@ -100,22 +128,15 @@ internal sealed class FetchScan(
 
     private static Chunk Read(FetchResponse.PartitionData data, long end)
     {
-        AbortedRanges ranges = new(data.AbortedTransactions ?? []);
-        HashSet<long> aborted = [];
         ReadOnlySpan<byte> records = (data.Records ?? default).Span;
         RecordBatchEnumerator batches = new(records);
         while (batches.MoveNext())
         {
-            RecordBatchView batch = batches.Current;
-            end = batch.NextOffset;
-            if (ranges.IsAborted(batch))
-            {
-                aborted.Add(batch.BaseOffset);
-            }
+            end = batches.Current.NextOffset;
         }
 
         return batches.BytesUsed > 0 || records.IsEmpty
-            ? new Chunk(records[..batches.BytesUsed].ToArray(), end, aborted)
+            ? new Chunk(records[..batches.BytesUsed].ToArray(), end, AbortedIn(records, data.AbortedTransactions ?? []))
             : throw AdminHttpException.Of(ErrorCode.CorruptMessage, null);
     }
 

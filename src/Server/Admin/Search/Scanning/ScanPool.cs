@@ -7,10 +7,16 @@ namespace KRaftSharp.Server.Admin.Search.Scanning;
 /// </remarks>
 internal sealed class ScanPool(CpuShare share, int maxThreads)
 {
+    private const int MaxRemoteScans = 8;
+
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(5);
 
     private readonly OrderedDictionary<object, Queue<Job>> _jobs = [];
     private int _threads;
+
+    /// <summary>Limits the partitions that are read from tiered storage at a time, because each holds a chunk.
+    /// </summary>
+    public SemaphoreSlim RemoteTurns { get; } = new(MaxRemoteScans);
 
     /// <summary>Repeats a step, in turns with other owners and other jobs, until it returns false.</summary>
     public Task RunAsync(object owner, Func<ScanThread, bool> step, CancellationToken cancellation)

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
@@ -37,6 +38,7 @@ internal sealed class ManualCluster : SynchronizationContext
     public ManualCluster(ILoggerFactory loggers, string[] configs, Action<Action>? offload = null)
     {
         _offload = offload;
+        Store = new MemoryStore(_time);
         Task started = Task.CompletedTask;
         Run(() =>
         {
@@ -50,6 +52,11 @@ internal sealed class ManualCluster : SynchronizationContext
 
     /// <summary>The file system of each node.</summary>
     public List<MemoryStorage> Disks { get; } = [new(), new(), new(), new()];
+
+    /// <summary>The objects of the nodes that have tiered storage.</summary>
+    public MemoryStore Store { get; }
+
+    public StoreFaults StoreFaults { get; } = new();
 
     public ManualConnection Connect(int node = 1, string principal = "User:ANONYMOUS")
     {
@@ -139,7 +146,12 @@ internal sealed class ManualCluster : SynchronizationContext
         StorageFormatter.Format(
             Disks[id], config, new StorageFormat(new Prng(1).NextUuid().ToString(), Bootstrap.LatestProduction));
         NodeEnvironment environment = new(
-            Disks[id], new Transport(this, id), _time, new Prng((ulong)id + 2), loggers);
+            Disks[id], new Transport(this, id), _time, new Prng((ulong)id + 2), loggers)
+        {
+            ObjectStore = TieringOptions.IsEnabled(config)
+                ? new FaultyStore(Store, _time, new Prng((ulong)id)) { Faults = StoreFaults }
+                : null,
+        };
         return new KafkaNode(environment with { OnFatalError = error => _fault ??= error, Offload = _offload }, config);
     }
 

@@ -15,7 +15,7 @@ internal static class Orders
     public const int TimeoutMs = 5000;
 
     /// <summary>Creates the topic on brokers 1 to <paramref name="replicas"/>. Broker 1 leads.</summary>
-    /// <param name="config">A topic config as key=value.</param>
+    /// <param name="config">Topic configs as key=value, with spaces between them.</param>
     public static ManualCluster WithOrders(
         this ManualCluster cluster, string? config = null, int partitions = 1, int replicas = 3)
     {
@@ -25,9 +25,9 @@ internal static class Orders
             topic.Assignments.Add(new() { PartitionIndex = i, BrokerIds = [.. Enumerable.Range(1, replicas)] });
         }
 
-        if (config?.Split('=') is [var key, var value])
+        foreach (string[] pair in config?.Split(' ').Select(one => one.Split('=')) ?? [])
         {
-            topic.Configs.Add(new() { Name = key, Value = value });
+            topic.Configs.Add(new() { Name = pair[0], Value = pair[1] });
         }
 
         CreateTopicsRequest request = new() { TimeoutMs = TimeoutMs, Topics = [topic] };

@@ -7,6 +7,7 @@ using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Benchmarks.Partitions;
 using KRaftSharp.Benchmarks.Registry;
 using KRaftSharp.Benchmarks.Report;
+using KRaftSharp.Benchmarks.Tiered;
 
 // "load LOAD ...": the load generator, for scripts/bench.sh.
 if (args is ["load", ..])
@@ -104,6 +105,12 @@ if (args is ["greedy", ..])
 if (args is ["http", ..])
 {
     return await HttpRun.RunAsync(args[1..]);
+}
+
+// "tiered TOOL [PART...] [OPTION VALUE...]": tiered storage, for scripts/bench.sh tiered.
+if (args is ["tiered", ..])
+{
+    return await TieredBench.RunAsync(args[1..]);
 }
 
 BenchmarkSwitcher.FromAssembly(typeof(LoadCommand).Assembly).Run(args);

@@ -54,12 +54,12 @@ internal sealed class LoadConnection : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    // Kafka 2.8 and later have all of these.
+    // Kafka 2.8 and later have all of these but ListOffsets, which only the benchmarks of tiered storage send.
     private static short VersionOf(ApiKey key) => key switch
     {
         ApiKey.Fetch => 12,
-        ApiKey.Produce or ApiKey.Metadata => 9,
-        ApiKey.CreateTopics => 5,
+        ApiKey.Produce or ApiKey.Metadata or ApiKey.ListOffsets => 9,
+        ApiKey.CreateTopics or ApiKey.DeleteTopics => 5,
         ApiKey.CreateAcls => 2,
         _ => 0,
     };

@@ -1,0 +1,93 @@
+using System.Net;
+using System.Net.Sockets;
+using KRaftSharp.Benchmarks.Greedy;
+using KRaftSharp.Benchmarks.Load;
+using KRaftSharp.Client;
+
+namespace KRaftSharp.Benchmarks.Tiered;
+
+/// <summary>Measures a producer on a calm node, by turns with one that uploads a backlog and serves cold reads.
+/// </summary>
+internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history, long historyEnd, TieredTopic backlog)
+{
+    private const double MaxGrowth = 2;
+    private const string CopyLag = "remote.copy.lag.ms";
+    private const double RecordMegabytes = 1010 / 1e6;
+
+    public static async Task<bool> RunAsync(TieredOptions options)
+    {
+        using TieredCluster cluster = new(options);
+        await cluster.StartAsync();
+        new TieredTopic(cluster, ProducerProbe.Topic).Create("remote.storage.enable=true");
+        TieredTopic history = new(cluster, "history");
+        long historyEnd = await history.CreateHistoryAsync(options);
+        TieredTopic backlog = new TieredTopic(cluster, "backlog").Create(
+            "remote.storage.enable=true", $"{CopyLag}=-1", "retention.ms=-1", "segment.bytes=67108864");
+        await backlog.FillAsync(options.Megabytes);
+        return new ProducerLatency(cluster, history, historyEnd, backlog)
+            .Compare(options.Rounds, options.Number("--seconds", 5));
+    }
+
+    private bool Compare(int rounds, int seconds)
+    {
+        using Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        socket.Connect(IPAddress.Loopback, cluster.PortOf(1));
+        Loaded(socket, seconds: 2);
+        (List<double> allCalm, List<double> allLoaded) = ([], []);
+        Console.WriteLine("       calm                     loaded");
+        Console.WriteLine("round   p50 ms  p99 ms  max ms   p50 ms  p99 ms  max ms  upload MB/s  read MB/s");
+        for (int round = 1; round <= rounds; round++)
+        {
+            WaitUntilIdle();
+            List<double> calm = ProducerProbe.Measure(socket, seconds);
+            (List<double> loaded, double uploaded, double read) = Loaded(socket, seconds);
+            allCalm.AddRange(calm);
+            allLoaded.AddRange(loaded);
+            Console.WriteLine($"{round,-6}{ProducerProbe.Summary(calm)} {ProducerProbe.Summary(loaded)}"
+                + $"{uploaded / seconds,13:F0}{read / seconds,11:F0}");
+        }
+
+        double growth = ProducerProbe.Percentile(allLoaded, 0.99) / ProducerProbe.Percentile(allCalm, 0.99);
+        Console.WriteLine($"{"all",-6}{ProducerProbe.Summary(allCalm)} {ProducerProbe.Summary(allLoaded)}"
+            + $"  p99 times {growth:F1}{(growth > MaxGrowth ? "  MISSED" : "")}");
+        return growth <= MaxGrowth;
+    }
+
+    private (List<double> Ms, double UploadedMegabytes, double ReadMegabytes) Loaded(Socket socket, int seconds)
+    {
+        long tieredBefore = backlog.OffsetAt(TieredTopic.LastTiered);
+        backlog.Set(CopyLag, "0");
+        using CancellationTokenSource stop = new();
+        Task<long> reader = Task.Factory.StartNew(
+            () => Read(stop.Token), stop.Token, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        List<double> ms = ProducerProbe.Measure(socket, seconds);
+        stop.Cancel();
+        long uploaded = backlog.OffsetAt(TieredTopic.LastTiered) - tieredBefore;
+        backlog.Set(CopyLag, "-1");
+        return (ms, uploaded * RecordMegabytes, reader.GetAwaiter().GetResult() / 1e6);
+    }
+
+    private long Read(CancellationToken stop)
+    {
+        using LoadConnection connection = new(BrokerAddress.Parse(cluster.AddressOf(1)));
+        long total = 0;
+        for (long offset = 0; !stop.IsCancellationRequested;)
+        {
+            (long next, long bytes, _) = history.Fetch(connection, offset);
+            (offset, total) = (next < historyEnd ? next : 0, total + bytes);
+        }
+
+        return total;
+    }
+
+    /// <summary>Keeps the last upload out of the calm turn.</summary>
+    private void WaitUntilIdle()
+    {
+        double before = double.MinValue;
+        for (int i = 0; i < 100 && cluster.ProcessOf(1).TotalProcessorTime.TotalSeconds - before > 0.03; i++)
+        {
+            before = cluster.ProcessOf(1).TotalProcessorTime.TotalSeconds;
+            Thread.Sleep(500);
+        }
+    }
+}

@@ -47,6 +47,9 @@ internal sealed class BrokerPart
             core.ClusterId, environment.Random.NextUuid(), _directories, _logs.CleanShutdownBrokerEpoch);
         _lifecycle = new BrokerLifecycle(
             core.Config, _identity, _heartbeats, environment.Time, core.Logger, environment.OnFatalError);
+        Tiering = TieringOptions.IsEnabled(core.Config)
+            ? new TieringPart(core, _forwarding, _directories.HandleError)
+            : null;
         _replicas = new ReplicaManager(new ReplicaManagerServices
         {
             Options = NodeOptionsFactory.Replication(core.Config),
@@ -60,6 +63,7 @@ internal sealed class BrokerPart
             TopicReplicaOptions = TopicOptionsOf,
             IsCordoned = _directories.IsCordoned,
             Offload = environment.Offload,
+            Tier = Tiering?.Followers,
             MoveBytesPerSecond = _directories.MoveBytesPerSecond,
             OnStorageError = _directories.HandleError,
             OnFatalError = environment.OnFatalError,
@@ -88,6 +92,9 @@ internal sealed class BrokerPart
 
     public ReplicaManager Replicas => _replicas;
 
+    /// <summary>Null without tiered storage.</summary>
+    public TieringPart? Tiering { get; }
+
     public LogManager Logs => _logs;
 
     public TelemetryPart Telemetry => _telemetry;
@@ -107,6 +114,7 @@ internal sealed class BrokerPart
         // Replicas subscribe first, so they have applied every offset that the lifecycle reports to the controller.
         MetadataGuard guard = new(_core.Config, _replicas, _lifecycle.Abort);
         loader.Subscribe(new RegistrationGate(_core.Config.NodeId, _identity.IncarnationId, guard));
+        Tiering?.Start(loader, _replicas, _identity.IncarnationId);
         loader.Subscribe(_directories);
         loader.Subscribe(_cleaner);
         loader.Subscribe(_groups.Coordinator);
@@ -148,6 +156,7 @@ internal sealed class BrokerPart
         _directories.Dispose();
         _groups.Shutdown();
         _transactions.Dispose();
+        await (Tiering?.StopAsync() ?? Task.CompletedTask);
         await _cleaner.Cleaner.StopAsync();
         await _replicas.ShutdownAsync();
         _heartbeats.Dispose();

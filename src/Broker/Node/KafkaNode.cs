@@ -11,6 +11,7 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Security.Authorization;
+using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
@@ -137,6 +138,9 @@ public sealed class KafkaNode
     /// <summary>The metrics pushed by clients. Null on a dedicated controller.</summary>
     internal TelemetryPart? Telemetry => _broker?.Telemetry;
 
+    /// <summary>The numbers of tiered storage. Null without it.</summary>
+    internal TierStats? TierStats => _broker?.Tiering?.Stats;
+
     /// <summary>The client quotas. Null on a dedicated controller.</summary>
     internal ClientQuotas? Quotas => _broker?.Quotas;
 
@@ -162,6 +166,9 @@ public sealed class KafkaNode
 
     /// <summary>Sets or clears the operator's fence. A fenced broker continues to replicate.</summary>
     public void SetOperatorFence(bool isFenced) => _broker?.Lifecycle.SetOperatorFence(isFenced);
+
+    /// <inheritdoc cref="TieringPart.CheckStoreAsync"/>
+    internal Task CheckStoreAsync() => _broker?.Tiering?.CheckStoreAsync() ?? Task.CompletedTask;
 
     /// <summary>Completes when the quorum has a leader and this node's broker (if it is one) is unfenced.</summary>
     public async Task StartAsync()

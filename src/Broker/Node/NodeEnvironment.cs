@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
@@ -19,6 +20,9 @@ public sealed record NodeEnvironment(
 
     /// <summary>The store of tiered storage, or null without it. Its owner disposes it.</summary>
     public IObjectStore? ObjectStore { get; init; }
+
+    /// <summary>The names and the form of the objects in <see cref="ObjectStore"/>.</summary>
+    public LayoutOptions Layout { get; init; } = new();
 
     /// <summary>The same clock as <see cref="Time"/>, with timers that do not wait for other work.</summary>
     internal TimeProvider PulseTime { get => field ?? Time; init; }

@@ -55,6 +55,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             EndpointOf = _brokers.EndpointOf,
             BrokerEpoch = settings.BrokerEpoch,
             Throttle = _throttles.Follower,
+            Tier = settings.Tier,
             Offload = settings.Offload ?? (static work => work()),
             OnStorageError = settings.OnStorageError,
         });

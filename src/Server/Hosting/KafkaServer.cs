@@ -124,6 +124,7 @@ public sealed class KafkaServer : IAsyncDisposable
         await dynamic.ApplyFileAsync();
         await Security.StartAsync();
         await _monitor.CheckVoterIsAbsentAsync();
+        await Node.CheckStoreAsync();
         foreach (NodeListener listener in Node.Listeners)
         {
             SocketListener socket = Listen(listener, services[listener.Kind]);

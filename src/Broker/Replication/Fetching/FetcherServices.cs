@@ -25,6 +25,9 @@ internal sealed class FetcherServices
 
     public required ReplicationThrottle Throttle { get; init; }
 
+    /// <summary>Null on a node without tiered storage.</summary>
+    public ITieredFollowers? Tier { get; init; }
+
     /// <summary>Takes a failed log directory offline. Any other error ends the node.</summary>
     public required Action<Exception> OnStorageError { get; init; }
 

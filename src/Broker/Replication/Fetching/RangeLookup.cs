@@ -101,6 +101,9 @@ internal sealed class RangeLookup(
             services.OnStorageError(error);
         }
 
-        ended(fetched);
+        if (services.Tier?.TrySkipAhead(fetched, ended) != true)
+        {
+            ended(fetched);
+        }
     });
 }

@@ -57,6 +57,7 @@ internal sealed class ReplicaFetcher : IDisposable
         Drop(fetched.Key);
         _partitions.Add(fetched.Key, fetched);
         List(fetched);
+        fetched.IsPaused = _services.Tier?.TrySkipAhead(fetched, Resume) == true;
         Pump();
     });
 
@@ -265,6 +266,10 @@ internal sealed class ReplicaFetcher : IDisposable
             case ErrorCode.OffsetOutOfRange:
                 Pause(fetched);
                 new RangeLookup(fetched, _channel!, _services, Resume).Start();
+                break;
+            case ErrorCode.OffsetMovedToTieredStorage when _services.Tier is { } tier:
+                Pause(fetched);
+                tier.SkipAhead(fetched, Resume);
                 break;
             default:
                 PauseAfterError(fetched, data.ErrorCode);

@@ -1,0 +1,27 @@
+using KRaftSharp.Log.Remote;
+
+namespace KRaftSharp.Broker.Tiering.Rules;
+
+/// <summary>Decides whether objects that the catalog does not list may be deleted.</summary>
+/// <remarks>Being unlisted is no proof: the catalog may have lost records, or the objects may be another cluster's.
+/// </remarks>
+internal static class OrphanRule
+{
+    /// <summary>The time after which no upload is still running.</summary>
+    public static readonly TimeSpan MaxUploadTime = TimeSpan.FromDays(1);
+
+    private const int ObjectsPerSegment = 3;
+
+    /// <summary>Tests that the objects of one segment are the old remains of an upload, which no node can read.
+    /// </summary>
+    public static bool IsFragment(IReadOnlyList<ObjectEntry> objects, DateTimeOffset now) =>
+        objects.Count < ObjectsPerSegment && objects.All(entry => now - entry.WrittenAt > MaxUploadTime);
+
+    /// <summary>Tests that a partition of this cluster has another copy of a segment's first live offset.</summary>
+    public static bool IsReplaced(long startOffset, RemoteSegmentList listed, long logStartOffset)
+    {
+        long offset = Math.Max(startOffset, logStartOffset);
+        return listed.All.Any(segment => segment.State == RemoteSegmentState.CopyFinished
+            && segment.StartOffset <= offset && offset <= segment.EndOffset);
+    }
+}

@@ -1,0 +1,82 @@
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Tiering.Rules;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Broker.Tiering.Tasks;
+
+/// <summary>Compares the store with the catalog, and deletes what late writes of failed copies have left.</summary>
+internal sealed class OrphanSweep(TierServices services, PrefixClaim claim, SegmentRemover remover)
+{
+    public async Task RunAsync()
+    {
+        claim.Doubt();
+        await claim.VerifyAsync();
+        await services.Catalog.CatchUpAllAsync(services.Stopping);
+        List<(ObjectName Name, ObjectEntry Entry)> unlisted = [];
+        await foreach (ObjectEntry entry in services.Objects.ListAsync(services.KeyPrefix, services.Stopping))
+        {
+            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name) && IsUnlisted(name))
+            {
+                unlisted.Add((name, entry));
+            }
+        }
+
+        // A copy is recorded before its first write, so the catalog now has each one that ran during the listing.
+        await services.Catalog.CatchUpAllAsync(services.Stopping);
+        if (services.Catalog.IsComplete)
+        {
+            await DeleteOrphansAsync(unlisted.Where(one => IsUnlisted(one.Name))
+                .GroupBy(static one => one.Name, static one => one.Entry));
+        }
+
+        DateTimeOffset before = services.Time.GetUtcNow() - OrphanRule.MaxUploadTime;
+        foreach (RemotePartition partition in services.Catalog.Partitions)
+        {
+            await remover.AbortWritesAsync(
+                ObjectNames.FolderOf(services.KeyPrefix, partition.Topic, partition.TopicId, partition.Index), before,
+                services.Stopping);
+        }
+    }
+
+    private bool IsUnlisted(ObjectName name) =>
+        services.Catalog.SegmentsOf(name.TopicId, name.Partition) is { } listed && listed.Find(name.SegmentId) is null;
+
+    private async Task DeleteOrphansAsync(IEnumerable<IGrouping<ObjectName, ObjectEntry>> segments)
+    {
+        (List<string> orphans, List<string> kept) = ([], []);
+        foreach (IGrouping<ObjectName, ObjectEntry> objects in segments)
+        {
+            bool isOrphan = OrphanRule.IsFragment([.. objects], services.Time.GetUtcNow())
+                || await IsReplacedAsync(objects.Key);
+            (isOrphan ? orphans : kept).AddRange(objects.Select(static entry => entry.Key));
+        }
+
+        if (kept.Count > 0)
+        {
+            TierLogMessages.UnknownObjects(services.Logger, kept.Count, kept[0]);
+        }
+
+        if (orphans.Count > 0)
+        {
+            await services.Objects.DeleteAsync(orphans, services.Stopping);
+            TierLogMessages.Swept(services.Logger, orphans.Count);
+        }
+    }
+
+    private async Task<bool> IsReplacedAsync(ObjectName name)
+    {
+        if (services.Catalog.SegmentsOf(name.TopicId, name.Partition) is not { All.Count: > 0 } listed
+            || services.Image().Topics.Partition(name.TopicId, name.Partition) is not { } partition)
+        {
+            return false;
+        }
+
+        var response = await services.Brokers.SendAsync<ListOffsetsResponse>(
+            partition.Leader, PeerMessages.ListOffsets([(name.Topic, name.Partition)], PeerMessages.Earliest));
+        return response is { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } start] }] }
+            && OrphanRule.IsReplaced(name.StartOffset, listed, start.Offset);
+    }
+}

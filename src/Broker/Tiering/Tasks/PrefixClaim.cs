@@ -1,0 +1,192 @@
+using System.Text;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Broker.Tiering.Tasks;
+
+/// <summary>Proves that the store's prefix belongs to this cluster, by an object with the cluster id. Thread-safe.
+/// </summary>
+/// <remarks>Kafka writes no such object, and two clusters can have the same id, such as the default of a container
+/// image. So a second object has the id of the catalog's topic. If the first is missing or the second differs, a prefix
+/// with segments must have a topic of this cluster.</remarks>
+internal sealed class PrefixClaim(TierServices services)
+{
+    private const int MaxBytes = 128;
+
+    private readonly string _key = services.KeyPrefix + "kraftsharp/cluster-id";
+    private readonly string _catalogKey = services.KeyPrefix + "kraftsharp/catalog-id";
+    private Task? _verification;
+    private bool _hasForeignTopics;
+    private volatile string? _error;
+
+    /// <summary>The reason why the last check found the prefix to be another cluster's, or null.</summary>
+    public string? Error => _error;
+
+    /// <summary>Claims an unused prefix. It needs neither the metadata nor the catalog.</summary>
+    /// <exception cref="NodeConfigException">Another cluster has claimed the prefix.</exception>
+    /// <exception cref="ObjectStoreException">The store failed.</exception>
+    public async Task CheckAtStartAsync()
+    {
+        string? owner = await ReadAsync(_key);
+        if (owner is null && !await TopicsInStore().AnyAsync(services.Stopping))
+        {
+            owner = await ClaimAsync();
+        }
+
+        if (owner is not null && owner != services.ClusterId)
+        {
+            throw new NodeConfigException(ClaimedBy(owner));
+        }
+    }
+
+    /// <summary>Completes if this node may change the store. It asks the store once, and again after each
+    /// <see cref="Doubt"/>.</summary>
+    /// <exception cref="ObjectStoreException">The store failed, or the prefix is another cluster's.</exception>
+    public Task VerifyAsync()
+    {
+        Task? last = Volatile.Read(ref _verification);
+        if (last is { IsFaulted: false })
+        {
+            return last;
+        }
+
+        TaskCompletionSource<Task> started = new();
+        Task next = started.Task.Unwrap();
+        if (Interlocked.CompareExchange(ref _verification, next, last) != last)
+        {
+            return VerifyAsync();
+        }
+
+        started.SetResult(CheckAsync());
+        return next;
+    }
+
+    /// <summary>Asks for a new proof after a failure. An outage then costs a read in each round, and no records in the
+    /// catalog.</summary>
+    public void Doubt()
+    {
+        if (Volatile.Read(ref _verification) is { IsCompleted: true } last)
+        {
+            Interlocked.CompareExchange(ref _verification, null, last);
+        }
+    }
+
+    private async Task CheckAsync()
+    {
+        string? reason = _error = await FindErrorAsync();
+        if (reason is not null)
+        {
+            throw new ObjectStoreException(ObjectStoreError.Denied, reason);
+        }
+    }
+
+    private async Task<string?> FindErrorAsync()
+    {
+        string? owner = await ReadAsync(_key);
+        if (owner is not null && owner != services.ClusterId)
+        {
+            return ClaimedBy(owner);
+        }
+
+        (string? stored, string own) = (await ReadAsync(_catalogKey), await CatalogIdAsync());
+        if (owner is null || (stored ?? own) != own)
+        {
+            // Kept, because the list of a large store is costly.
+            _hasForeignTopics = _hasForeignTopics || await HasOnlyForeignTopicsAsync();
+            if (_hasForeignTopics)
+            {
+                return $"{Place} has only segments of topics that this cluster does not know. Give each cluster a "
+                    + $"folder or prefix of its own. If no other uses it, write {services.ClusterId} into the object "
+                    + $"{_key}, and delete {_catalogKey}.";
+            }
+        }
+
+        owner ??= await ClaimAsync();
+        if (owner == services.ClusterId && stored != own)
+        {
+            await services.Objects.WriteAsync(
+                _catalogKey, new BytesContent(Encoding.UTF8.GetBytes(own)), services.Stopping);
+        }
+
+        return owner == services.ClusterId ? null : ClaimedBy(owner);
+    }
+
+    private async Task<string> CatalogIdAsync()
+    {
+        if (!services.Image().Topics.ByName.ContainsKey(TopicNames.RemoteLogMetadata))
+        {
+            await services.Catalog.CatchUpAllAsync(services.Stopping);
+        }
+
+        return services.Image().Topics.ByName.GetValueOrDefault(TopicNames.RemoteLogMetadata).ToString();
+    }
+
+    private string Place =>
+        $"The store {services.Objects.Name}" + (services.KeyPrefix.Length > 0 ? $", under {services.KeyPrefix}," : "");
+
+    private string ClaimedBy(string owner) =>
+        $"{Place} belongs to the cluster {owner}, and this is the cluster {services.ClusterId}. Give each cluster a "
+        + "folder or prefix of its own. If that cluster is gone for good, delete everything there first.";
+
+    private async Task<bool> HasOnlyForeignTopicsAsync()
+    {
+        HashSet<Uuid> unknown = [];
+        await foreach (Uuid topicId in TopicsInStore())
+        {
+            if (services.Image().Topics.ById.ContainsKey(topicId))
+            {
+                return false;
+            }
+
+            unknown.Add(topicId);
+        }
+
+        if (unknown.Count == 0)
+        {
+            return false;
+        }
+
+        await services.Catalog.CatchUpAllAsync(services.Stopping);
+        return !unknown.Overlaps(services.Image().Topics.ById.Keys)
+            && !unknown.Overlaps(services.Catalog.Partitions.Select(static partition => partition.TopicId));
+    }
+
+    private async IAsyncEnumerable<Uuid> TopicsInStore()
+    {
+        await foreach (ObjectEntry entry in services.Objects.ListAsync(services.KeyPrefix, services.Stopping))
+        {
+            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name))
+            {
+                yield return name.TopicId;
+            }
+        }
+    }
+
+    /// <summary>Returns the owner as the store has it afterwards, because another node may have been faster.</summary>
+    private async Task<string> ClaimAsync()
+    {
+        await services.Objects.TryCreateAsync(_key, Encoding.UTF8.GetBytes(services.ClusterId), services.Stopping);
+        return await ReadAsync(_key) ?? throw new ObjectStoreException(
+            ObjectStoreError.Unavailable, $"{Place} has lost the object {_key} right after it was written.");
+    }
+
+    private async Task<string?> ReadAsync(string key)
+    {
+        byte[] bytes = new byte[MaxBytes];
+        try
+        {
+            ObjectRead read = await services.Objects.ReadAsync(key, 0, bytes, services.Stopping);
+
+            // An operator's editor can add a byte order mark and a line end.
+            return string.Concat(Encoding.UTF8.GetString(bytes, 0, read.Count)
+                .Where(static letter => letter != '\uFEFF' && !char.IsControl(letter))).Trim();
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Tiering.Rules;
+using KRaftSharp.Broker.Tiering.Status;
+using KRaftSharp.Log;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Tiering.Tasks;
+
+/// <summary>Copies the closed segments of the partitions that this node leads (KIP-405). Thread-safe.</summary>
+internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, SegmentRemover remover)
+{
+    // A wait for the quota ends this often, because the quota can change.
+    private const int MaxQuotaWaitMs = 1000;
+
+    private readonly CopyQuota _quota = new();
+
+    public TaskSlots Slots { get; } = new(() => services.Options().MaxCopies, services.Offload);
+
+    /// <summary>Returns the closed segments from the first without a recorded copy on. Any thread.</summary>
+    public IEnumerable<ClosedSegment> Uncopied(Partition partition)
+    {
+        PartitionLog log = partition.Log;
+        RemoteSegmentList listed = services.Catalog.SegmentsOf(partition.TopicId, partition.TopicPartition.Partition)
+            ?? RemoteSegmentList.Empty;
+        return log.ClosedFrom(listed.In(log.Epochs.Entries, log.LogEndOffset).CopiedEnd(log.LocalStartOffset));
+    }
+
+    /// <summary>Copies the segments that are due, one after the other.</summary>
+    public async Task CopyAsync(Partition partition, CancellationToken cancellation)
+    {
+        if (NextDue(partition) is null)
+        {
+            return;
+        }
+
+        await claim.VerifyAsync();
+        await services.Catalog.CatchUpAsync(partition.TopicId, partition.TopicPartition.Partition, cancellation);
+        while (NextDue(partition) is { } due)
+        {
+            await AwaitQuotaAsync(due.SizeBytes, cancellation);
+            if (!await Slots.RunAsync(() => TryCopyNextAsync(partition, cancellation)))
+            {
+                return;
+            }
+        }
+    }
+
+    private ClosedSegment? NextDue(Partition partition) =>
+        partition is { View.IsLeader: true, Log: { Options.Tiering: { } tiering } log }
+        && Uncopied(partition).Take(1).ToList() is [var next]
+        && CopyRule.IsDue(tiering, next, log.LastStableOffset, services.Time.WallClockMs())
+            ? next
+            : null;
+
+    private async Task AwaitQuotaAsync(int bytes, CancellationToken cancellation)
+    {
+        long start = services.Time.GetTimestamp();
+        bool hasWaited = false;
+        while (services.Options() is var options && _quota.Take(
+            bytes, options.CopyBytesPerSecond, options.CopyWindows, services.Time.MonotonicMs()) is > 0 and var waitMs)
+        {
+            hasWaited = true;
+            await services.Time.DelayAsync(Math.Min(waitMs, MaxQuotaWaitMs));
+            cancellation.ThrowIfCancellationRequested();
+        }
+
+        if (hasWaited)
+        {
+            services.Stats.CopyThrottles.Record(services.Time.GetElapsedTime(start));
+        }
+    }
+
+    private async Task<bool> TryCopyNextAsync(Partition partition, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        using SealedSegment? source = await services.OnStrandAsync(
+            partition, () => NextDue(partition) is { } due ? partition.Log.TakeSealed(due.BaseOffset) : null);
+        if (source is null)
+        {
+            return false;
+        }
+
+        string topic = partition.TopicPartition.Topic;
+        services.Stats.Add(topic, TierCounter.CopyRequests);
+        try
+        {
+            return await TryCopyAsync(Describe(partition, source), source, cancellation);
+        }
+        catch (ObjectStoreException)
+        {
+            services.Stats.Add(topic, TierCounter.CopyErrors);
+            throw;
+        }
+    }
+
+    private RemoteSegment Describe(Partition partition, SealedSegment source) => new()
+    {
+        Partition = new(partition.TopicPartition.Topic, partition.TopicId, partition.TopicPartition.Partition),
+        Id = services.Random.NextUuid(),
+        StartOffset = source.BaseOffset,
+        EndOffset = source.EndOffset,
+        MaxTimestampMs = source.MaxTimestampMs,
+        SizeBytes = source.SizeBytes,
+        Epochs = source.Epochs.Count > 0 ? source.Epochs : throw new ObjectStoreException(
+            ObjectStoreError.Damaged,
+            $"The offsets {source.BaseOffset} to {source.EndOffset} have no leader epoch, so no replica could find "
+            + "their copy. Elect another leader, or delete these records."),
+        IsTxnIndexEmpty = source.TransactionIndex.Length == 0,
+        State = RemoteSegmentState.CopyStarted,
+    };
+
+    private async Task<bool> TryCopyAsync(RemoteSegment segment, SealedSegment source, CancellationToken cancellation)
+    {
+        if (!await services.Catalog.RecordAsync(segment, cancellation))
+        {
+            return false;
+        }
+
+        byte[]? custom;
+        try
+        {
+            custom = await services.Segments.UploadAsync(segment, source, cancellation);
+        }
+        catch (Exception error) when (error is ObjectStoreException or OperationCanceledException)
+        {
+            // If this fails too, the leader deletes the remains once another copy has replaced them.
+            await services.AttemptAsync(() => remover.RemoveNowAsync([segment], services.Stopping));
+            throw;
+        }
+
+        // After an error the record may still take effect, so only a clear refusal allows deleting the objects.
+        segment = segment with { State = RemoteSegmentState.CopyFinished, CustomMetadata = custom };
+        if (!await services.Catalog.RecordAsync(segment, services.Stopping))
+        {
+            await services.Segments.DeleteAsync(segment, services.Stopping);
+            return false;
+        }
+
+        services.Stats.Add(segment.Partition.Topic, TierCounter.CopyBytes, segment.SizeBytes);
+        TierLogMessages.Copied(services.Logger, segment);
+        return true;
+    }
+}

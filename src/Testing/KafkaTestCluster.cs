@@ -8,6 +8,8 @@ using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Sharing;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
@@ -45,6 +47,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         _options = options;
         Secrets = options.Secure ? new ClusterSecrets() : null;
         Clock = new TestClock(options.StartTime ?? DateTimeOffset.UtcNow);
+        RemoteStore = new MemoryStore(Clock);
         ClusterId = new Prng((ulong)Random.Shared.NextInt64()).NextUuid().ToString();
         _folder = options.Storage == TestStorage.Disk
             ? Directory.CreateTempSubdirectory("kraftsharp-test-").FullName
@@ -87,6 +90,9 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         this, Secrets ?? throw new InvalidOperationException("the cluster was started without Secure = true"));
 
     internal ClusterSecrets? Secrets { get; }
+
+    /// <summary>The store of tiered storage, unless the properties name a folder.</summary>
+    internal MemoryStore RemoteStore { get; }
 
     internal ILoggerFactory Loggers => _options.Loggers;
 
@@ -222,6 +228,9 @@ public sealed class KafkaTestCluster : IAsyncDisposable
             throw new AggregateException("a node of the test cluster failed unexpectedly", _failures);
         }
     }
+
+    internal IObjectStore Wrap(int node, IObjectStore store, TimeProvider time) =>
+        _options.WrapStore?.Invoke(node, store, time) ?? store;
 
     internal void Failed(TestNode node, Exception error) =>
         _failures.Enqueue(new InvalidOperationException($"node {node.Id}: {error.Message}", error));

@@ -67,7 +67,11 @@ public sealed class TestNode
             {
                 _cluster.Clock.Heartbeats.Observe(request, context.ConnectionId, _config, time.MonotonicMs());
                 return _cluster.Faults.InterceptAsync(Id, time, context, request, handler);
-            });
+            })
+        {
+            DefaultStore = _cluster.RemoteStore,
+            Objects = store => new NodeObjects(_cluster.Wrap(Id, store, time), life),
+        };
         _server = new KafkaServer(_config, _cluster.Loggers, error => OnNodeError(life, error), levels: null, services);
         await _server.StartAsync();
     }

@@ -88,6 +88,7 @@ internal static class ServerCommand
             return 1;
         }
 
-        return await ServerRun.RunAsync(config, level, usesBothLoopbacks: !source.HasFile(arguments));
+        return await ServerRun.RunAsync(
+            config, level, usesBothLoopbacks: !source.HasFile(arguments), ToolStores.Factory);
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Server.Stores;
 
 namespace KRaftSharp.Cli.Server;
 
@@ -16,6 +17,7 @@ internal static class StorageInfoCommand
         return command.WithAction(arguments =>
         {
             NodeConfig config = source.Load(arguments);
+            _ = StoreConfig.From(config); // refuses what a start would refuse
             DiskStorage storage = new();
             bool isComplete = true;
             foreach (string directory in config.LogDirectories.Append(config.MetadataDirectory).Distinct())

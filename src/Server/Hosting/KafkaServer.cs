@@ -14,6 +14,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
@@ -27,6 +28,7 @@ public sealed class KafkaServer : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly AdminPart _admin;
     private readonly ServerServices _services;
+    private readonly NodeStore? _store;
 
     /// <param name="onFatalError">Called at most once, with a fatal error.</param>
     /// <param name="levels">The run-time levels of <paramref name="loggers"/>, if they can be changed.</param>
@@ -47,7 +49,9 @@ public sealed class KafkaServer : IAsyncDisposable
         _logger = loggers.CreateLogger("kraftsharp.server");
         Security = new NodeSecurity(
             config, () => Node!.Authorizer.LoginImage, Environment.GetEnvironmentVariable("KAFKA_OPTS"), time, _logger);
-        foreach (string warning in ConfigWarnings.Of(config).Concat(Security.Warnings()))
+        StoreConfig? store = StoreConfig.From(config, needsStore: services.DefaultStore is null);
+        foreach (string warning in ConfigWarnings.Of(config).Concat(Security.Warnings())
+            .Concat(store?.Warnings ?? StoreConfig.UnusedOn(config)))
         {
             HostingLogMessages.ConfigWarning(_logger, warning);
         }
@@ -58,11 +62,14 @@ public sealed class KafkaServer : IAsyncDisposable
         {
             Image = () => Node!.Image,
         };
+        _store = store is null ? null : OpenStore(config, store, loggers);
         Prng random = new((ulong)Random.Shared.NextInt64());
         byte[] secret = Guid.NewGuid().ToByteArray(); // as secure as RandomNumberGenerator, which would load OpenSSL
         NodeEnvironment environment = new(services.Storage, transport, time, random, loggers)
         {
             ControllerTransport = _monitor,
+            ObjectStore = _store?.Store,
+            Layout = _store?.Layout ?? new(),
             PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
             GcPauseMs = new GcPauses().NextMs,
             HashSecret = new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long))),
@@ -82,6 +89,7 @@ public sealed class KafkaServer : IAsyncDisposable
         catch
         {
             _sockets.Dispose();
+            _store?.Dispose();
             throw;
         }
 
@@ -124,6 +132,7 @@ public sealed class KafkaServer : IAsyncDisposable
         await dynamic.ApplyFileAsync();
         await Security.StartAsync();
         await _monitor.CheckVoterIsAbsentAsync();
+        await (_store?.StartAsync() ?? Task.CompletedTask);
         await Node.CheckStoreAsync();
         foreach (NodeListener listener in Node.Listeners)
         {
@@ -160,8 +169,16 @@ public sealed class KafkaServer : IAsyncDisposable
         }
 
         _sockets.Dispose();
+        _store?.Dispose();
         await _admin.DisposeAsync();
     }
+
+    private NodeStore OpenStore(NodeConfig config, StoreConfig store, ILoggerFactory loggers) => new(
+        config, store,
+        new StoreServices(
+            (address, createsFolder) => _services.Objects(
+                address is null ? _services.DefaultStore! : _services.Stores.Open(address, createsFolder)),
+            _services.Storage, _services.Time, loggers.CreateLogger("kraftsharp.store")));
 
     private SocketListener Listen(NodeListener listener, ListenerServices services)
     {

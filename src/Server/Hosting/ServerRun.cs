@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Server.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
@@ -20,7 +21,9 @@ public static class ServerRun
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
 
     /// <summary>Returns the process's exit code.</summary>
-    public static async Task<int> RunAsync(NodeConfig config, LogLevel level, bool usesBothLoopbacks = false)
+    /// <param name="stores">Opens the store of tiered storage. By default only folders can be opened.</param>
+    public static async Task<int> RunAsync(
+        NodeConfig config, LogLevel level, bool usesBothLoopbacks = false, StoreFactory? stores = null)
     {
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
         RaiseMinThreads(MinThreads);
@@ -36,7 +39,9 @@ public static class ServerRun
         NodeMark.Show(config);
         try
         {
-            KafkaServer server = new(config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels)
+            KafkaServer server = new(
+                config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels,
+                ServerServices.None with { Stores = stores ?? new() })
             {
                 UsesBothLoopbacks = usesBothLoopbacks,
             };

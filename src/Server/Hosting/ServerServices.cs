@@ -1,7 +1,9 @@
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Network.Streams;
+using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Server.Stores;
 
 namespace KRaftSharp.Server.Hosting;
 
@@ -21,4 +23,13 @@ internal sealed record ServerServices(
     public static ServerServices None { get; } = new(
         new DiskStorage(), TimeProvider.System, static transport => transport, static stream => stream,
         static (context, request, handler) => handler.HandleAsync(context, request));
+
+    /// <summary>Opens the store that the config names.</summary>
+    public StoreFactory Stores { get; init; } = new();
+
+    /// <summary>The store for a config that turns tiered storage on and names none.</summary>
+    public IObjectStore? DefaultStore { get; init; }
+
+    /// <summary>Wraps the store.</summary>
+    public Func<IObjectStore, IObjectStore> Objects { get; init; } = static store => store;
 }

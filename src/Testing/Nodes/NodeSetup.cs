@@ -78,11 +78,24 @@ internal static class NodeSetup
                 $"{(options.Secure ? "https" : "http")}://127.0.0.1:{FreePorts.Next()}";
         }
 
-        foreach ((string key, string value) in options.Properties)
+        foreach ((string key, string value) in TieringOf(options, replicas, inSync).Concat(options.Properties))
         {
             properties[key] = value;
         }
 
         return properties;
+    }
+
+    private static KeyValuePair<string, string>[] TieringOf(TestClusterOptions options, string replicas, string inSync)
+    {
+        const string Topic = "rlmm.config.remote.log.metadata.topic.";
+        return options.TieredStorage
+            ?
+            [
+                new("remote.log.storage.system.enable", "true"), new("remote.log.manager.task.interval.ms", "200"),
+                new(Topic + "num.partitions", "1"), new(Topic + "replication.factor", replicas),
+                new(Topic + "min.isr", inSync),
+            ]
+            : [];
     }
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Remote;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -17,6 +18,13 @@ public sealed record TestClusterOptions
 
     /// <summary>Serves the schema registry on every node, over https if <see cref="Secure"/>. Default: false.</summary>
     public bool SchemaRegistry { get; init; }
+
+    /// <summary>Turns tiered storage on, with one store in memory for all nodes. A topic uses it with
+    /// <c>remote.storage.enable=true</c>. Default: false.</summary>
+    public bool TieredStorage { get; init; }
+
+    /// <summary>Wraps the store of each run of a node, which is given with its id and its clock.</summary>
+    internal Func<int, IObjectStore, TimeProvider, IObjectStore>? WrapStore { get; init; }
 
     /// <summary>The initial time of the cluster's wall clock. Default: null, for the current time.</summary>
     public DateTimeOffset? StartTime { get; init; }

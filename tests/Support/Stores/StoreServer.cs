@@ -27,6 +27,9 @@ internal sealed class StoreServer : IAsyncDisposable
     private readonly ConcurrentQueue<string> _output = new();
     private Process? _process;
 
+    // SeaweedFS puts them outside its folder.
+    private string[] _sockets = [];
+
     private StoreServer(StoreAddress address, Dictionary<string, string> variables) =>
         (Address, Variables) = (address, variables);
 
@@ -66,6 +69,11 @@ internal sealed class StoreServer : IAsyncDisposable
                 ["AWS_EC2_METADATA_DISABLED"] = "true",
             });
         string[] parts = ["s3", "filer", "master", "volume"];
+        server._sockets =
+        [
+            .. parts.Select((part, i) => $"/tmp/seaweedfs-{part}-{ports[i]}.sock"),
+            .. parts.Select((part, i) => $"/tmp/seaweedfs-{part}-grpc-{ports[i + 4]}.sock"),
+        ];
         await server.RunAsync(
             Weed!,
             [
@@ -75,7 +83,8 @@ internal sealed class StoreServer : IAsyncDisposable
                 .. parts.Select((part, i) => $"-{part}.port.grpc={ports[i + 4]}"),
             ],
             () => new(HttpMethod.Post, $"http://127.0.0.1:{ports[1]}/buckets/{Bucket}/"),
-            () => new(HttpMethod.Get, $"{endpoint}/healthz"));
+            () => new(HttpMethod.Get, $"{endpoint}/healthz"),
+            () => new(HttpMethod.Get, $"http://127.0.0.1:{ports[2]}/dir/assign?collection={Bucket}"));
         return server;
     }
 
@@ -107,6 +116,7 @@ internal sealed class StoreServer : IAsyncDisposable
             await process.WaitForExitAsync();
             process.Dispose();
             Directory.Delete(_folder, recursive: true);
+            Array.ForEach(_sockets, File.Delete);
         }
     }
 
@@ -149,7 +159,6 @@ internal sealed class StoreServer : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             WorkingDirectory = _folder,
-            Environment = { ["TMPDIR"] = _folder },
         };
         Variables.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
         _process = Process.Start(start)!;

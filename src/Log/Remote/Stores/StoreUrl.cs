@@ -8,7 +8,7 @@ public static class StoreUrl
     /// <inheritdoc cref="StoreAddress.Parse"/>
     public static StoreAddress Parse(string text)
     {
-        text = text.Trim().TrimStart('\uFEFF');
+        text = text.TrimStart('\uFEFF').Trim();
         if (text.Length == 0 || text.Any(char.IsControl))
         {
             throw new FormatException($"the store's URL is empty or has a control character; {Forms}");

@@ -78,8 +78,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
                 {
                     StageRun(records, runStart, batches.Position);
                     runStart = batches.Position;
-                    WriteStaged(Math.Max(info.BaseOffset, log.EndOffset));
-                    RollTo(log.EndOffset);
+                    RollBefore(info);
                 }
 
                 log.Segments.Active.IndexIfAborted(log.Producers.Append(ProducerHeader.Of(batch.Bytes), batch.Bytes));
@@ -238,6 +237,26 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
 
         return batches.Error == RecordErrorKind.None ? null : LogAppendResult.Failed(
             AppendRules.ErrorOf(batches.Error), "The record batches are malformed", log.StartOffset);
+    }
+
+    /// <summary>Rolls so that a gap in the offsets begins the new segment. At the end of the old one, recovery would
+    /// take it for lost records.</summary>
+    private void RollBefore(in BatchInfo batch)
+    {
+        if (_stagedBatches.Count > 0)
+        {
+            WriteStaged(_stagedBatches[^1].LastOffset + 1);
+        }
+
+        if (batch.LastOffset - log.EndOffset <= int.MaxValue)
+        {
+            RollTo(log.EndOffset);
+            return;
+        }
+
+        // An index cannot span this gap. Recovery accepts it, so the records before it must not be lost.
+        log.Segments.Active.File.Flush();
+        RollTo(batch.BaseOffset);
     }
 
     private void StageRun(ReadOnlyMemory<byte> records, int start, int end)

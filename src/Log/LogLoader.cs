@@ -275,9 +275,10 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         return true;
     }
 
-    /// <summary>Tests for a gap after the last batch. Only compaction leaves one legitimately.</summary>
+    /// <summary>Tests for a gap after the last batch. Only compaction leaves one legitimately, and a copy of a
+    /// gap that is too wide for a segment.</summary>
     private bool EndsEarly(LogSegment segment, long limitOffset) =>
-        limitOffset != long.MaxValue && segment.NextOffset < limitOffset
+        limitOffset != long.MaxValue && limitOffset - segment.NextOffset is > 0 and < int.MaxValue / 2
         && limitOffset > Math.Max(openOptions.CleanedTo, openOptions.RecoveryPoint)
         && (!openOptions.Options.IsCompacted || IsLastWithBatches(segment));
 

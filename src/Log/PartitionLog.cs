@@ -83,6 +83,9 @@ public sealed class PartitionLog : IDisposable
 
     public int SegmentCount => _state.Segments.All.Length;
 
+    /// <summary>The greatest timestamp in the local segments, or -1. Any thread.</summary>
+    public long MaxTimestampMs => _state.Segments.All.Max(static segment => segment.MaxTimestampMs);
+
     /// <summary>True after a disk failure. The log is then unusable.</summary>
     public bool IsOffline => Failure is not null;
 

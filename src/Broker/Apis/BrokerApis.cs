@@ -14,6 +14,7 @@ using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Handlers.ShareState;
 using KRaftSharp.Broker.Handlers.Sharing;
 using KRaftSharp.Broker.Handlers.Transactions;
+using KRaftSharp.Broker.Mirroring;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Quotas;
@@ -130,14 +131,15 @@ internal sealed class BrokerApis(
 
     public void AddTransactions(
         TransactionCoordinator coordinator, ProducerIdSource ids, PartitionVerifier verifier, MarkerWriter writer,
-        GroupCoordinator groups, DiskMonitor stalls) => Table
+        GroupCoordinator groups, DiskMonitor stalls, MirrorLeaders copies) => Table
         .Add(ApiKey.InitProducerId, new InitProducerIdHandler(ids, coordinator))
         .Add(ApiKey.AddPartitionsToTxn, new AddPartitionsToTxnHandler(coordinator, node.Image))
         .Add(ApiKey.AddOffsetsToTxn, new AddOffsetsToTxnHandler(
             coordinator, node.Image, node.Config.GetInt("offsets.topic.num.partitions")))
         .Add(ApiKey.TxnOffsetCommit, new TxnOffsetCommitHandler(groups, verifier, node.Image))
         .Add(ApiKey.EndTxn, new EndTxnHandler(coordinator))
-        .Add(ApiKey.WriteTxnMarkers, new WriteCheckHandler(stalls, new WriteTxnMarkersHandler(writer)))
+        .Add(ApiKey.WriteTxnMarkers, new CopyHandler(
+            copies, new WriteCheckHandler(stalls, new WriteTxnMarkersHandler(writer))))
         .Add(ApiKey.DescribeProducers, new DescribeProducersHandler(replicas))
         .Add(ApiKey.DescribeTransactions, new DescribeTransactionsHandler(coordinator))
         .Add(ApiKey.ListTransactions, new ListTransactionsHandler(coordinator, node.Time));

@@ -2,6 +2,8 @@ using System.Globalization;
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Mirroring;
+using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
@@ -34,7 +36,7 @@ internal sealed class BrokerPart
     private readonly ClientQuotas _quotas;
     private readonly StallPart _stalls;
 
-    public BrokerPart(NodeCore core, NodeStorage storage)
+    public BrokerPart(NodeCore core, NodeStorage storage, MirrorServices mirrors)
     {
         _core = core;
         NodeEnvironment environment = core.Environment;
@@ -80,6 +82,8 @@ internal sealed class BrokerPart
         _telemetry = new TelemetryPart(core);
         _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
+        Mirrors = new MirrorLeaders(mirrors, _replicas);
+        _replicas.Observe(Mirrors);
         Processor = new RequestProcessor(NewTable(forwarder, creator), environment.Time, core.RequestLogger)
         {
             OnFatalError = environment.OnFatalError,
@@ -94,6 +98,8 @@ internal sealed class BrokerPart
 
     /// <summary>Null without tiered storage.</summary>
     public TieringPart? Tiering { get; }
+
+    public MirrorLeaders Mirrors { get; }
 
     public LogManager Logs => _logs;
 
@@ -151,6 +157,7 @@ internal sealed class BrokerPart
 
         long epoch = _lifecycle.Epoch;
         _lifecycle.Dispose();
+        Mirrors.Dispose();
         _stalls.Dispose();
         _shares.Dispose();
         _directories.Dispose();
@@ -175,7 +182,7 @@ internal sealed class BrokerPart
         apis.AddTelemetry(_telemetry.Telemetry);
         _groups.AddTo(apis, _shares.ClearGroupAsync);
         _shares.AddTo(apis);
-        _transactions.AddTo(apis, _stalls.Monitor);
+        _transactions.AddTo(apis, _stalls.Monitor, Mirrors);
         return apis.Table;
     }
 

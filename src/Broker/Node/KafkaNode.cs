@@ -4,6 +4,8 @@ using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Handlers.Maintenance;
 using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Liveness;
+using KRaftSharp.Broker.Mirroring;
+using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Network.Requests;
@@ -79,11 +81,13 @@ public sealed class KafkaNode
                 environment.Loggers.CreateLogger("kraftsharp.controller")));
         }
 
+        MirrorServices mirrors = _core.NewMirrorServices(_userChannel);
         if (config.IsBroker)
         {
-            _broker = new BrokerPart(_core with { Environment = _core.TrackedEnvironment }, _storage);
+            _broker = new BrokerPart(_core with { Environment = _core.TrackedEnvironment }, _storage, mirrors);
         }
 
+        Mirrors = new MirrorOperations(mirrors, _broker?.Mirrors);
         Listeners = [.. config.Listeners.Select(ServedBy)];
 
         // Applying committed records can be slow and must not block the quorum.
@@ -102,6 +106,8 @@ public sealed class KafkaNode
     internal UserRequests UserRequests { get; }
 
     internal BrokerConnections Peers => _core.Peers;
+
+    internal MirrorOperations Mirrors { get; }
 
     internal HealthSource Health => _core.Health;
 

@@ -5,6 +5,7 @@ using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Handlers.Configs;
 using KRaftSharp.Broker.Handlers.Maintenance;
 using KRaftSharp.Broker.Handlers.Security;
+using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Quorum.Metadata;
@@ -54,6 +55,10 @@ internal sealed record NodeCore(
         Terminator = Terminator,
         MirrorCommands = MirrorCommands,
     };
+
+    public MirrorServices NewMirrorServices(ControllerChannel controller) => new(
+        new MirrorStore(controller, Loader, Environment.Offload), Peers, Environment.Time,
+        Environment.Loggers.CreateLogger("kraftsharp.mirror"), Environment.MirrorSources);
 
     public ControllerChannel NewControllerChannel(string purpose) => new(
         () => ActiveController, Environment.ControllerTransport, Environment.Time, purpose, Environment.OnFatalError);

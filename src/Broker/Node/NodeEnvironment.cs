@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
@@ -38,6 +39,9 @@ public sealed record NodeEnvironment(
 
     /// <summary>Opens the sources of config providers for dynamic configs. Null where there are none.</summary>
     internal Func<IConfigSources>? NewConfigSources { get; init; }
+
+    /// <summary>Connects mirrors to their sources. Null where there are no other clusters.</summary>
+    internal MirrorSourceFactory? MirrorSources { get; init; }
 
     /// <summary>Called on a violated invariant or a fatal disk error. The process must exit.</summary>
     public Action<Exception> OnFatalError { get; init; } = static error => throw error;

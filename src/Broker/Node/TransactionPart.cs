@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups;
+using KRaftSharp.Broker.Mirroring;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Stalls;
@@ -80,8 +81,8 @@ internal sealed class TransactionPart : IDisposable
 
     public PartitionVerifier Verifier { get; }
 
-    public void AddTo(BrokerApis apis, DiskMonitor stalls) =>
-        apis.AddTransactions(Coordinator, _ids, Verifier, _writer, _groups, stalls);
+    public void AddTo(BrokerApis apis, DiskMonitor stalls, MirrorLeaders copies) =>
+        apis.AddTransactions(Coordinator, _ids, Verifier, _writer, _groups, stalls, copies);
 
     public void Dispose()
     {

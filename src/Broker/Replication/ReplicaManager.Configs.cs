@@ -21,7 +21,8 @@ public sealed partial class ReplicaManager
             return;
         }
 
-        foreach (ConfigResource resource in delta.ChangedConfigs.Where(each => each.Type == ConfigResourceType.Topic))
+        foreach (ConfigResource resource in delta.ChangedConfigs.Where(each => each.Type == ConfigResourceType.Topic)
+            .Concat(image.Mirrors.OpenedSince(delta.Before).Select(ConfigResource.Topic)))
         {
             if (image.Topics.TryGet(resource.Name, out TopicImage? topic))
             {
@@ -46,7 +47,7 @@ public sealed partial class ReplicaManager
         TopicReplicaOptions options = _managerServices.TopicReplicaOptions(
             image.Configs.For(ConfigResource.Topic(topic)),
             image.Configs.For(ConfigResource.Broker(Options.BrokerId)),
-            image.Configs.For(ConfigResource.DefaultBroker));
+            image.Configs.For(ConfigResource.DefaultBroker)).For(topic, image);
         return TopicNames.CanBeTiered(topic) ? options : options with { Log = options.Log with { Tiering = null } };
     }
 }

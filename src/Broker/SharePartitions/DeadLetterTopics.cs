@@ -37,9 +37,11 @@ internal sealed class DeadLetterTopics(
             return $"its name must begin with '{prefix}' and not with '{ReservedPrefix}'";
         }
 
-        if (now.Topics.TryGet(queue, out _))
+        if (now.Topics.TryGet(queue, out TopicImage? topic))
         {
-            return IsTrue(configs.TopicValue(now.Configs, queue, IsQueue)) ? null : $"the topic does not set {IsQueue}";
+            return IsTrue(configs.TopicValue(now.Configs, queue, IsQueue))
+                ? now.Mirrors.CheckWritable(topic.Id, queue)
+                : $"the topic does not set {IsQueue}";
         }
 
         return IsTrue(configs.BrokerValue(now.Configs, MayCreate))

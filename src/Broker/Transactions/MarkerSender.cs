@@ -186,7 +186,9 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         foreach (TopicPartition partition in part.Partitions)
         {
             ErrorCode error = errorOf(partition);
-            if (error == ErrorCode.None)
+
+            // A closed topic has replaced the one that the transaction wrote to.
+            if (error is ErrorCode.None or ErrorCode.PolicyViolation)
             {
                 CompletePartition(part.Delivery, partition);
             }

@@ -47,16 +47,14 @@ internal sealed class MarkerWriter(
                         PartitionIndex = index,
                     };
                     results.Partitions.Add(result);
-                    if (replicas.Get(new TopicPartition(topic.Name, index)) is not { } partition)
+                    Partition? partition = replicas.Get(new TopicPartition(topic.Name, index));
+                    result.ErrorCode = Check(marker, partition);
+                    if (result.ErrorCode != ErrorCode.None)
                     {
-                        result.ErrorCode = ErrorCode.UnknownTopicOrPartition;
+                        continue;
                     }
-                    else if (marker.ProducerId < 0 || marker.ProducerEpoch < 0)
-                    {
-                        // A marker without a producer ends no transaction. Kafka has no specific error for it.
-                        result.ErrorCode = ErrorCode.UnknownServerError;
-                    }
-                    else if (topic.Name == TopicNames.ConsumerOffsets)
+
+                    if (topic.Name == TopicNames.ConsumerOffsets)
                     {
                         offsets.Add((writeOffsetsMarker(
                             index, new TransactionEnd(
@@ -65,7 +63,7 @@ internal sealed class MarkerWriter(
                     }
                     else
                     {
-                        operation.Add(partition, AppendOf(marker), slots.Count);
+                        operation.Add(partition!, AppendOf(marker), slots.Count);
                         slots.Add(result);
                     }
                 }
@@ -80,6 +78,16 @@ internal sealed class MarkerWriter(
 
         return response;
     }
+
+    private ErrorCode Check(WriteTxnMarkersRequest.WritableTxnMarker marker, Partition? partition) => partition switch
+    {
+        null => ErrorCode.UnknownTopicOrPartition,
+
+        // A marker without a producer ends no transaction. Kafka has no specific error for it.
+        _ when marker.ProducerId < 0 || marker.ProducerEpoch < 0 => ErrorCode.UnknownServerError,
+        _ when replicas.Image.Mirrors.Closed(partition.TopicId) is not null => ErrorCode.PolicyViolation,
+        _ => ErrorCode.None,
+    };
 
     private async Task AppendAsync(
         ProduceOperation operation, List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots)

@@ -1,12 +1,9 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using KRaftSharp.Log.Checkpoints;
-using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Log.Directories;
@@ -15,10 +12,6 @@ namespace KRaftSharp.Log.Directories;
 /// <remarks>The stray log stays: replication or retention may still remove the restored records.</remarks>
 public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> directories, TimeProvider time, Prng random)
 {
-    /// <summary>New metadata issues producer ids from 0 again. Without this shift, the first batches of a new producer
-    /// would be dropped as duplicates of an old producer's.</summary>
-    private const long ProducerIdShift = 1L << 48;
-
     /// <summary>Restores a stray log under the topic id of the partition's current log, if there is one.</summary>
     /// <param name="replaces">True to set aside a current log that has records.</param>
     /// <exception cref="InvalidOperationException">The log cannot be restored; nothing was changed.</exception>
@@ -67,7 +60,8 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
             CopySegment(SegmentFiles.Path(stray.Path, offset, SegmentFiles.Log), copy, isNewTopic));
         if (isNewTopic)
         {
-            AbortOpenTransactions(copy);
+            ForeignBatches.AbortOpenTransactions(copy, leaderEpoch: 0);
+            copy.State.ThrowIfOffline();
         }
 
         PartitionMetadata.Write(storage, temporary, topicId, isDurable: true);
@@ -118,7 +112,7 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
             scanner.ReadBatch().CopyTo(batch.Span);
             if (isNewTopic)
             {
-                Adapt(batch.Span);
+                ForeignBatches.Adopt(batch.Span, leaderEpoch: 0); // the new topic counts its epochs from 0
             }
 
             if (!TryAppend(copy, batch))
@@ -128,38 +122,6 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
         }
 
         return file.Length - scanner.Position;
-    }
-
-    private static void Adapt(Span<byte> batch)
-    {
-        // The new topic counts leader epochs from 0, and they must not decrease within a log (KIP-101).
-        BinaryPrimitives.WriteInt32BigEndian(batch[RecordBatchLayout.PartitionLeaderEpochAt..], 0);
-        Span<byte> producer = batch[RecordBatchLayout.ProducerIdAt..];
-        if (BinaryPrimitives.ReadInt64BigEndian(producer) is >= 0 and long id)
-        {
-            BinaryPrimitives.WriteInt64BigEndian(producer, (id + ProducerIdShift) & long.MaxValue);
-            BinaryPrimitives.WriteUInt32BigEndian(
-                batch[RecordBatchLayout.CrcAt..], Crc32C.Compute(batch[RecordBatchLayout.AttributesAt..]));
-        }
-    }
-
-    /// <summary>No coordinator knows these transactions, so they would block read_committed consumers.</summary>
-    private static void AbortOpenTransactions(PartitionLog copy)
-    {
-        foreach (ProducerView producer in copy.Producers.Active.Where(static each => each.CurrentTxnStartOffset >= 0))
-        {
-            using var marker = new RecordBatchBuilder(new RecordBatchOptions
-            {
-                BaseOffset = copy.LogEndOffset,
-                PartitionLeaderEpoch = 0,
-                ProducerId = producer.ProducerId,
-                ProducerEpoch = producer.ProducerEpoch,
-                IsTransactional = true,
-                IsControl = true,
-            });
-            ControlRecords.AppendEndTxnMarker(marker, producer.LastTimestampMs, isCommit: false, coordinatorEpoch: 0);
-            _ = TryAppend(copy, marker.Build().ToArray());
-        }
     }
 
     private static bool TryAppend(PartitionLog copy, ReadOnlyMemory<byte> batch)

@@ -47,6 +47,18 @@ public static class RecordBatchMutator
         UpdateCrc(batch);
     }
 
+    /// <summary>Sets the producer id and corrects the checksum, without reading the records.</summary>
+    /// <remarks>A CRC is linear: it changes by that of the header's difference, shifted over the rest.</remarks>
+    public static void SetProducerId(Span<byte> batch, long producerId)
+    {
+        Span<byte> head = batch[AttributesAt..ProducerEpochAt];
+        uint before = Crc32C.Compute(head);
+        BinaryPrimitives.WriteInt64BigEndian(batch[ProducerIdAt..], producerId);
+        int rest = LogOverhead + BinaryPrimitives.ReadInt32BigEndian(batch[LengthAt..]) - ProducerEpochAt;
+        uint crc = BinaryPrimitives.ReadUInt32BigEndian(batch[CrcAt..]);
+        BinaryPrimitives.WriteUInt32BigEndian(batch[CrcAt..], Crc32C.Join(before ^ Crc32C.Compute(head), crc, rest));
+    }
+
     /// <summary>Computes and stores the checksum.</summary>
     public static void UpdateCrc(Span<byte> batch)
     {

@@ -294,6 +294,11 @@ internal sealed class ConfigControl(ControllerState state)
                 + $"{short.MaxValue} bytes.");
         }
 
+        if (MirrorKeys.Covers(resource, name))
+        {
+            return new(ErrorCode.InvalidRequest, $"{name} is the state of a mirror. Use 'kraftsharp mirror'.");
+        }
+
         // Deleting a key is allowed even if the key is not dynamic.
         if (resource.Type == ConfigResourceType.Broker && value is not null
             && BrokerConfigs.CheckDynamic([name], resource.IsDefault) is { } isFixed)

@@ -88,6 +88,9 @@ internal sealed class ControllerDecisions
             AssignReplicasToDirsRequest carrier
                 when TaggedMessages.Read<LogReportsData>(carrier.UnknownTags) is { } reports =>
                 _recovery.Receive(carrier, reports),
+            AssignReplicasToDirsRequest carrier
+                when TaggedMessages.Read<MirrorChangeData>(carrier.UnknownTags, TaggedMessages.MirrorTag) is { } data =>
+                new MirrorControl(_state, _creation, _partitionCreation).Decide(data, nextOffset),
             AssignReplicasToDirsRequest assignment => _directories.Assign(assignment),
             _ => throw new ArgumentException($"{request.Key} is not for the controller.", nameof(request)),
         };

@@ -13,8 +13,8 @@ public static class KnownFeatures
     public const string ShareVersion = "share.version";
     public const string StreamsVersion = "streams.version";
 
-    /// <summary>Marks the registration of a broker that reports its logs of partitions without a leader. It is never
-    /// finalized, and its range includes 0, so the controllers of Apache Kafka accept it.</summary>
+    /// <summary>Marks the registration of a broker that reports its logs of partitions without a leader, and keeps
+    /// copied topics closed. It is never finalized, and its range includes 0, so Apache Kafka accepts it.</summary>
     public const string LogReports = "kraftsharp.log.reports";
 
     /// <summary>The features, sorted by name, as sent in registrations and in ApiVersions.</summary>

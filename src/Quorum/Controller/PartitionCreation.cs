@@ -9,7 +9,8 @@ namespace KRaftSharp.Quorum.Controller;
 /// <summary>Handles CreatePartitions.</summary>
 internal sealed class PartitionCreation(ControllerState state, ReplicaAssignments assignments)
 {
-    public ControllerDecision Create(CreatePartitionsRequest request, MutationQuota quota)
+    /// <param name="isForCopy">True for the mirror of the topics, which are closed to all others.</param>
+    public ControllerDecision Create(CreatePartitionsRequest request, MutationQuota quota, bool isForCopy = false)
     {
         CreatePartitionsResponse response = new();
         List<VersionedRecord> records = [];
@@ -28,7 +29,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
         {
             ApiError error = duplicates.Contains(topic.Name)
                 ? new ApiError(ErrorCode.InvalidRequest, "Duplicate topic name.")
-                : Grow(topic, quota, records);
+                : Grow(topic, quota, isForCopy, records);
             response.Results.Add(new CreatePartitionsResponse.CreatePartitionsTopicResult
             {
                 Name = topic.Name,
@@ -48,11 +49,17 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
             : 0;
 
     private ApiError Grow(
-        CreatePartitionsRequest.CreatePartitionsTopic wanted, MutationQuota quota, List<VersionedRecord> records)
+        CreatePartitionsRequest.CreatePartitionsTopic wanted, MutationQuota quota, bool isForCopy,
+        List<VersionedRecord> records)
     {
         if (!state.Image.Topics.TryGet(wanted.Name, out TopicImage? topic))
         {
             return new(ErrorCode.UnknownTopicOrPartition);
+        }
+
+        if (!isForCopy && state.Image.Mirrors.CheckWritable(topic.Id, topic.Name) is { } closed)
+        {
+            return new(ErrorCode.PolicyViolation, closed);
         }
 
         int existing = topic.Partitions.Count;

@@ -16,6 +16,7 @@ public static class ImageWriter
             .Concat(Cluster(image.Cluster, version))
             .Concat(Topics(image.Topics, version))
             .Concat(Configs(image.Configs))
+            .Concat(image.Mirrors.Values.Select(static state => Record(MirrorKeys.Record(state.Key, state.Value))))
             .Concat(Quotas(image.ClientQuotas))
             .Concat(ProducerIds(image.ProducerIds))
             .Concat(Security(image));

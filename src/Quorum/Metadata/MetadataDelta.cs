@@ -15,6 +15,7 @@ public sealed class MetadataDelta(MetadataImage before)
     private readonly SecurityDelta _security = new(before);
     private FeaturesImage _features = before.Features;
     private ConfigsImage _configs = before.Configs;
+    private MirrorsImage _mirrors = before.Mirrors;
     private ProducerIdsImage _producerIds = before.ProducerIds;
 
     public MetadataImage Before => before;
@@ -38,6 +39,7 @@ public sealed class MetadataDelta(MetadataImage before)
         delta._security.Become(after);
         delta._features = after.Features;
         delta._configs = after.Configs;
+        delta._mirrors = after.Mirrors;
         delta._producerIds = after.ProducerIds;
         ImageMaps.AddDifferentKeys(delta._changedConfigs, before.Configs.Resources, after.Configs.Resources);
         return delta;
@@ -54,6 +56,7 @@ public sealed class MetadataDelta(MetadataImage before)
         Cluster = _cluster.After,
         Topics = Topics.After,
         Configs = _configs,
+        Mirrors = _mirrors,
         ProducerIds = _producerIds,
         ClientQuotas = _security.Quotas,
         Scram = _security.Scram,
@@ -139,6 +142,12 @@ public sealed class MetadataDelta(MetadataImage before)
     private void Replay(ConfigRecord config)
     {
         ConfigResource resource = new((ConfigResourceType)config.ResourceType, config.ResourceName);
+        if (MirrorKeys.Covers(resource, config.Name))
+        {
+            _mirrors = _mirrors.With(config.Name, config.Value);
+            return;
+        }
+
         _configs = _configs.With(resource, config.Name, config.Value);
         _changedConfigs.Add(resource);
     }

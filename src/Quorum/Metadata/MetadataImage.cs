@@ -23,6 +23,8 @@ public sealed record MetadataImage
 
     public ConfigsImage Configs { get; init; } = ConfigsImage.Empty;
 
+    public MirrorsImage Mirrors { get; init; } = MirrorsImage.Empty;
+
     public ProducerIdsImage ProducerIds { get; init; } = ProducerIdsImage.Empty;
 
     public ClientQuotasImage ClientQuotas { get; init; } = ClientQuotasImage.Empty;
@@ -32,6 +34,10 @@ public sealed record MetadataImage
     public AclsImage Acls { get; init; } = AclsImage.Empty;
 
     public DelegationTokensImage DelegationTokens { get; init; } = DelegationTokensImage.Empty;
+
+    /// <summary>Returns the state of a topic that a mirror or a restore has closed to producers, or null.</summary>
+    public CopiedTopic? ClosedCopy(string topic) =>
+        Mirrors.Topics.IsEmpty ? null : Mirrors.Closed(Topics.ByName.GetValueOrDefault(topic));
 
     /// <summary>Compares two images, ignoring their log positions and timestamps.</summary>
     public bool SameContent(MetadataImage other) =>

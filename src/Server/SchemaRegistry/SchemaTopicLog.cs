@@ -72,6 +72,11 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
             return false;
         }
 
+        if (node.Image.Mirrors.CheckWritable(topic.Image.Id, SchemasTopic.Name) is { } closed)
+        {
+            throw new RegistryException((int)RegistryError.NotPermitted, closed.TrimEnd('.'));
+        }
+
         if (_configs.TopicValue(node.Image.Configs, SchemasTopic.Name, "cleanup.policy")?.Trim() != "compact")
         {
             throw new RegistryException(

@@ -88,8 +88,10 @@ public sealed class GoldenVectorsMessagesTests
     [Fact]
     public void Vectors_NameEveryMessageOfKafka() => Assert.Equal(
         [
-            nameof(HandoverData), nameof(LogReportsData), nameof(OfflinePartitionsData), nameof(UserLoginsData),
-            nameof(UserRemovalData), nameof(WriteCheckData),
+            nameof(CopiedPartitionData), nameof(CopiedTopicData), nameof(CopyQueryData), nameof(CopyReportData),
+            nameof(HandoverData), nameof(LogReportsData), nameof(MirrorChangeData), nameof(MirrorChangeResultData),
+            nameof(MirrorData), nameof(OfflinePartitionsData), nameof(RestoreData), nameof(RestoreResultData),
+            nameof(UserLoginsData), nameof(UserRemovalData), nameof(WriteCheckData),
         ],
         MessageTypes.Names.Except(Vectors.Value.Keys).Order());
 

@@ -65,6 +65,11 @@ public sealed class DeleteRecordsHandler(ReplicaManager replicas) : IRequestHand
             return ErrorCode.InvalidTopic;
         }
 
+        if (replicas.Image.ClosedCopy(topic) is not null)
+        {
+            return ErrorCode.PolicyViolation;
+        }
+
         return replicas.Get(new TopicPartition(topic, partition)) is null
             ? ErrorCode.NotLeaderOrFollower
             : ErrorCode.None;

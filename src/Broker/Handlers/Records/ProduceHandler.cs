@@ -165,7 +165,12 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
                 : Check(context, produce, image, data);
             Partition? partition = error == ErrorCode.None ? replicas.Get(name) : null;
             response.ErrorCode = error == ErrorCode.None && partition is null ? ErrorCode.NotLeaderOrFollower : error;
-            if (partition is not null)
+            if (error == ErrorCode.None
+                && replicas.Image.Mirrors.CheckWritable(partition?.TopicId ?? image!.Id, name.Topic) is { } closed)
+            {
+                (response.ErrorCode, response.ErrorMessage) = (ErrorCode.PolicyViolation, closed);
+            }
+            else if (partition is not null)
             {
                 var append = new LeaderAppend(MemoryMarshal.AsMemory(data.Records!.Value));
                 if (candidates is null)

@@ -55,10 +55,12 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
     }
 
     /// <summary>Checks one partition. Clients (v0-3) may not add internal topics.</summary>
-    private static ErrorCode Check(TopicsImage known, TopicPartition partition, short version) => version switch
+    private static ErrorCode Check(MetadataImage known, TopicPartition partition, short version) => version switch
     {
         < FirstVersionWithSeveral when TopicNames.IsInternal(partition.Topic) => ErrorCode.TopicAuthorizationFailed,
-        _ when known.Partition(partition.Topic, partition.Partition) is null => ErrorCode.UnknownTopicOrPartition,
+        _ when known.Topics.Partition(partition.Topic, partition.Partition) is null =>
+            ErrorCode.UnknownTopicOrPartition,
+        _ when known.ClosedCopy(partition.Topic) is not null => ErrorCode.PolicyViolation,
         _ => ErrorCode.None,
     };
 
@@ -71,7 +73,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
             .. topics.SelectMany(static topic =>
                 topic.Partitions.Select(index => new TopicPartition(topic.Name, index))),
         ];
-        TopicsImage known = image().Topics;
+        MetadataImage known = image();
         Dictionary<TopicPartition, ErrorCode> errors = [];
         if (partitions.Exists(partition => Check(known, partition, version) != ErrorCode.None))
         {

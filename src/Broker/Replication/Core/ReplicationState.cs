@@ -64,6 +64,11 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
     public bool IsUnderMinIsr => _isr.Length < EffectiveMinIsr;
 
+    /// <summary>True if every replica that could become the leader is known to have exactly this log.</summary>
+    public bool IsReplicated(long logStartOffset) => HighWatermark >= LogEndOffset && !IsUnderMinIsr
+        && Array.TrueForAll(_others, replica => Array.IndexOf(_maximalIsr, replica.Id) < 0
+            || (replica.LogEndOffset == LogEndOffset && replica.LogStartOffset >= logStartOffset));
+
     /// <summary>Becomes or stays the leader. Returns true for a new epoch, whose start the caller must record at
     /// <paramref name="logEndOffset"/> before any append.</summary>
     public bool BecomeLeader(PartitionAssignment assignment, long logEndOffset, long highWatermark, long nowMs)

@@ -1,0 +1,147 @@
+using KRaftSharp.Broker.Mirroring.Sources;
+using KRaftSharp.Broker.Mirroring.Writing;
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Broker.Mirroring.Fetching;
+
+/// <summary>A mirror's partition that this node leads, in one leader epoch. It belongs to its link or to one fetcher at
+/// a time; other threads read it as a hint.</summary>
+/// <remarks>Create it on the partition's strand.</remarks>
+internal sealed class MirroredPartition(Partition partition, int leaderEpoch, CopiedTopic topic, long startMs)
+{
+    // Changes of leaders are normal, and their errors pass within this time.
+    private const int QuietMs = 5000;
+
+    // No tombstone expires this fast, because the cleaner must visit it twice.
+    private const int MinTombstoneMs = 2000;
+
+    private volatile bool _isEnded;
+    private volatile bool _isOutdated;
+
+    public Partition Partition => partition;
+
+    public TopicPartition Name => partition.TopicPartition;
+
+    public int LeaderEpoch => leaderEpoch;
+
+    /// <summary>The topic's state at the start of the epoch. Only its fixed parts are of use.</summary>
+    public CopiedTopic Topic => topic;
+
+    public PartitionLag Lag { get; } = new(startMs);
+
+    /// <summary>Our log end. The log itself may follow another leader already.</summary>
+    public long EndOffset { get; set; } = partition.Log.LogEndOffset;
+
+    /// <summary>The source's log start, if that lies beyond our end.</summary>
+    public long SkipTo { get; set; }
+
+    public long FetchOffset => Math.Max(EndOffset, SkipTo);
+
+    /// <summary>The log start that the source has reported last.</summary>
+    public long SourceStart { get; set; }
+
+    public required CopiedPartitionData? Stored { get; set; }
+
+    /// <summary>The highest leader epoch that the source is known to have reached, or -1.</summary>
+    public int SourceEpoch { get; set; } = -1;
+
+    /// <summary>The value of <see cref="SourceEpoch"/> for which our log is known to be a beginning of the source's.
+    /// </summary>
+    public int CheckedEpoch { get; set; } = -1;
+
+    /// <summary>The topic id for fetches; zero if the source has none.</summary>
+    public Uuid FetchId { get; set; }
+
+    public SourcePartition AtSource => new(Name.Topic, Name.Partition, SourceEpoch)
+    {
+        // The end of a log that has just skipped records belongs to no known epoch.
+        CopiedEpoch = Stored is { } stored && stored.SkippedTo != EndOffset && SourceEpoch >= 0
+            ? stored.SourceEpoch
+            : -1,
+    };
+
+    /// <summary>The offset that the source's fetch session has, or -1.</summary>
+    public long SentOffset { get; set; } = -1;
+
+    /// <summary>An earlier log end, and the bytes that were appended since.</summary>
+    public (long Offset, long Bytes) Window { get; set; }
+
+    /// <summary>The cause of the last failure, until the next success.</summary>
+    public SourceError? Error { get; private set; }
+
+    public ErrorCode SourceErrorCode { get; set; }
+
+    public int Failures { get; private set; }
+
+    public long FailingSinceMs { get; private set; }
+
+    public long RetryAtMs { get; private set; } = long.MinValue;
+
+    /// <summary>The time since which the source's metadata has suggested that the topic is gone.</summary>
+    public long? DoubtSinceMs { get; set; }
+
+    /// <summary>The cause for which the topic must stop for good.</summary>
+    public string? StopReason { get; set; }
+
+    /// <summary>True once this node has lost the leadership, or the topic no longer follows its source.</summary>
+    public bool IsEnded { get => _isEnded; set => _isEnded = value; }
+
+    /// <summary>True if the source's metadata has changed since the partition was given to its fetcher.</summary>
+    public bool IsOutdated { get => _isOutdated; set => _isOutdated = value; }
+
+    public void Fail(SourceError error, long nowMs)
+    {
+        FailingSinceMs = Failures == 0 ? nowMs : FailingSinceMs;
+        Error = error;
+        RetryAtMs = nowMs + (error.NeedsOperator ? 2000 : Math.Min(1000, 20 << Math.Min(Failures, 6)));
+        Failures++;
+    }
+
+    public void Succeed() => (Error, Failures, SourceErrorCode, DoubtSinceMs) = (null, 0, ErrorCode.None, null);
+
+    /// <summary>Returns the error if it has lasted, or will last.</summary>
+    public SourceError? LastingError(long nowMs) =>
+        Error is { } error && (error.NeedsOperator || nowMs - FailingSinceMs >= QuietMs) ? error : null;
+
+    /// <summary>True if the source's cleaner has had the time to remove tombstones that the log does not have.
+    /// </summary>
+    /// <param name="wallClockMs">Gives the age of the log's newest record, which stands in for the last catch-up of
+    /// an earlier leader.</param>
+    public bool MayMissTombstones(long nowMs, long wallClockMs) =>
+        partition.Log.Options.IsCompacted && IsTooLongForTombstones(Lag.HasCaughtUp
+            ? nowMs - Lag.CaughtUpMs(EndOffset)
+            : wallClockMs - Math.Max(topic.CreatedMs, partition.Log.MaxTimestampMs));
+
+    public CopyReportData.Report Describe(CopyReportData.Report? inspected, long nowMs)
+    {
+        CopyReportData.Report report = inspected ?? CopyWriter.OffsetsOf(partition);
+        report.SourceEnd = Lag.SourceEnd;
+        report.CheckedEpoch = CheckedEpoch;
+        report.SilentMs = Math.Max(0, nowMs - Lag.HeardMs);
+        bool isCurrent = EndOffset >= Lag.SourceEnd && report.SilentMs < MinTombstoneMs;
+        report.LagAgeMs = isCurrent ? 0 : Math.Max(0, nowMs - Lag.CaughtUpMs(EndOffset));
+        SourceError? error = LastingError(nowMs);
+        report.IsStopped = StopReason is not null || error is { NeedsOperator: true };
+        report.Reason = StopReason ?? error?.Message;
+        if (IsTooLongForTombstones(report.LagAgeMs))
+        {
+            report.Reason = $"{report.Reason} The topic is compacted and lags for longer than delete.retention.ms, so "
+                + "tombstones may be missed and deleted keys may stay here.";
+            report.Reason = report.Reason.TrimStart();
+        }
+
+        return report;
+    }
+
+    private bool IsTooLongForTombstones(long lagMs)
+    {
+        PartitionLog log = partition.Log;
+        return log.Options.IsCompacted && log.LogStartOffset < EndOffset
+            && lagMs > Math.Max(log.Options.DeleteRetentionMs, MinTombstoneMs);
+    }
+}

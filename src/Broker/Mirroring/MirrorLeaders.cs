@@ -1,0 +1,134 @@
+using KRaftSharp.Broker.Mirroring.Fetching;
+using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Broker.Mirroring.Writing;
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Broker.Mirroring;
+
+/// <summary>A broker's part of all mirrors: copies the partitions that it leads, and reports them. Thread-safe.
+/// </summary>
+internal sealed class MirrorLeaders(MirrorServices services, ReplicaManager replicas) : IPartitionObserver, IDisposable
+{
+    private const int MetadataWaitMs = 2000;
+
+    private readonly Lock _lock = new();
+    private readonly FetchBudget _budget = new();
+    private readonly Dictionary<string, MirrorLink> _links = [];
+    private readonly Dictionary<Partition, MirroredPartition> _led = [];
+    private bool _isClosed;
+
+    public MirrorServices Services => services;
+
+    public ReplicaManager Replicas => replicas;
+
+    public CopyWriter Writer { get; } = new(replicas, services.Logger);
+
+    public bool Observes(string topic) => replicas.Image.ClosedCopy(topic) is { Owner.IsRestore: false };
+
+    public void OnBecameLeader(Partition partition, int leaderEpoch)
+    {
+        OnResigned(partition);
+        MirrorsImage mirrors = services.Image.Mirrors;
+        if (mirrors.Closed(partition.TopicId) is not { IsFollowing: true } copy
+            || !mirrors.Definitions.TryGetValue(copy.Owner.Name, out MirrorDefinition? mirror))
+        {
+            return;
+        }
+
+        MirroredPartition led = new(partition, leaderEpoch, copy, services.NowMs)
+        {
+            Stored = mirrors.Partition(partition.TopicId, partition.TopicPartition.Partition),
+        };
+        lock (_lock)
+        {
+            _led[partition] = led;
+            if (!_isClosed && !(_links.GetValueOrDefault(mirror.Name) is { } link && link.MirrorId == mirror.Id
+                && link.TryAdd(led)))
+            {
+                link = _links[mirror.Name] = new MirrorLink(mirror, Writer, _budget, services);
+                link.TryAdd(led);
+                _ = link.RunAsync();
+            }
+        }
+    }
+
+    public void OnResigned(Partition partition)
+    {
+        lock (_lock)
+        {
+            if (_led.Remove(partition, out MirroredPartition? led))
+            {
+                _links.GetValueOrDefault(led.Topic.Owner.Name)?.Remove(led);
+            }
+        }
+    }
+
+    public void HighWatermarkMoved(Partition partition, long highWatermark)
+    {
+    }
+
+    /// <summary>Describes the partitions of a topic that this node leads.</summary>
+    public List<CopyReportData.Report> Describe(Uuid topicId) =>
+        [.. LeadersOf(topicId).Select(partition => Describe(partition, inspected: null))];
+
+    /// <summary>Reports nothing if this node's metadata stays older than the question.</summary>
+    public async Task<CopyReportData> RespondAsync(CopyQueryData query)
+    {
+        CopyReportData response = new();
+        Backoff backoff = new(services.Time, 1, 50) { TimeoutMs = MetadataWaitMs };
+        while (replicas.Image.Provenance.EndOffset < query.MetadataOffset)
+        {
+            if (!await backoff.WaitAsync())
+            {
+                return response;
+            }
+        }
+
+        var kind = (CopyQuery)query.Kind;
+        foreach (Partition partition in query.TopicIds.Distinct().SelectMany(LeadersOf))
+        {
+            if (kind == CopyQuery.Status)
+            {
+                response.Partitions.Add(Describe(partition, inspected: null));
+            }
+            else if (await Writer.InspectAsync(partition, aborts: kind == CopyQuery.Abort) is { } inspected)
+            {
+                response.Partitions.Add(Describe(partition, inspected));
+            }
+        }
+
+        return response;
+    }
+
+    public void Dispose()
+    {
+        Writer.Close();
+        List<MirrorLink> links;
+        lock (_lock)
+        {
+            (_isClosed, links) = (true, [.. _links.Values]);
+        }
+
+        links.ForEach(static link => link.Close());
+    }
+
+    private IEnumerable<Partition> LeadersOf(Uuid topicId) =>
+        from index in replicas.Image.Topics.ById.GetValueOrDefault(topicId)?.Partitions.Keys ?? []
+        let partition = replicas.Get(topicId, index)
+        where partition is { View.IsLeader: true }
+        select partition;
+
+    private CopyReportData.Report Describe(Partition partition, CopyReportData.Report? inspected)
+    {
+        lock (_lock)
+        {
+            return _led.GetValueOrDefault(partition)?.Describe(inspected, services.NowMs)
+                ?? inspected ?? CopyWriter.OffsetsOf(partition);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using System.Buffers.Binary;
+using KRaftSharp.Log.Producers;
+using KRaftSharp.Protocol.Records;
+using static KRaftSharp.Protocol.Records.RecordBatchLayout;
+
+namespace KRaftSharp.Log;
+
+/// <summary>Fits batches that were written under other metadata into a log of this cluster.</summary>
+public static class ForeignBatches
+{
+    /// <summary>Each cluster issues producer ids from 0. Without this shift, the first batches of a new producer would
+    /// be dropped as duplicates of a foreign producer's. Each further copy shifts them again.</summary>
+    private const long ProducerIdShift = 1L << 48;
+
+    /// <summary>Sets the leader epoch and shifts the producer id, in place. A wrong checksum stays wrong.</summary>
+    /// <param name="leaderEpoch">An epoch of the new log, in which epochs must not decrease (KIP-101).</param>
+    public static void Adopt(Span<byte> batch, int leaderEpoch)
+    {
+        RecordBatchMutator.SetPartitionLeaderEpoch(batch, leaderEpoch);
+        if (BinaryPrimitives.ReadInt64BigEndian(batch[ProducerIdAt..]) is >= 0 and long id)
+        {
+            RecordBatchMutator.SetProducerId(batch, Shift(id));
+        }
+    }
+
+    public static long OriginalProducerId(long shifted) => shifted - ProducerIdShift;
+
+    /// <summary>On the owner's strand.</summary>
+    public static IEnumerable<ProducerView> OpenTransactions(PartitionLog log) =>
+        log.Producers.Active.Where(static producer => producer.CurrentTxnStartOffset >= 0);
+
+    /// <summary>Appends a marker for each open transaction. No coordinator knows them, so they would block
+    /// read_committed consumers. On the owner's strand.</summary>
+    public static void AbortOpenTransactions(PartitionLog log, int leaderEpoch)
+    {
+        foreach (ProducerView producer in OpenTransactions(log))
+        {
+            using var marker = new RecordBatchBuilder(new RecordBatchOptions
+            {
+                BaseOffset = log.LogEndOffset,
+                PartitionLeaderEpoch = leaderEpoch,
+                ProducerId = producer.ProducerId,
+                ProducerEpoch = producer.ProducerEpoch,
+                IsTransactional = true,
+                IsControl = true,
+            });
+            ControlRecords.AppendEndTxnMarker(marker, producer.LastTimestampMs, isCommit: false, coordinatorEpoch: 0);
+            _ = log.AppendAsFollower(marker.Build());
+        }
+    }
+
+    // Some servers draw their ids at random. The greatest ones cannot move, and are out of our range already.
+    private static long Shift(long id) => id > long.MaxValue - ProducerIdShift ? id : id + ProducerIdShift;
+}

@@ -1,0 +1,150 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
+
+namespace KRaftSharp.Quorum.Controller;
+
+/// <summary>Decides one change of the topics that a mirror or a restore has created. A topic that has been deleted, or
+/// that has another owner, is left out.</summary>
+internal sealed class CopyControl(ControllerState state, MirrorChangeData change, List<VersionedRecord> records)
+{
+    private const int MaxReasonLength = 4000;
+
+    private readonly CopyOwner _owner = new(change.Owner, change.IsRestore);
+    private readonly MetadataImage _image = state.Image;
+
+    /// <summary>Returns the records that remove all state of a topic.</summary>
+    public static IEnumerable<VersionedRecord> Removal(MetadataImage image, Uuid topicId) =>
+        image.Mirrors.Topics.ContainsKey(topicId)
+            ? PartitionRemoval(image, topicId).Prepend(Record(MirrorKeys.Topic + topicId, null))
+            : [];
+
+    public IEnumerable<CopiedTopic> Owned() => _image.Mirrors.Topics.Values.Where(IsOwned);
+
+    public string NameOf(CopiedTopic copy) => _image.Topics.ById[copy.TopicId].Name;
+
+    public bool IsCopying(string name) => _image.Topics.TryGet(name, out TopicImage? topic)
+        && Find(topic.Id) is { Phase: CopyPhase.Copying };
+
+    public void Add(Uuid topicId, Uuid sourceTopicId) =>
+        Store(new CopiedTopic(topicId, _owner, sourceTopicId, state.WallClockMs()));
+
+    /// <summary>Merges the leaders' reports, so that a repeated or late one changes nothing.</summary>
+    /// <param name="fenced">Receives the positions of those from a former leader, whose successor would not know them.
+    /// </param>
+    public ApiError Progress(List<int> fenced)
+    {
+        Dictionary<Uuid, CopiedTopic> changed = [];
+        foreach ((int position, MirrorChangeData.Progress report) in change.Partitions.Index())
+        {
+            if (Find(report.TopicId) is not { IsFollowing: true } stored
+                || _image.Topics.Partition(report.TopicId, report.PartitionIndex)?.LeaderEpoch != report.LeaderEpoch)
+            {
+                fenced.Add(position);
+                continue;
+            }
+
+            // Records that were gone before the first response are not lost: the copy begins after them.
+            CopiedPartitionData before = _image.Mirrors.Partition(report.TopicId, report.PartitionIndex)
+                ?? new() { SkippedTo = report.SkippedTo };
+            long lost = Math.Max(0, report.SkippedTo - Math.Max(report.SkippedFrom, before.SkippedTo));
+            CopiedPartitionData after = new()
+            {
+                SourceEpoch = Math.Max(before.SourceEpoch, report.SourceEpoch),
+                SkippedTo = Math.Max(before.SkippedTo, report.SkippedTo),
+            };
+            records.Add(Record(MirrorKeys.Partition(report.TopicId, report.PartitionIndex), MirrorKeys.Encode(after)));
+            if (lost > 0 || report.MayLackTombstones)
+            {
+                CopiedTopic copy = changed.GetValueOrDefault(report.TopicId, stored);
+                changed[report.TopicId] = copy with
+                {
+                    Lost = copy.Lost + lost,
+                    MayLackTombstones = copy.MayLackTombstones || report.MayLackTombstones,
+                };
+            }
+        }
+
+        StoreAll(changed.Values);
+        return ApiError.None;
+    }
+
+    /// <summary>Holds all topics or none. An earlier promotion loses its hold.</summary>
+    public ApiError Hold(long hold) => Named().Find(static copy => !copy.IsFollowing) is { } other
+        ? Changed(other)
+        : StoreAll(Named().Select(copy => copy with { Phase = CopyPhase.Held, Hold = hold }));
+
+    public ApiError Release() => StoreAll(
+        from copy in Named()
+        where copy.Phase == CopyPhase.Held && copy.Hold == change.Hold
+        select copy with { Phase = CopyPhase.Copying, Hold = CopiedTopic.NoHold });
+
+    public ApiError Stop() => StoreAll(
+        from copy in Named()
+        where copy.IsFollowing
+        select copy with
+        {
+            Phase = CopyPhase.Stopped,
+            Hold = CopiedTopic.NoHold,
+            Reason = change.Reason?[..Math.Min(change.Reason.Length, MaxReasonLength)],
+        });
+
+    public ApiError Abort() => StoreAll(
+        from copy in Named()
+        where copy.Phase is not (CopyPhase.Aborting or CopyPhase.Writable)
+        select copy with { Phase = CopyPhase.Aborting, Hold = CopiedTopic.NoHold, Reason = null });
+
+    /// <summary>Opens all topics or none: those of a hold, or without a hold those that have been aborted.</summary>
+    public ApiError Open()
+    {
+        List<CopiedTopic> closed = Named().FindAll(static copy => copy.IsClosed);
+        CopyPhase expected = change.Hold == CopiedTopic.NoHold ? CopyPhase.Aborting : CopyPhase.Held;
+        if (closed.Find(copy => copy.Phase != expected || copy.Hold != change.Hold) is { } other)
+        {
+            return Changed(other);
+        }
+
+        if (_owner.IsRestore)
+        {
+            records.AddRange(closed.SelectMany(copy => Removal(_image, copy.TopicId)));
+            return ApiError.None;
+        }
+
+        StoreAll(closed.Select(static copy => copy with { Phase = CopyPhase.Writable, Hold = CopiedTopic.NoHold }));
+        records.AddRange(closed.SelectMany(copy => PartitionRemoval(_image, copy.TopicId)));
+        return ApiError.None;
+    }
+
+    private static VersionedRecord Record(string key, string? value) => new(MirrorKeys.Record(key, value), 0);
+
+    private static IEnumerable<VersionedRecord> PartitionRemoval(MetadataImage image, Uuid topicId) =>
+        from index in image.Topics.ById[topicId].Partitions.Keys
+        let key = MirrorKeys.Partition(topicId, index)
+        where image.Mirrors.Values.ContainsKey(key)
+        select Record(key, null);
+
+    // A controller of Apache Kafka deletes a topic without its state.
+    private bool IsOwned(CopiedTopic copy) => copy.Owner == _owner && _image.Topics.ById.ContainsKey(copy.TopicId);
+
+    private CopiedTopic? Find(Uuid topicId) =>
+        _image.Mirrors.Topics.TryGetValue(topicId, out CopiedTopic? copy) && IsOwned(copy) ? copy : null;
+
+    private List<CopiedTopic> Named() => [.. change.TopicIds.Distinct().Select(Find).OfType<CopiedTopic>()];
+
+    private ApiError Changed(CopiedTopic copy) => new(
+        ErrorCode.InvalidUpdateVersion, $"The state of topic {NameOf(copy)} has changed in the meantime.");
+
+    private void Store(CopiedTopic copy) =>
+        records.Add(Record(MirrorKeys.Topic + copy.TopicId, MirrorKeys.Encode(copy.ToData())));
+
+    private ApiError StoreAll(IEnumerable<CopiedTopic> copies)
+    {
+        foreach (CopiedTopic copy in copies)
+        {
+            Store(copy);
+        }
+
+        return ApiError.None;
+    }
+}

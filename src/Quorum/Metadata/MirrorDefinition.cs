@@ -1,0 +1,31 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Quorum.Metadata;
+
+/// <summary>A mirror without its login.</summary>
+/// <param name="Id">Differs for a later mirror of the same name.</param>
+/// <param name="Servers">The source's bootstrap servers, as HOST:PORT with commas between them.</param>
+public sealed record MirrorDefinition(string Name, Uuid Id, string Servers, string SourceClusterId)
+{
+    /// <summary>The regular expression for the topics to copy; null for all.</summary>
+    public string? TopicPattern { get; init; }
+
+    public bool CopiesAcls { get; init; }
+
+    public static MirrorDefinition From(string name, MirrorData data) =>
+        new(name, data.Id, data.Servers, data.SourceClusterId)
+        {
+            TopicPattern = data.TopicPattern,
+            CopiesAcls = data.CopiesAcls,
+        };
+
+    public MirrorData ToData() => new()
+    {
+        Id = Id,
+        Servers = Servers,
+        SourceClusterId = SourceClusterId,
+        TopicPattern = TopicPattern,
+        CopiesAcls = CopiesAcls,
+    };
+}

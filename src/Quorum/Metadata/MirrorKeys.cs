@@ -1,0 +1,55 @@
+using System.Buffers.Text;
+using System.Globalization;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Quorum.Metadata;
+
+/// <summary>The form of the mirrors' state in the metadata log: configs of all brokers, with values in base64.
+/// </summary>
+/// <remarks>Apache Kafka keeps unknown keys of brokers and never shows their values. It drops those of topics.
+/// </remarks>
+internal static class MirrorKeys
+{
+    public const string Prefix = "kraftsharp.mirror.state.";
+    public const string Definition = Prefix + "definition.";
+    public const string Topic = Prefix + "topic.";
+
+    /// <summary>The number of bytes whose text fits into a config value.</summary>
+    public const int MaxValueBytes = 24_000;
+
+    public static bool Covers(ConfigResource resource, string key) =>
+        resource == ConfigResource.DefaultBroker && key.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public static string Login(string mirror, int part) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Logins(mirror)}{part}");
+
+    public static string Logins(string mirror) => $"{Prefix}login.{mirror}/";
+
+    public static string Notes(string mirror) => $"{Prefix}note.{mirror}/";
+
+    public static string Partition(Uuid topicId, int index) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Prefix}partition.{topicId}/{index}");
+
+    public static string Encode(ReadOnlySpan<byte> bytes) => Convert.ToBase64String(bytes);
+
+    public static string Encode(IMessage message) => Encode(VersionPrefixCodec.Encode(message, 0));
+
+    public static byte[] BytesOf(string value) => Base64.IsValid(value) ? Convert.FromBase64String(value) : [];
+
+    /// <summary>Returns null for a missing or malformed value.</summary>
+    public static T? Decode<T>(string? value, T message)
+        where T : class, IMessage =>
+        value is not null && VersionPrefixCodec.TryDecodeLenient(BytesOf(value), message, out _, out _)
+            ? message
+            : null;
+
+    /// <param name="value">Null removes the key.</param>
+    public static ConfigRecord Record(string key, string? value) => new()
+    {
+        ResourceType = (sbyte)ConfigResourceType.Broker,
+        ResourceName = "",
+        Name = key,
+        Value = value,
+    };
+}

@@ -24,6 +24,7 @@ internal sealed class FetchOperation(
     private volatile bool _isExpired;
     private bool _mayWait;
     private DetachableWaiter? _waiter;
+    private DetachableWaiter? _laterWaiter;
 
     private enum State
     {
@@ -95,7 +96,7 @@ internal sealed class FetchOperation(
                 return;
             }
 
-            IWaiter waiter = Waiter;
+            IWaiter waiter = _waiter is null || fetch.IsFollower ? Waiter : RenewWaiter();
             List<WaitGate>? remote = _reader.Remote?.Gates;
             _state = State.Parked;
             for (int i = 0; i < _gateVersions.Length && !IsDone; i++)
@@ -109,6 +110,14 @@ internal sealed class FetchOperation(
             }
         }
         while (_isExpired && TryUnpark()); // The deadline may have passed during the run.
+    }
+
+    /// <summary>Withdraws the last waiter, which is still parked at the gates that have not opened. Otherwise each wake
+    /// would double the number of the next.</summary>
+    private DetachableWaiter RenewWaiter()
+    {
+        _laterWaiter?.Operation = null;
+        return _laterWaiter = new DetachableWaiter { Operation = this };
     }
 
     private bool TryComplete()
@@ -141,6 +150,7 @@ internal sealed class FetchOperation(
         plan.Session?.Leave();
         _state = State.Done;
         _waiter?.Operation = null;
+        _laterWaiter?.Operation = null;
     }
 
     /// <summary>Releases the fetch when it completes. Gates and the deadline wheel drop their waiters much later.

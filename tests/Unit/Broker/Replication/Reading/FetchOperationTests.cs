@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.Replication.Sessions;
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 
@@ -29,6 +30,25 @@ public sealed class FetchOperationTests
 
         Assert.False(fetch.IsAlive);
         GC.KeepAlive(_cluster);
+    }
+
+    [Fact]
+    public void ParkedFetch_IsWokenInVainByEachOfItsPartitions_DoesNotMultiplyItsWork()
+    {
+        ReplicaManager replicas = new ManualCluster().WithOrders(partitions: 16).Nodes[1].Replicas!;
+        FetchPlan plan = replicas.Sessions.Plan(Orders.From(new long[16]), version: 12, nowMs: 0);
+        FetchParameters parameters = new() { ReplicaId = -1, MaxWaitMs = 60_000, MinBytes = 1, MaxBytes = 1000 };
+        FetchOperation fetch = replicas.Fetch(plan, parameters, replicas.Time.MonotonicMs());
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        foreach (var partition in replicas.Partitions)
+        {
+            using WakeScope wakes = WakeList.Open();
+            partition.HighWatermarkGate.Signal(wakes);
+        }
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000_000);
+        Assert.False(fetch.Completion.IsCompleted);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -31,7 +31,9 @@ internal readonly struct PartitionReader(
 
     /// <summary>The highest tiered offset, or -1 if there is none. Null if that is not known, or without tiering.
     /// </summary>
-    public long? HighestTieredOffset => log.IsTierKnown ? log.HighestTieredOffset : null;
+    /// <remarks>As in Kafka, a log that is all local counts as having none until it knows better.</remarks>
+    public long? HighestTieredOffset =>
+        log.IsTierKnown || (log.Options.IsTiered && !HasRemoteRecords) ? log.HighestTieredOffset : null;
 
     private bool HasRemoteRecords => LocalStartOffset > StartOffset;
 

@@ -27,10 +27,6 @@ internal sealed record TieredLogView(
     {
         TieredLogView view = new(
             segments, log.Epochs.Entries, log.LogStartOffset, log.LocalStartOffset, log.LogEndOffset);
-        return view with
-        {
-            Options = log.Options,
-            UntieredBytes = LogScan.EstimateBytes(log, view.TieredEnd, view.EndOffset),
-        };
+        return view with { Options = log.Options, UntieredBytes = log.LocalBytesFrom(view.TieredEnd) };
     }
 }

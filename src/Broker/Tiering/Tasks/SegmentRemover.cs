@@ -61,7 +61,7 @@ internal sealed class SegmentRemover(TierServices services, PrefixClaim claim)
         }
         catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Denied)
         {
-            // Kafka's plugin needs no right to list uploads, so many logins lack it. That must not stop deletions.
+            // Kafka's plugin needs no right to list uploads, so a login can lack it. That must not stop deletions.
         }
     }
 }

@@ -26,6 +26,7 @@ internal static class AwsClients
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             BufferSize = 256 * 1024,
+            HttpClientFactory = new StoreConnections(),
         };
         Locate(config, address.Endpoint, address.Region);
         config.ForcePathStyle = address.UsesPathStyle ?? !string.IsNullOrEmpty(config.ServiceURL);

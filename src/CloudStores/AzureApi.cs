@@ -1,5 +1,6 @@
 using System.Text;
 using Azure;
+using Azure.Core.Pipeline;
 using Azure.Storage;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
@@ -112,6 +113,7 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
         {
             Retry = { MaxRetries = 2, Delay = TimeSpan.FromMilliseconds(200) },
             Diagnostics = { IsLoggingEnabled = false, IsDistributedTracingEnabled = false },
+            Transport = new HttpClientTransport(StoreConnections.Client),
         };
         StoreLogin login = address.Login is { ConnectionString: null, Secret: null, SasToken: null }
             ? LoginOfVariables(address)

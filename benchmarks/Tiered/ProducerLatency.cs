@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Benchmarks.Greedy;
@@ -8,6 +9,8 @@ namespace KRaftSharp.Benchmarks.Tiered;
 
 /// <summary>Measures a producer on a calm node, by turns with one that uploads a backlog and serves cold reads.
 /// </summary>
+/// <remarks>The store and the reader stand for other machines, so they get only the cores that the node leaves idle.
+/// </remarks>
 internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history, long historyEnd, TieredTopic backlog)
 {
     private const double MaxGrowth = 2;
@@ -24,8 +27,20 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
         TieredTopic backlog = new TieredTopic(cluster, "backlog").Create(
             "remote.storage.enable=true", $"{CopyLag}=-1", "retention.ms=-1", "segment.bytes=67108864");
         await backlog.FillAsync(options.Megabytes);
+        Run("sync");
+        if (options.Server is { } store)
+        {
+            Run("chrt", "--idle", "--all-tasks", "--pid", "0", $"{store.ProcessId}");
+        }
+
         return new ProducerLatency(cluster, history, historyEnd, backlog)
             .Compare(options.Rounds, options.Number("--seconds", 5));
+    }
+
+    private static void Run(string program, params string[] arguments)
+    {
+        using Process process = Process.Start(program, arguments);
+        process.WaitForExit();
     }
 
     private bool Compare(int rounds, int seconds)
@@ -70,6 +85,7 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
     private long Read(CancellationToken stop)
     {
         using LoadConnection connection = new(BrokerAddress.Parse(cluster.AddressOf(1)));
+        Run("chrt", "--idle", "--pid", "0", Path.GetFileName(new FileInfo("/proc/thread-self").LinkTarget)!);
         long total = 0;
         for (long offset = 0; !stop.IsCancellationRequested;)
         {

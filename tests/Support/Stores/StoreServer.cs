@@ -51,6 +51,8 @@ internal sealed class StoreServer : IAsyncDisposable
     /// <summary>The usual variables with the endpoint and the login.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; }
 
+    public int ProcessId => _process!.Id;
+
     public static async Task<StoreServer> StartS3Async()
     {
         // No test may reach the metadata service of the machine that it runs on.

@@ -17,7 +17,8 @@ internal sealed class PendingReads(
     /// <summary>That time for an error, which may be over, and for a result whose memory others need.</summary>
     public const long BriefUnclaimedMs = 2_000;
 
-    private const int MinReadBytes = 4096;
+    // A first batch can be far larger than the size that its fetch names.
+    private const int MaxReads = 256;
 
     private readonly Lock _gate = new();
     private readonly Strand _admissions = new();
@@ -123,7 +124,7 @@ internal sealed class PendingReads(
 
     private bool TryAdmit(Read pending)
     {
-        int bytes = Math.Max(MinReadBytes, pending.MaxBytes);
+        long bytes = Math.Max(limitBytes / MaxReads, pending.MaxBytes);
         bool fits = _bytes == 0 || _bytes + bytes <= limitBytes;
         Charge(pending, fits ? bytes : 0);
         return fits;

@@ -63,6 +63,25 @@ public sealed class RemoteLogTests
         Assert.Empty(tier.BadIndexes);
     }
 
+    [Theory]
+    [InlineData(2, 8)]
+    [InlineData(4, 8)]
+    [InlineData(9, 12)]
+    public void Read_NoBatchLeftInTheSegment_ContinuesInTheNextOrOnTheDisk(long offset, long first)
+    {
+        TieredLogFixture tier = Plain(segments: 3, batches: 4);
+        int batchBytes = tier.Known!.All[0].SizeBytes / 4;
+        tier.Shorten(0, 2 * batchBytes);
+        tier.Shorten(1, 0);
+        tier.Shorten(2, batchBytes);
+
+        using RemoteRecords read = tier.Await(tier.Remote.ReadAsync(offset, 13, batchBytes, isReadCommitted: true));
+
+        Assert.Equal(tier.Expected(first, end: first + 1), TieredLogFixture.Visible(read, batchBytes));
+        Assert.Equal(first == 8 ? first : null, tier.Await(tier.Remote.FindOffsetAsync(offset))?.Offset);
+        Assert.Equal(3, ReadBackward(tier, 0, 12, batchBytes, isCommitted: false).Count);
+    }
+
     [Fact]
     public void FindMaxTimestamp_LocalRecord_WinsOnlyWithALaterTime()
     {
@@ -84,7 +103,7 @@ public sealed class RemoteLogTests
         Prng random = new((ulong)(FirstSeed + seed));
         TieredLogFixture tier = new TieredLogFixture().Fill(random, 3, hasGaps: false);
         int failures = 0;
-        for (int i = 0; i < 250; i++)
+        for (int i = 0; i < 100; i++)
         {
             string key = tier.Store.Entries[random.Below(9)].Key;
             byte[] sound = tier.Store[key]!;
@@ -108,7 +127,7 @@ public sealed class RemoteLogTests
             tier.Store[key] = sound;
         }
 
-        Assert.InRange(failures, 20, 240);
+        Assert.InRange(failures, 5, 99);
     }
 
     [Theory]

@@ -165,6 +165,16 @@ internal sealed class TieredLogFixture : IRemoteCatalog
             .With(segment with { State = RemoteSegmentState.CopyFinished, CustomMetadata = custom });
     }
 
+    /// <summary>Replaces a remote segment by its first bytes, as if compaction had removed the other batches.</summary>
+    public void Shorten(int index, int bytes)
+    {
+        RemoteSegment whole = Known!.All[index];
+        RemoteSegment segment = whole with { SizeBytes = bytes };
+        byte[] kept = Store[_segments.KeysOf(whole)[^1]]![..bytes];
+        Await(_segments.UploadAsync(segment, new BytesContent(kept), new ReadOnlyMemory<byte>[5], default));
+        Known = Known.With(segment);
+    }
+
     /// <summary>Lets time pass until a task has ended.</summary>
     public T Await<T>(Task<T> task)
     {

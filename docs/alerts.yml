@@ -63,6 +63,27 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.logdirectory }} of {{ $labels.instance }} is over 85 % full. Add space or shorten the retention."
+      - alert: KafkaRemoteStoreFailing
+        expr: >-
+          kraftsharp_remote_store_disk_full_seconds
+          and on (job, instance) max by (job, instance) (kraftsharp_remote_store_fault) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The remote store of {{ $labels.instance }} is slow, down, full or refuses the login. Without uploads, a disk is full in {{ $value | humanizeDuration }}. See /v1/health."
+      - alert: KafkaRemoteStoreFillsDisk
+        expr: >-
+          kraftsharp_remote_store_disk_full_seconds < 6 * 3600
+          and on (job, instance) kraftsharp_remote_store_fault{fault!="slow"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot upload, and a disk is full in {{ $value | humanizeDuration }}. Repair the store or add space."
+      - alert: KafkaRemoteObjectUnreadable
+        expr: kraftsharp_remote_store_unreadable_object > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has met a missing or damaged object. /v1/health names it."
       - alert: KafkaOpenFilesHigh
         expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) kraftsharp_invariant_violations
         for: 5m

@@ -24,6 +24,9 @@ public static class TieredLog
         }
     }
 
+    /// <summary>Returns the size of the segment that is not closed. Any thread.</summary>
+    public static long ActiveBytes(this PartitionLog log) => log.Segments is [.., var active] ? active.SizeBytes : 0;
+
     /// <summary>Returns the size of the local records from an offset on. Inside a segment it is an estimate.</summary>
     public static long LocalBytesFrom(this PartitionLog log, long offset) =>
         LogScan.EstimateBytes(log, offset, log.LogEndOffset);

@@ -24,6 +24,7 @@ using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions;
 using KRaftSharp.Broker.Telemetry;
 using KRaftSharp.Broker.Topics;
+using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
@@ -85,8 +86,9 @@ internal sealed class BrokerApis(
                 [TopicNames.ConsumerOffsets, TopicNames.TransactionState, TopicNames.ShareGroupState]));
     }
 
-    public void AddLogDirectories(LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned) => Table
-        .Add(ApiKey.DescribeLogDirs, new DescribeLogDirsHandler(logs, storage, isCordoned))
+    public void AddLogDirectories(
+        LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned, TierStats? tiers) => Table
+        .Add(ApiKey.DescribeLogDirs, new DescribeLogDirsHandler(logs, storage, isCordoned, tiers))
         .Add(ApiKey.AlterReplicaLogDirs, new AlterReplicaLogDirsHandler(logs, replicas));
 
     public void AddGroups(GroupCoordinator coordinator, GroupAdmin admin, GroupConfigReader configs)

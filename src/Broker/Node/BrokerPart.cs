@@ -178,7 +178,7 @@ internal sealed class BrokerPart
         apis.AddRecords(_transactions.Verifier, _quotas);
         DynamicVariables variables = new(_core.Config, _core.Environment.NewConfigSources);
         apis.AddCluster(_internalTopics, _core.Environment.CheckStores, variables, () => _core.Loader.Applied);
-        apis.AddLogDirectories(_logs, _core.Environment.Storage, _directories.IsCordoned);
+        apis.AddLogDirectories(_logs, _core.Environment.Storage, _directories.IsCordoned, Tiering?.Stats);
         apis.AddTelemetry(_telemetry.Telemetry);
         _groups.AddTo(apis, _shares.ClearGroupAsync);
         _shares.AddTo(apis);

@@ -153,9 +153,15 @@ internal sealed class TierManager : IDisposable
         {
             LeaderJobs? jobs = _led.GetValueOrDefault(partition);
             List<ClosedSegment> lag = [.. _copier.Uncopied(partition)];
+            long lagBytes = lag.Sum(static segment => (long)segment.SizeBytes);
+            RemoteSegmentList listed = SegmentsOf(partition) ?? RemoteSegmentList.Empty;
             yield return (jobs?.Expiry.Measures ?? new PartitionTier(partition.TopicPartition)) with
             {
-                CopyLagBytes = lag.Sum(static segment => (long)segment.SizeBytes),
+                IsListed = SegmentsOf(partition) is not null,
+                RemoteBytes = listed.FinishedBytes,
+                RemoteSegments = listed.All.Count,
+                TotalBytes = listed.FinishedBytes + lagBytes + partition.Log.ActiveBytes(),
+                CopyLagBytes = lagBytes,
                 CopyLagSegments = lag.Count,
                 Error = jobs?.Copying.Error ?? jobs?.Expiring.Error,
             };

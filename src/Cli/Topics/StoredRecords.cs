@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Protocol;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Topics;
@@ -49,6 +50,10 @@ internal sealed class StoredRecords(KafkaAdmin admin, CancellationToken cancella
             .SelectMany(dirs => dirs).SelectMany(dir => dir.Replicas).Where(one => wanted.Contains(one.Partition))
             .GroupBy(one => one.Partition).ToDictionary(same => same.Key, same => same.Max(one => one.SizeBytes));
     }
+
+    public async Task<IReadOnlyDictionary<TopicPartition, TierSizes>> ListTiersAsync(string? topic) =>
+        TierReports.Merge((await admin.Logs.DescribeTiersAsync(await LiveBrokersAsync(), topic, cancellation)).Values
+            .Where(led => led.IsOk).SelectMany(led => led.Value));
 
     private static Dictionary<TKey, TValue> Successes<TKey, TValue>(IReadOnlyDictionary<TKey, Outcome<TValue>> results)
         where TKey : notnull =>

@@ -26,23 +26,34 @@ internal static class TopicsDescribeCommand
                 (await admin.Configs.DescribeAsync(
                     topics.Select(topic => ConfigResource.Topic(topic.Name)), new ConfigDetail(), cancellation))
                 .ToDictionary(pair => pair.Key.Name, pair => pair.Value));
+            TierCells? tiers = configs.Values.Any(IsTiered)
+                ? await TierCells.ReadAsync(context, topics is [var only] ? only.Name : null, cancellation)
+                : null;
             context.Screen.Show([.. topics.Select(topic => Describe(
-                topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all)))]);
+                topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all), tiers))]);
         });
     }
 
-    private static Page Describe(TopicView topic, IReadOnlyList<ConfigEntry> configs, bool all)
+    private static bool IsTiered(IReadOnlyList<ConfigEntry> configs) => configs.Any(
+        one => one.Name == "remote.storage.enable" && bool.TryParse(one.Value, out bool isOn) && isOn);
+
+    private static Page Describe(TopicView topic, IReadOnlyList<ConfigEntry> configs, bool all, TierCells? tiers)
     {
-        Report partitions = new("partition", "leader", "epoch", "replicas", "in sync", "offline");
+        tiers = IsTiered(configs) ? tiers : null;
+        string[] sizes = tiers is null ? [] : TierCells.Columns;
+        Report partitions = new(["partition", "leader", "epoch", "replicas", "in sync", "offline", .. sizes]);
         foreach (PartitionView partition in topic.Partitions)
         {
             bool isBehind = partition.Isr.Count < partition.Replicas.Count;
             partitions.Add(
+            [
                 partition.Index,
                 partition.LeaderId < 0 ? Cell.Of("none", "none").As(Tone.Bad) : partition.LeaderId,
                 partition.LeaderEpoch, Cell.Ids(partition.Replicas),
                 Cell.Ids(partition.Isr).As(isBehind ? Tone.Warning : Tone.Good),
-                Cell.Ids(partition.Offline).As(partition.Offline.Count > 0 ? Tone.Bad : Tone.Dim));
+                Cell.Ids(partition.Offline).As(partition.Offline.Count > 0 ? Tone.Bad : Tone.Dim),
+                .. tiers?.Of(topic, partition) ?? [],
+            ]);
         }
 
         Page page = new Page("topic", topic.Name)
@@ -52,6 +63,17 @@ internal static class TopicsDescribeCommand
             .Add("configs", configs.Where(one => all || (ConfigSource)one.Source == ConfigSource.DynamicTopic).Select(
                 config => KeyValuePair.Create(config.Name, config.Value)))
             .Add("partitionStates", partitions);
+        Cell[] totals = tiers?.Of(topic) ?? [];
+        for (int i = 0; i < totals.Length; i++)
+        {
+            page.Fact(sizes[i], totals[i]);
+        }
+
+        if (tiers?.ErrorOf(topic) is { } error)
+        {
+            page.Fact("upload error", error);
+        }
+
         return InternalTopics.Contains(topic.Name) ? page.Fact("internal", true) : page;
     }
 }

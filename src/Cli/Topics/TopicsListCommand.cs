@@ -71,22 +71,32 @@ internal static class TopicsListCommand
     private static async Task<Report> ReportAsync(
         ToolContext context, TopicView[] topics, string empty, CancellationToken cancellation)
     {
+        Task<TierCells> asked = TierCells.ReadAsync(context, topic: null, cancellation);
+        (var starts, var ends, var sizes) = await MeasureAsync(context, topics, cancellation);
+        TierCells tiers = await asked;
+
+        // The size is the local one, so a tiered topic adds the other two columns.
+        Range remote = tiers.IsEmpty ? ..0 : 1..;
         Report report = new(
-            "topic", "partitions", "replication", "id", "out of sync", "without leader", "records", "size", "internal")
+        [
+            "topic", "partitions", "replication", "id", "out of sync", "without leader", "records", "size", "internal",
+            .. TierCells.Columns[remote],
+        ])
         {
             Empty = empty,
             Minor = topics.Any(topic => InternalTopics.Contains(topic.Name)) ? ["id"] : ["id", "internal"],
         };
-        (var starts, var ends, var sizes) = await MeasureAsync(context, topics, cancellation);
         foreach (TopicView topic in topics)
         {
             (int behind, int leaderless) = (Behind(topic), Leaderless(topic));
             report.Add(
+            [
                 topic.Name, topic.Partitions.Count, topic.Partitions is [var first, ..] ? first.Replicas.Count : 0,
                 topic.Id, ((Cell)behind).As(behind > 0 ? Tone.Warning : Tone.Dim),
                 ((Cell)leaderless).As(leaderless > 0 ? Tone.Bad : Tone.Dim),
                 Cell.Known((Sum(topic, ends) - Sum(topic, starts)) ?? -1), Cell.Bytes(Sum(topic, sizes) ?? -1),
-                InternalTopics.Contains(topic.Name));
+                InternalTopics.Contains(topic.Name), .. tiers.Of(topic)[remote],
+            ]);
         }
 
         return report;

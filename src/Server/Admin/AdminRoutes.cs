@@ -42,6 +42,7 @@ internal static class AdminRoutes
             .. new GroupAgeRoutes(services, unread).Routes,
             .. new SeriesRoutes(services, history).Routes,
             .. new TopicSpaceRoutes(services).Routes,
+            .. new TieringRoutes(services).Routes,
             .. new NodeRoutes(services).Routes,
             .. new FormRoutes(services).Routes,
             .. new ConnectionRoutes(services).Routes,

@@ -16,6 +16,7 @@ using KRaftSharp.Server.Admin.Live;
 using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.SchemaRegistry;
+using KRaftSharp.Server.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
@@ -31,6 +32,9 @@ internal sealed class AdminPart(
     private RegistryServer? _registryServer;
     private Lazy<AdminServices>? _services;
     private AdminServer? _server;
+
+    /// <summary>Null without tiered storage.</summary>
+    public StoreMonitor? Store { get; init; }
 
     /// <summary>The bound URLs. Empty if no endpoint is configured.</summary>
     public IReadOnlyList<string> Addresses => _server?.Addresses ?? [];
@@ -50,8 +54,10 @@ internal sealed class AdminPart(
         {
             Budget = budget,
             Registry = _registry,
+            Store = Store,
         });
         _watch.Start();
+        Store?.Start();
         node.Health.Report = ReportAsync;
         StartAdmin();
         RegistryEndpoint endpoint = new(node, _registry, options, logins, budget, logger);

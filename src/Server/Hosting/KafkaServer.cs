@@ -94,7 +94,10 @@ public sealed class KafkaServer : IAsyncDisposable
         }
 
         Logins = new UserLogins(Node, Security, time, _logger);
-        _admin = new AdminPart(admin, Node, transport, _monitor, loggers, _listeners, Logins);
+        _admin = new AdminPart(admin, Node, transport, _monitor, loggers, _listeners, Logins)
+        {
+            Store = _store?.MonitorFor(Node),
+        };
 
         ITransport NewTransport(IPeerSecurity? security) => services.Transport(
             new SocketTransport($"node-{config.NodeId}", time, loggers.CreateLogger("kraftsharp.transport"))

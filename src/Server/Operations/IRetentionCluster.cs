@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Server.Operations;
 
@@ -18,6 +19,9 @@ public interface IRetentionCluster
     Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
         IReadOnlyDictionary<TopicPartition, OffsetSpec> specs);
 
-    /// <summary>Returns the bytes of one replica of each partition.</summary>
+    /// <summary>Returns the local bytes of one replica of each partition.</summary>
     Task<IReadOnlyDictionary<TopicPartition, long>> ListSizesAsync(IReadOnlyCollection<TopicPartition> partitions);
+
+    /// <summary>Returns the sizes of the tiered partitions of a topic, or of all topics for null.</summary>
+    Task<IReadOnlyDictionary<TopicPartition, TierSizes>> ListTiersAsync(string? topic);
 }

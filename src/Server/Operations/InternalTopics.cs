@@ -17,6 +17,7 @@ public static class InternalTopics
         TopicNames.TransactionState =>
             "The state of all transactions is lost: open ones never end, and they block read_committed consumers.",
         TopicNames.ShareGroupState => "All share groups lose their progress.",
+        TopicNames.RemoteLogMetadata => "The list of remote segments is lost, and with it all tiered records.",
         _ => null,
     };
 }

@@ -17,7 +17,9 @@ internal sealed record PolicyChange(RetentionPolicy Before, RetentionPolicy Afte
 
     public bool StartsCompaction => After.Compacts && !Before.Compacts;
 
-    public bool NeedsWarning => IsAgeUnknown || LowersAge || LowersSize || After.Name != Before.Name;
+    public bool EndsTiering => Before.IsTiered && !After.IsTiered;
+
+    public bool NeedsWarning => IsAgeUnknown || LowersAge || LowersSize || EndsTiering || After.Name != Before.Name;
 
     /// <param name="broker">The broker's configs; null if they cannot be read.</param>
     /// <param name="source">The source of the values that the changes replace.</param>
@@ -53,6 +55,7 @@ internal sealed record PolicyChange(RetentionPolicy Before, RetentionPolicy Afte
             IsAgeUnknown ? "retention.ms takes the broker's default, which could not be read" : null,
             LowersAge ? Limit(RetentionPolicy.MsKey, Before.MaxAgeMs, After.MaxAgeMs) : null,
             LowersSize ? Limit(RetentionPolicy.BytesKey, Before.MaxBytes, After.MaxBytes) + " per partition" : null,
+            EndsTiering ? "tiering is switched off, so only the records on the brokers' disks remain" : null,
         ];
         return string.Join(", and ", parts.OfType<string>()) + "."
             + (StartsCompaction ? " Compaction keeps only the last record of each key, and none without a key." : "");
@@ -69,7 +72,11 @@ internal sealed record PolicyChange(RetentionPolicy Before, RetentionPolicy Afte
     // The synonyms lack log.retention.hours, which only the effective value shows.
     private static IEnumerable<ConfigSynonym> Inherited(ConfigEntry entry)
     {
-        string key = TopicConfigs.All[entry.Name].Synonyms[0].Name;
+        if (TopicConfigs.All[entry.Name].Synonyms is not [{ Name: var key }, ..])
+        {
+            return [];
+        }
+
         IEnumerable<ConfigSynonym> listed = entry.Synonyms.Where(one => one.Name == key);
         return IsOverride(entry) ? listed : listed.Append(new(key, entry.Value, (sbyte)ConfigSource.StaticBroker));
     }

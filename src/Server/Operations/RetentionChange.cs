@@ -4,12 +4,13 @@ using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Server.Operations;
 
-/// <summary>Estimates the records that a shorter retention or another cleanup policy deletes.</summary>
+/// <summary>Estimates the records that a shorter retention, another cleanup policy or the end of tiering deletes.
+/// </summary>
 public static class RetentionChange
 {
     private const int MaxListedTopics = 10;
 
-    /// <summary>Returns null if the changes shorten no retention and change no cleanup policy.</summary>
+    /// <summary>Returns null if the changes do none of these.</summary>
     /// <param name="resource">A topic, a broker, or the defaults of all brokers.</param>
     /// <param name="changes">Changes that the cluster has validated.</param>
     public static async Task<DataLoss?> EstimateAsync(
@@ -94,7 +95,9 @@ public static class RetentionChange
     private static async Task<PartitionLoss[]> MeasureAsync(
         IRetentionCluster cluster, Dictionary<TopicPartition, PolicyChange> affected, DateTimeOffset now)
     {
-        var sizes = await cluster.ListSizesAsync(affected.Keys);
+        Dictionary<TopicPartition, long> sizes = await ListWholeSizesAsync(cluster, affected);
+        var localStarts = await cluster.ListOffsetsAsync(
+            affected.Where(one => one.Value.EndsTiering).ToDictionary(one => one.Key, _ => OffsetSpec.EarliestLocal));
         var starts = await cluster.ListOffsetsAsync(affected.ToDictionary(one => one.Key, _ => OffsetSpec.Earliest));
         var kept = await cluster.ListOffsetsAsync(affected.Where(one => one.Value.LowersAge).ToDictionary(
             one => one.Key, one => OffsetSpec.At(DateTimeOffset.FromUnixTimeMilliseconds(
@@ -110,7 +113,11 @@ public static class RetentionChange
             (long? stored, long? size) = (Find(ends) - Find(starts), Find(sizes));
             long? tooOld = Find(kept) < 0 ? stored : Find(kept) - Find(starts);
             long? tooLarge = size > 0 ? Share(stored, Math.Max(size.Value - change.After.MaxBytes, 0), size) : size;
-            long?[] bounds = [change.LowersAge ? tooOld : 0, change.LowersSize ? tooLarge : 0];
+            long?[] bounds =
+            [
+                change.LowersAge ? tooOld : 0, change.LowersSize ? tooLarge : 0,
+                change.EndsTiering ? Find(localStarts) - Find(starts) : 0,
+            ];
             long? records = change switch
             {
                 _ when stored == 0 || change.StartsCompaction => stored,
@@ -121,6 +128,24 @@ public static class RetentionChange
             };
             return new(partition.Topic, change, stored, records, records == 0 ? 0 : Share(size, records, stored));
         }
+    }
+
+    /// <summary>The retention applies to the whole log, of which a tiered partition has only the end on its disk.
+    /// </summary>
+    private static async Task<Dictionary<TopicPartition, long>> ListWholeSizesAsync(
+        IRetentionCluster cluster, Dictionary<TopicPartition, PolicyChange> affected)
+    {
+        TopicPartition[] tiered = [.. affected.Keys.Where(one => affected[one].Before.IsTiered)];
+        Dictionary<TopicPartition, long> sizes = new(await cluster.ListSizesAsync([.. affected.Keys.Except(tiered)]));
+        if (tiered.Select(one => one.Topic).Distinct().ToArray() is [var first, ..] topics)
+        {
+            foreach ((TopicPartition key, var tier) in await cluster.ListTiersAsync(topics.Length == 1 ? first : null))
+            {
+                sizes[key] = tier.TotalBytes;
+            }
+        }
+
+        return sizes;
     }
 
     private static long? Share(long? amount, long? part, long? whole) =>

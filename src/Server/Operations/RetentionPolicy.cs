@@ -9,13 +9,14 @@ using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 namespace KRaftSharp.Server.Operations;
 
 /// <summary>The configs that decide which records a replica keeps. A negative limit is none.</summary>
-internal sealed record RetentionPolicy(long Ms, long Bytes, bool Deletes, bool Compacts)
+internal sealed record RetentionPolicy(long Ms, long Bytes, bool Deletes, bool Compacts, bool IsTiered)
 {
     public const string MsKey = "retention.ms";
     public const string BytesKey = "retention.bytes";
     public const string PolicyKey = "cleanup.policy";
+    public const string TieredKey = "remote.storage.enable";
 
-    public static readonly string[] TopicKeys = [MsKey, BytesKey, PolicyKey];
+    public static readonly string[] TopicKeys = [MsKey, BytesKey, PolicyKey, TieredKey];
 
     public static readonly string[] BrokerKeys =
         [.. TopicKeys.SelectMany(key => TopicConfigs.All[key].Synonyms).Select(synonym => synonym.Name)];
@@ -43,7 +44,9 @@ internal sealed record RetentionPolicy(long Ms, long Bytes, bool Deletes, bool C
             .OrderBy(one => one.Source).DistinctBy(one => one.Name).ToDictionary(one => one.Name, one => one.Value!);
         EffectiveConfigs configs = new(set, nodeId: -1);
         IReadOnlyList<string> policy = ConfigValue.ParseList(Value(PolicyKey));
-        return new(Number(MsKey), Number(BytesKey), policy.Contains("delete"), policy.Contains("compact"));
+        return new(
+            Number(MsKey), Number(BytesKey), policy.Contains("delete"), policy.Contains("compact"),
+            bool.TryParse(Value(TieredKey), out bool isTiered) && isTiered);
 
         string Value(string key) => configs.Topic(ConfigsImage.Empty, set, TopicConfigs.All[key]).Value ?? "";
 

@@ -1,5 +1,6 @@
 using System.Text;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
@@ -112,6 +113,10 @@ internal sealed class NodeStore : IDisposable
             // The store has noted it.
         }
     }
+
+    /// <param name="node">The node that uses this store.</param>
+    public StoreMonitor MonitorFor(KafkaNode node) =>
+        new(this, node, node.TierStats!, _services.Time, _services.Logger);
 
     public void Dispose()
     {

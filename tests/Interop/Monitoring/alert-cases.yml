@@ -15,6 +15,9 @@ tests:
       - {series: 'kafka_controller_kafkacontroller_fencedbrokercount', values: 0+0x20 1+0x20}
       - {series: 'kraftsharp_log_directory_free_bytes', values: 16+0x20 14+0x20}
       - {series: 'kraftsharp_log_directory_capacity_bytes', values: 100+0x20 100+0x20}
+      - {series: 'kraftsharp_remote_store_fault{fault="down"}', values: 0+0x20 1+0x20}
+      - {series: 'kraftsharp_remote_store_disk_full_seconds', values: 3600+0x20 3600+0x20}
+      - {series: 'kraftsharp_remote_store_unreadable_object', values: 0+0x20 1+0x20}
       - {series: 'process_open_fds', values: 79+0x20 81+0x20}
       - {series: 'process_max_fds', values: 100+0x20 100+0x20}
       - {series: 'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent', values: 0.3+0x20 0.1+0x20}
@@ -26,4 +29,4 @@ tests:
       - {expr: ALERTS, eval_time: 20m, exp_samples: []}
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 40m
-        exp_samples: [{labels: '{}', value: 14}]
+        exp_samples: [{labels: '{}', value: 17}]

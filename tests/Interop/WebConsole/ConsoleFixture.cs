@@ -35,9 +35,14 @@ public sealed class ConsoleFixture(ThreeNodes cluster) : IAsyncLifetime
         _producer = new ProducerBuilder<byte[], byte[]>(
             new ProducerConfig { BootstrapServers = cluster.Bootstrap, EnableIdempotence = true }).Build();
         _load = Task.Run(RunLoadAsync);
-        Assertions.SetDefaultExpectTimeout(TimeoutMs);
         _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(new()
+        _browser = await LaunchAsync(_playwright);
+    }
+
+    internal static async Task<IBrowser> LaunchAsync(IPlaywright playwright)
+    {
+        Assertions.SetDefaultExpectTimeout(TimeoutMs);
+        return await playwright.Chromium.LaunchAsync(new()
         {
             ExecutablePath = (await Shell.RunAsync("sh", ["-c", "command -v chromium"])).Trim(),
             Args = ["--disable-gpu"],
@@ -53,12 +58,15 @@ public sealed class ConsoleFixture(ThreeNodes cluster) : IAsyncLifetime
         _playwright?.Dispose();
     }
 
-    internal async Task<ConsolePage> OpenAsync(string address, string? host = null)
+    internal Task<ConsolePage> OpenAsync(string address, string? host = null) =>
+        OpenAsync(_browser!, host ?? cluster.AdminAddressOf(1), address);
+
+    internal static async Task<ConsolePage> OpenAsync(IBrowser browser, string host, string address)
     {
-        IPage tab = await _browser!.NewPageAsync(
+        IPage tab = await browser.NewPageAsync(
             new() { Permissions = ["clipboard-read", "clipboard-write"], TimezoneId = "Asia/Kolkata" });
         tab.SetDefaultTimeout(TimeoutMs);
-        ConsolePage page = new(tab, $"http://{host ?? cluster.AdminAddressOf(1)}");
+        ConsolePage page = new(tab, $"http://{host}");
         await page.GoAsync(address);
         return page;
     }

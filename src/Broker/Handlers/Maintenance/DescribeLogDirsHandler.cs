@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
@@ -11,7 +12,7 @@ namespace KRaftSharp.Broker.Handlers.Maintenance;
 /// <summary>DescribeLogDirs v1-5 (KIP-113): the replicas in this node's log directories.</summary>
 /// <remarks>v3 top-level error; v4 total and usable bytes (KIP-827); v5 cordoned flag (KIP-1066).</remarks>
 internal sealed class DescribeLogDirsHandler(
-    LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned) : IRequestHandler
+    LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned, TierStats? tiers = null) : IRequestHandler
 {
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
@@ -25,8 +26,18 @@ internal sealed class DescribeLogDirsHandler(
             response.Results.Add(Describe(directory, wanted));
         }
 
+        if (tiers is not null && TierTag.TopicsOf((DescribeLogDirsRequest)request) is { } isWanted)
+        {
+            response.UnknownTags = TierTag.Respond(
+                [.. tiers.Partitions().Where(one => one.IsListed && isWanted(one.Partition.Topic)).Select(Describe)]);
+        }
+
         return ValueTask.FromResult<IApiMessage?>(response);
     }
+
+    private TierSizes Describe(PartitionTier tier) => new(
+        tier.Partition.Topic, tier.Partition.Partition, logs.Get(tier.Partition)?.SizeBytes ?? 0, tier.RemoteBytes,
+        tier.TotalBytes, tier.CopyLagBytes, tier.Error ?? tiers!.Blocked);
 
     private DescribeLogDirsResponse.DescribeLogDirsResult Describe(
         LogDirectory directory, HashSet<TopicPartition>? wanted)

@@ -5,7 +5,10 @@ namespace KRaftSharp.Broker.Tiering.Status;
 /// <summary>The state of a tiered partition on its leader.</summary>
 internal sealed record PartitionTier(TopicPartition Partition)
 {
-    /// <summary>The size of the finished segments that belong to the log.</summary>
+    /// <summary>False until the list of remote segments is loaded. The remote sizes are then unknown, and 0.</summary>
+    public bool IsListed { get; init; }
+
+    /// <summary>The size of the finished segments in the store.</summary>
     public long RemoteBytes { get; init; }
 
     /// <summary>The number of segments that the metadata lists, in any state.</summary>
@@ -21,10 +24,10 @@ internal sealed record PartitionTier(TopicPartition Partition)
 
     public int DeleteLagSegments { get; init; }
 
-    /// <summary>The size of the whole log, with each record counted once.</summary>
+    /// <summary>The remote bytes, and the local ones that are not copied.</summary>
     public long TotalBytes { get; init; }
 
-    /// <summary>The time that the last computation of <see cref="RemoteBytes"/> took.</summary>
+    /// <summary>The time that the last look at all remote segments took.</summary>
     public long SizeComputationMs { get; init; }
 
     /// <summary>The cause for which the last round of copying or expiry failed, or null.</summary>

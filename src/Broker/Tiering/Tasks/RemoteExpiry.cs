@@ -19,7 +19,7 @@ internal sealed class RemoteExpiry(
     // Chosen while tiering was off. Their deletion may take effect at any time, even if it is on again.
     private volatile RemoteSegment[] _condemned = [];
 
-    /// <summary>The sizes at the last run. Any thread.</summary>
+    /// <summary>The deletion lag at the last run. Any thread.</summary>
     public PartitionTier Measures => _measures;
 
     /// <summary>True while segments that are still listed as finished must not count as copies. Any thread.</summary>
@@ -96,18 +96,15 @@ internal sealed class RemoteExpiry(
             return TieredLogView.Of(log, listed);
         });
 
-    /// <summary>Publishes the sizes, and returns the segments to delete.</summary>
+    /// <summary>Publishes the deletion lag, and returns the segments to delete.</summary>
     private List<RemoteSegment> Measure(TieredLogView log)
     {
         long startMs = services.Time.MonotonicMs();
         List<RemoteSegment> unneeded = [.. ExpiryRule.Unneeded(log)];
         _measures = new PartitionTier(partition.TopicPartition)
         {
-            RemoteBytes = log.History.SizeBytes(log.StartOffset),
-            RemoteSegments = log.Segments.All.Count,
             DeleteLagBytes = unneeded.Sum(static segment => (long)segment.SizeBytes),
             DeleteLagSegments = unneeded.Count,
-            TotalBytes = log.SizeBytes,
             SizeComputationMs = services.Time.MonotonicMs() - startMs,
         };
         return unneeded;

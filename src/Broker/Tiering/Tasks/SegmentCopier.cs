@@ -35,15 +35,24 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
             return;
         }
 
-        await claim.VerifyAsync();
-        await services.Catalog.CatchUpAsync(partition.TopicId, partition.TopicPartition.Partition, cancellation);
-        while (NextDue(partition) is { } due)
+        try
         {
-            await AwaitQuotaAsync(due.SizeBytes, cancellation);
-            if (!await Slots.RunAsync(() => TryCopyNextAsync(partition, cancellation)))
+            await claim.VerifyAsync();
+            await services.Catalog.CatchUpAsync(partition.TopicId, partition.TopicPartition.Partition, cancellation);
+            while (NextDue(partition) is { } due)
             {
-                return;
+                await AwaitQuotaAsync(due.SizeBytes, cancellation);
+                if (!await Slots.RunAsync(() => TryCopyNextAsync(partition, cancellation)))
+                {
+                    return;
+                }
             }
+        }
+        catch (ObjectStoreException)
+        {
+            // Also before the upload, so that the count rises for as long as an outage lasts.
+            services.Stats.Add(partition.TopicPartition.Topic, TierCounter.CopyErrors);
+            throw;
         }
     }
 
@@ -82,17 +91,8 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
             return false;
         }
 
-        string topic = partition.TopicPartition.Topic;
-        services.Stats.Add(topic, TierCounter.CopyRequests);
-        try
-        {
-            return await TryCopyAsync(Describe(partition, source), source, cancellation);
-        }
-        catch (ObjectStoreException)
-        {
-            services.Stats.Add(topic, TierCounter.CopyErrors);
-            throw;
-        }
+        services.Stats.Add(partition.TopicPartition.Topic, TierCounter.CopyRequests);
+        return await TryCopyAsync(Describe(partition, source), source, cancellation);
     }
 
     private RemoteSegment Describe(Partition partition, SealedSegment source) => new()

@@ -165,6 +165,16 @@ public sealed class LogAdmin
             },
             cancellation).WithoutValuesAsync();
 
+    /// <summary>Returns the tiered partitions that each broker leads, of a topic or of all for null.</summary>
+    internal Task<IReadOnlyDictionary<int, Outcome<TierSizes[]>>> DescribeTiersAsync(
+        IEnumerable<int> brokers, string? topic, CancellationToken cancellation) => _calls.EachAsync(
+            brokers,
+            new ItemCall<int, TierSizes[], DescribeLogDirsResponse>(
+                new BrokerRoute<int>(_calls.Cluster, id => id), _ => TierTag.Ask(topic),
+                (response, requested) =>
+                    [(requested[0], Outcome.Of(response.ErrorCode, null, TierTag.Read(response)))]),
+            cancellation);
+
     // An older broker would treat a newer special timestamp as an ordinary time.
     private static VersionRange LowestVersion(IEnumerable<OffsetSpec> specs) =>
         new(specs.Select(spec => spec.LowestVersion).DefaultIfEmpty((short)1).Max(), short.MaxValue);

@@ -1,5 +1,7 @@
+using System.Text.Json.Serialization;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Server.Stores;
 
 namespace KRaftSharp.Server.Admin.Json;
 
@@ -13,7 +15,12 @@ namespace KRaftSharp.Server.Admin.Json;
 internal sealed record NodeSample(
     int Node, long TimeMs, double BytesIn, double BytesOut, double MessagesIn, double Requests, LatencyData Produce,
     LatencyData Fetch, double Cpu, long MemoryBytes, long MetadataEnd, long AppliedOffset, bool IsLoading, bool IsHeld,
-    int Connections, double? CommitMs, IReadOnlyList<DiskState> Disks, bool AcceptsUnsignedTokens = false);
+    int Connections, double? CommitMs, IReadOnlyList<DiskState> Disks, bool AcceptsUnsignedTokens = false)
+{
+    /// <summary>Null without tiered storage.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StoreState? Store { get; init; }
+}
 
 /// <summary>A request count with latency percentiles in milliseconds.</summary>
 internal readonly record struct LatencyData(long Count, double P50, double P99);

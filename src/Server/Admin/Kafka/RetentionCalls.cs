@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Operations;
@@ -70,6 +71,9 @@ internal sealed class RetentionCalls(KafkaGateway kafka, ConfigCalls configs, Of
             ]));
         return sizes.GroupBy(one => one.Key, one => one.Bytes).ToDictionary(one => one.Key, one => one.Max());
     }
+
+    public async Task<IReadOnlyDictionary<TopicPartition, TierSizes>> ListTiersAsync(string? topic) =>
+        await TierCalls.DescribeAsync(kafka, caller, topic);
 
     private static ConfigEntry EntryOf(DescribedConfig config) =>
         new(config.Name, config.Value, (sbyte)config.Source, config.IsReadOnly, config.IsSensitive)

@@ -46,7 +46,9 @@ internal sealed class Overview(AdminServices services)
             new CensusData(
                 census.Topics, census.Partitions, census.Offline.Count, census.UnderReplicated.Count,
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
-            reach.Health(ClusterHealth.Reasons(image, census, await offline), ResourceHealth.Reasons(samples, quorum)),
+            reach.Health(
+                ClusterHealth.Reasons(image, census, await offline),
+                ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))),
             samples, services.Node.Quorum.KRaftVersion > 0);
     }
 

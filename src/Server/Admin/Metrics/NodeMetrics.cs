@@ -18,7 +18,7 @@ internal static class NodeMetrics
         new QuorumMetrics(services.Node), new RuntimeMetrics(),
         new TelemetryMetrics(services.Node, services.Time), new QuotaMetrics(services.Node, services.Time),
         new FlushMetrics(services.Node), new ConnectionMetrics(services.Listeners), new GroupMetrics(services),
-        new InvariantMetrics(services.Node),
+        new InvariantMetrics(services.Node), new TieringMetrics(services.Node, services.Store),
         new ExporterMetrics(services.Node), new ElectionMetrics(services.Node),
         new IdleMetrics(services.Time, IdleMetrics.ReadProcess), new HttpMetrics(services.Budget, services.Registry),
     ];

@@ -12,6 +12,7 @@ using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.SchemaRegistry;
+using KRaftSharp.Server.Stores;
 
 namespace KRaftSharp.Server.Admin.Services;
 
@@ -90,6 +91,9 @@ internal sealed class AdminServices : IDisposable
 
     public required LocalRegistry Registry { get; init; }
 
+    /// <summary>Null without tiered storage.</summary>
+    public StoreMonitor? Store { get; init; }
+
     public ShareOffsetCalls Shares { get; }
 
     public IReadOnlyList<SocketListener> Listeners { get; }
@@ -140,7 +144,7 @@ internal sealed class AdminServices : IDisposable
     {
         lock (_sampler)
         {
-            return _sampler.Take();
+            return Store is null ? _sampler.Take() : _sampler.Take() with { Store = Store.State() };
         }
     }
 

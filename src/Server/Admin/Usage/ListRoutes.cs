@@ -92,6 +92,8 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage, Unr
                let own = parts[topic.Name]
                let sizes = Sizes(topic)
                let minIsr = services.Effective.MinInsyncReplicas(image.Configs, topic.Name)
+               let isTiered = services.Effective.LogOptionsOf(image.Configs, topic.Name).IsTiered
+               let tiers = isTiered ? sizes : null
                select new TopicRow(
                    topic.Name, InternalTopics.Contains(topic.Name), topic.Partitions.Count,
                    partitions.FirstOrDefault()?.Replicas.Length ?? 0, partitions.Count(one => !one.HasLeader),
@@ -99,7 +101,8 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage, Unr
                    sizes?.Sum(one => one.SizeBytes), sizes?.Sum(one => one.DiskBytes), own.Sum(one => one.Records),
                    own.Sum(one => one.RecordsIn), sizes?.Sum(one => one.BytesIn), sizes?.Sum(one => one.BytesOut),
                    readers[topic.Name].Count(), readers[topic.Name].Max(one => one.Lag),
-                   RetentionOf(call, image, topic.Name), InternalTopics.LossOf(topic.Name)),
+                   RetentionOf(call, image, topic.Name), InternalTopics.LossOf(topic.Name), isTiered,
+                   tiers?.Sum(one => one.RemoteBytes), tiers?.Sum(one => one.UploadLagBytes)),
         ];
         int[] missing = [.. nodes.Where(node => node.Topics is null || node.Groups is null).Select(node => node.Node)];
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageTopicRow);

@@ -38,12 +38,15 @@ internal sealed class TopicSampler(KafkaNode node, TimeProvider time)
             }
         }
 
+        var tiers = (node.TierStats?.Partitions() ?? []).ToLookup(one => one.Partition.Topic);
         return
         [
             .. from topic in sizes
                let rate = rates.GetValueOrDefault(topic.Key)
+               let led = tiers.Contains(topic.Key) ? tiers[topic.Key] : null
                select new TopicUsage(
-                   topic.Key, topic.Value.Size, topic.Value.Disk, topic.Value.Records, rate.Records, rate.In, rate.Out),
+                   topic.Key, topic.Value.Size, topic.Value.Disk, topic.Value.Records, rate.Records, rate.In, rate.Out,
+                   led?.Sum(one => one.RemoteBytes), led?.Sum(one => one.CopyLagBytes)),
         ];
     }
 }

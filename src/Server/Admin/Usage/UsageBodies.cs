@@ -8,8 +8,10 @@ internal sealed record NodeUsage(int Node, TopicUsage[]? Topics, GroupUsage[]? G
 
 /// <param name="SizeBytes">The size of the partitions that the broker leads.</param>
 /// <param name="DiskBytes">The size of all its replicas.</param>
+/// <param name="RemoteBytes">The remote size of the tiered partitions that it leads; null without any.</param>
 internal sealed record TopicUsage(
-    string Name, long SizeBytes, long DiskBytes, long Records, double RecordsIn, double BytesIn, double BytesOut);
+    string Name, long SizeBytes, long DiskBytes, long Records, double RecordsIn, double BytesIn, double BytesOut,
+    long? RemoteBytes = null, long? UploadLagBytes = null);
 
 /// <param name="HasStopped">True if the last member has just left, so that the rates are outdated.</param>
 internal sealed record GroupUsage(
@@ -33,7 +35,18 @@ internal sealed record ListPage<T>(int Total, int Offset, int[] MissingNodes, T[
 internal sealed record TopicRow(
     string Name, bool IsInternal, int Partitions, int ReplicationFactor, int Offline, int UnderReplicated,
     int UnderMinIsr, long? SizeBytes, long? DiskBytes, long Records, double RecordsIn, double? BytesIn,
-    double? BytesOut, int Groups, long? Lag, string? Retention, string? Warning);
+    double? BytesOut, int Groups, long? Lag, string? Retention, string? Warning, bool IsTiered, long? RemoteBytes,
+    long? UploadLagBytes);
+
+/// <param name="IsAvailable">True if this node has tiered storage.</param>
+/// <param name="IsCopying">False for a tiered topic whose remote records are only read.</param>
+/// <param name="Partitions">Empty if the topic is not tiered.</param>
+internal sealed record TopicTiering(bool IsAvailable, bool IsTiered, bool IsCopying, PartitionTiering[] Partitions);
+
+/// <summary>The sizes of a tiered partition on its leader. They are null if the leader reports none.</summary>
+/// <param name="Error">The cause for which copying or expiry fails.</param>
+internal sealed record PartitionTiering(
+    int Partition, int? Leader, long? LocalBytes, long? RemoteBytes, long? UploadLagBytes, string? Error);
 
 /// <param name="LagAgeMs">The age of the oldest unread record, by its timestamp. Null if there is none.</param>
 internal sealed record GroupAges(long? LastCommitAgeMs, long? LagAgeMs, PartitionAges[] Partitions);
@@ -65,5 +78,6 @@ internal sealed record DiskHistoryData(
 [JsonSerializable(typeof(GroupAges))]
 [JsonSerializable(typeof(ReplicaSize[]))]
 [JsonSerializable(typeof(DeletedRecords))]
+[JsonSerializable(typeof(TopicTiering))]
 [JsonSerializable(typeof(NodeHistoryData[]))]
 internal sealed partial class UsageJson : JsonSerializerContext;

@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Unit.Server.Operations;
@@ -33,6 +34,33 @@ public sealed class RetentionChangeTests
         Assert.Null(await EstimateAsync(
             new Cluster { Topic = [Set("cleanup.policy", policy, OfTopic)] }, ConfigResource.Topic("t"),
             ConfigChange.Set(key, value)));
+
+    [Theory]
+    [InlineData("retention.bytes", "2500", 75L, 7500L)]
+    [InlineData("retention.ms", "30", 70L, 7000L)]
+    [InlineData("remote.storage.enable", "False", 90L, 9000L)]
+    [InlineData("remote.storage.enable", "true", null, null)]
+    [InlineData("local.retention.ms", "1", null, null)]
+    [InlineData("remote.log.copy.disable", "true", null, null)]
+    public async Task Estimate_TieredTopic_CountsTheRemoteRecords(string key, string value, long? records, long? size)
+    {
+        Cluster cluster = new() { Topic = [Set("remote.storage.enable", "true", OfTopic)] };
+
+        DataLoss? loss = await EstimateAsync(cluster, ConfigResource.Topic("t"), ConfigChange.Set(key, value));
+
+        Assert.Equal((records, size), (loss?.Records, loss?.Bytes));
+    }
+
+    [Fact]
+    public async Task Estimate_LeaderReportsNoRemoteSize_IsNotTakenForNoLoss()
+    {
+        Cluster cluster = new() { Topic = [Set("remote.storage.enable", "true", OfTopic)], ReportsTiers = false };
+
+        DataLoss? loss =
+            await EstimateAsync(cluster, ConfigResource.Topic("t"), ConfigChange.Set("retention.bytes", "2500"));
+
+        Assert.EndsWith("This can delete any of 100 records.", Assert.Single(loss!.Sentences));
+    }
 
     [Fact]
     public async Task Estimate_CompactedTopicGetsDeletion_AppliesItsOldLimit()
@@ -83,7 +111,8 @@ public sealed class RetentionChangeTests
     private static Task<DataLoss?> EstimateAsync(Cluster cluster, ConfigResource resource, ConfigChange change) =>
         RetentionChange.EstimateAsync(cluster, resource, [change], DateTimeOffset.FromUnixTimeMilliseconds(1100));
 
-    /// <summary>One partition on broker 1, with 10 bytes at each of the offsets and times 1000 to 1099.</summary>
+    /// <summary>One partition on broker 1, with 10 bytes at each of the offsets and times 1000 to 1099. If it is
+    /// tiered, each has 100 bytes, and the last ten are local.</summary>
     private sealed record Cluster : IRetentionCluster
     {
         public ConfigEntry[] Topic { get; init; } = [];
@@ -91,6 +120,8 @@ public sealed class RetentionChangeTests
         public ConfigEntry[]? Broker { get; init; } = [];
 
         public bool HasLeader { get; init; } = true;
+
+        public bool ReportsTiers { get; init; } = true;
 
         public Task<IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>>> ListReplicasAsync(string? topic) =>
             Each<TopicPartition, IReadOnlyList<int>>([new("t", 0)], _ => [1]);
@@ -105,10 +136,20 @@ public sealed class RetentionChangeTests
         public Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
             IReadOnlyDictionary<TopicPartition, OffsetSpec> specs) => Each(
                 specs.Keys.Where(_ => HasLeader),
-                one => specs[one].Timestamp switch { -1 => 1100, >= 1100 => -1, var time => Math.Max(time, 1000) });
+                one => specs[one].Timestamp switch
+                {
+                    -1 => 1100,
+                    -4 => 1090,
+                    >= 1100 => -1,
+                    var time => Math.Max(time, 1000),
+                });
 
         public Task<IReadOnlyDictionary<TopicPartition, long>> ListSizesAsync(
             IReadOnlyCollection<TopicPartition> partitions) => Each(partitions, _ => 1000L);
+
+        public Task<IReadOnlyDictionary<TopicPartition, TierSizes>> ListTiersAsync(string? topic) =>
+            Each<TopicPartition, TierSizes>(
+                ReportsTiers ? [new("t", 0)] : [], _ => new("t", 0, 1000, 9500, 10_000, 0, null));
 
         private static Task<IReadOnlyDictionary<TKey, TValue>> Each<TKey, TValue>(
             IEnumerable<TKey> keys, Func<TKey, TValue> value)

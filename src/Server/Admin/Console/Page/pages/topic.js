@@ -25,6 +25,7 @@ function summary(page) {
   return !topic ? note('warn', 'This topic does not exist, or you have no access to it.') : [figures(
     ['Records', exact(topic.records), topic.retention?.replace(/^\d/, 'up to $&')],
     ['Size', bytes(topic.size_bytes), `${bytes(topic.disk_bytes)} total`],
+    ...topic.is_tiered ? [['Remote', bytes(topic.remote_bytes), `${bytes(topic.upload_lag_bytes)} upload lag`]] : [],
     ['Rate', rate(topic.records_in), byteRate(topic.bytes_in)],
     ['Lag', exact(topic.lag), plural(topic.groups, 'group')],
     ['Partitions', exact(topic.partitions)],
@@ -62,6 +63,7 @@ export const topicPage = (view, topic, tab, partition) => [
     Partitions: () => partition ? partitionDetail(view, topic, Number(partition)) : partitionsTab(view, topic),
     Groups: () => groupList(view, topic),
     Configs: () => configsTab(view, 'topic', topic),
+    Tiering: () => view.lazy(async () => (await import('./tiering.js')).tieringTab(view, topic)),
     Charts: () => seriesSection(view, url`/v1/topics/${topic}/history`, [['Records in', 'records_in', rate],
       ['Size', 'size_bytes', bytes], ['Bytes in', 'bytes_in', byteRate], ['Bytes out', 'bytes_out', byteRate]]),
     Story: allows('DESCRIBE') && (() => [

@@ -39,6 +39,7 @@ export function topicsPage(view) {
       ['Retention', topic => topic.retention ?? '–', 'clip.wide'],
       ['Records', topic => exact(topic.records), 'num.wide', 'records'],
       ['Size', topic => bytes(topic.size_bytes), 'num', 'size'],
+      page.items.some(topic => topic.is_tiered) && ['Remote', topic => bytes(topic.remote_bytes), 'num.wide'],
       ['Rate', topic => rate(topic.records_in), 'num', 'rate'],
       ['In', topic => byteRate(topic.bytes_in), 'num.extra'], ['Out', topic => byteRate(topic.bytes_out), 'num.extra'],
       ['Groups', topic => exact(topic.groups), 'num.wide'], ['Lag', topic => exact(topic.lag), 'num', 'lag'],

@@ -1,0 +1,80 @@
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Operations;
+using KRaftSharp.Server.Stores;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Health checks for the store of tiered storage.</summary>
+internal static class StoreHealth
+{
+    private const long Minute = 60_000;
+    private const long Hour = 60 * Minute;
+    private const long Day = 24 * Hour;
+
+    /// <param name="samples">The latest sample of each node.</param>
+    public static IEnumerable<HealthReason> Reasons(IReadOnlyList<NodeSample> samples)
+    {
+        for (StoreFault fault = StoreFault.Denied; fault > StoreFault.None; fault--)
+        {
+            if (samples.Where(one => one.Store?.Fault == fault).ToArray() is [_, ..] nodes)
+            {
+                yield return ReasonOf(fault, nodes);
+            }
+        }
+
+        if (samples.Where(one => one.Store?.BadObject is not null).ToArray() is [_, ..] readers)
+        {
+            yield return new HealthReason(
+                HealthStatus.Yellow, "remote-object-unreadable", "An object in the remote store is missing or damaged",
+                [.. readers.Select(one => $"{one.Node}")])
+            {
+                Details =
+                [
+                    .. readers.Select(one => $"Node {one.Node}: {one.Store!.BadObject}"),
+                    "Consumers wait there. Restore the object, or move them past its offsets.",
+                ],
+            };
+        }
+    }
+
+    private static HealthReason ReasonOf(StoreFault fault, NodeSample[] nodes)
+    {
+        (string state, string advice) = Describe(fault);
+        long? fullInMs = nodes.Min(one => one.Store!.DiskFullInMs);
+        string forecast = fullInMs is { } ms
+            ? $"without uploads, a disk is full in {InWords(ms)}"
+            : "no records arrive in tiered topics, so no disk is filling";
+        return new HealthReason(
+            fullInMs < Hour && fault != StoreFault.Slow ? HealthStatus.Red : HealthStatus.Yellow,
+            $"remote-store-{fault}".ToLowerInvariant(),
+            $"The remote store {state} for {Amounts.Of(nodes.Length, "broker")}; {forecast}",
+            [.. nodes.Select(one => $"{one.Node}")])
+        {
+            Details =
+            [
+                .. nodes.Select(one => $"Node {one.Node}: {one.Store!.Cause?.TrimEnd('.')}. "
+                    + $"Upload lag: {Amounts.Bytes(one.Store.UploadLagBytes)}."),
+                $"Writes continue, and no segment leaves a disk before it is copied. {advice}",
+            ],
+        };
+    }
+
+    private static (string State, string Advice) Describe(StoreFault fault) => fault switch
+    {
+        StoreFault.Slow => ("is slow", "Check the network and the load of the store."),
+        StoreFault.Stalled => ("gets no uploads", "Uploads resume when the cause is gone."),
+        StoreFault.Full => ("is full", "Enlarge the store, or lower the retention of tiered topics."),
+        StoreFault.Denied => ("refuses the login", "Renew the login, or give it the missing right."),
+        _ => ("is down", "Remote records are unreadable until it is back."),
+    };
+
+    // Rounded down, because the reader plans with it.
+    private static string InWords(long ms) => ms switch
+    {
+        < Minute => "less than a minute",
+        < 2 * Hour => $"about {Amounts.Of(ms / Minute, "minute")}",
+        < 2 * Day => $"about {Amounts.Of(ms / Hour, "hour")}",
+        < 365 * Day => $"about {Amounts.Of(ms / Day, "day")}",
+        _ => "more than a year",
+    };
+}

@@ -15,19 +15,23 @@ using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Live;
 using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Mirroring;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Server.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>The health report of a server, and its optional admin endpoint, schema registry and OTLP export.
-/// </summary>
+/// <summary>The health report and the mirrors of a server, and its optional admin endpoint, schema registry and OTLP
+/// export.</summary>
 internal sealed class AdminPart(
     AdminOptions options, KafkaNode node, ITransport transport, ITransport toControllers, ILoggerFactory loggers,
     IReadOnlyList<SocketListener> listeners, UserLogins logins) : IAsyncDisposable
 {
     private readonly PeerWatch _watch = new(node, toControllers, transport, TimeProvider.System);
+    private readonly MirrorService _mirrors =
+        new(node, LoginsOf(node.Config), TimeProvider.System, loggers.CreateLogger("kraftsharp.mirror"));
+
     private LocalRegistry? _registry;
     private RegistryServer? _registryServer;
     private Lazy<AdminServices>? _services;
@@ -38,6 +42,8 @@ internal sealed class AdminPart(
 
     /// <summary>The bound URLs. Empty if no endpoint is configured.</summary>
     public IReadOnlyList<string> Addresses => _server?.Addresses ?? [];
+
+    public static MirrorLogins LoginsOf(NodeConfig config) => new(config, static () => new LimitedSources());
 
     /// <exception cref="NodeConfigException">An address cannot be bound.</exception>
     public void Start()
@@ -55,10 +61,12 @@ internal sealed class AdminPart(
             Budget = budget,
             Registry = _registry,
             Store = Store,
+            Mirrors = _mirrors,
         });
         _watch.Start();
         Store?.Start();
         node.Health.Report = ReportAsync;
+        node.MirrorCommands.Run = _mirrors.RespondAsync;
         StartAdmin();
         RegistryEndpoint endpoint = new(node, _registry, options, logins, budget, logger);
         _registryServer = new(node.Config, endpoint, logger);
@@ -98,12 +106,14 @@ internal sealed class AdminPart(
     public void OnJoined()
     {
         _registry?.OnJoined();
+        _mirrors.Start();
         _server?.StartSampling();
     }
 
     public async ValueTask DisposeAsync()
     {
         _watch.Dispose();
+        _mirrors.Dispose();
         await (Interlocked.Exchange(ref _registryServer, null)?.DisposeAsync() ?? default);
         if (_server is not null)
         {

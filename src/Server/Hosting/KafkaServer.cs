@@ -75,6 +75,7 @@ public sealed class KafkaServer : IAsyncDisposable
             HashSecret = new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long))),
             CheckStores = Security.Renewal.Check,
             NewConfigSources = static () => new LimitedSources(),
+            MirrorSources = AdminPart.LoginsOf(config).SourcesOn(time, services.Transport),
             OnFatalError = onFatalError,
             LogLevels = levels ?? new LogLevels(),
             ForEach = new Workers(config.GetInt("num.recovery.threads.per.data.dir")).ForEach,

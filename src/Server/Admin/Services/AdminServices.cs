@@ -11,6 +11,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Peers;
+using KRaftSharp.Server.Mirroring;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Server.Stores;
 
@@ -93,6 +94,8 @@ internal sealed class AdminServices : IDisposable
 
     /// <summary>Null without tiered storage.</summary>
     public StoreMonitor? Store { get; init; }
+
+    public required MirrorService Mirrors { get; init; }
 
     public ShareOffsetCalls Shares { get; }
 

@@ -1,0 +1,43 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Mirroring.Source;
+
+namespace KRaftSharp.Server.Mirroring.Commands;
+
+/// <summary>An operation on mirrors, as the tool, a route or another broker gives it to a node.</summary>
+/// <param name="Name">The mirror. Null asks for the status of all.</param>
+internal sealed record MirrorCommand(MirrorAction Action, string? Name)
+{
+    public const int DefaultTimeoutMs = 10_000;
+    public const int MaxTimeoutMs = 3_600_000;
+
+    /// <summary>The time that a node may need beyond the timeout, to finish a change or to word its error.</summary>
+    public const int GraceMs = 30_000;
+
+    /// <summary>The bootstrap servers of the source.</summary>
+    public string? Source { get; init; }
+
+    public SourceLogin? Login { get; init; }
+
+    /// <summary>A regular expression. Null selects all topics.</summary>
+    public string? Topics { get; init; }
+
+    public bool CopiesAcls { get; init; }
+
+    public int TimeoutMs { get; init; } = DefaultTimeoutMs;
+
+    public bool IsDryRun { get; init; }
+
+    internal MirrorAccess Access => Action == MirrorAction.Status ? MirrorAccess.Read : MirrorAccess.Change;
+
+    /// <summary>The time after which a sender stops waiting for the result.</summary>
+    internal TimeSpan Limit => TimeSpan.FromMilliseconds(TimeoutMs + GraceMs);
+}
+
+internal enum MirrorAction
+{
+    Status,
+    Create,
+    Promote,
+    Failover,
+    Delete,
+}

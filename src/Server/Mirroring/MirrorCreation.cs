@@ -1,0 +1,136 @@
+using System.Security.Cryptography;
+using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Server.Mirroring.Source;
+using KRaftSharp.Server.Mirroring.Sync;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Mirroring;
+
+/// <summary>Tries the login and the rights of a new mirror, and stores it.</summary>
+internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, MirrorLead lead, TimeProvider time)
+{
+    private const int MaxTextLength = 8000;
+    private const int MaxWarnings = 20;
+
+    private static readonly TimeSpan FirstRoundWait = TimeSpan.FromSeconds(5);
+
+    /// <exception cref="MirrorException">Nothing is stored.</exception>
+    /// <exception cref="ArgumentException">The addresses, the login or the pattern are invalid.</exception>
+    public async Task<ChangedMirror> RunAsync(string name, MirrorCommand command)
+    {
+        string servers = command.Source?.Trim() ?? "";
+        byte[] login = MirrorJson.Encode(command.Login ?? new SourceLogin([], []));
+        Check(name, command, login);
+        TopicPattern pattern = new(command.Topics);
+        await using SourceReader source =
+            new(logins.Read(servers, login), TimeSpan.FromMilliseconds(command.TimeoutMs));
+        MetadataResponse found = await source.DescribeRightsAsync(default);
+        if (found.ClusterId == node.ClusterId)
+        {
+            throw Invalid($"The source is this cluster: both have the cluster id {node.ClusterId}. If they are two "
+                + "clusters, format this one again with another CLUSTER_ID");
+        }
+
+        await CheckClusterRightAsync(source, command.CopiesAcls);
+        (List<string> topics, List<string> warnings) = CheckTopics(found, pattern);
+        if (!command.IsDryRun)
+        {
+            byte[] id = RandomNumberGenerator.GetBytes(2 * sizeof(long));
+            MirrorDefinition mirror = new(
+                name, new Uuid(BitConverter.ToInt64(id, 0), BitConverter.ToInt64(id, sizeof(long))), servers,
+                found.ClusterId ?? "")
+            {
+                TopicPattern = command.Topics,
+                CopiesAcls = command.CopiesAcls,
+            };
+            await node.Mirrors.Store.CreateAsync(mirror, login);
+            await Task.WhenAny(lead.SyncOf(mirror)?.FirstRound ?? Task.CompletedTask, Task.Delay(FirstRoundWait, time));
+            MirrorNotes notes = new(node.Image.Mirrors, name);
+            warnings.AddRange(notes.Of(MirrorNotes.Warning).Values);
+            warnings.AddRange(new[] { MirrorNotes.Foreign, MirrorNotes.Blocked, MirrorNotes.Configs }
+                .SelectMany(notes.Of).Select(note => $"Topic {note.Key}: {note.Value}"));
+        }
+
+        return new ChangedMirror(name, topics, [], [.. warnings.Take(MaxWarnings)]);
+    }
+
+    private static MirrorException Invalid(string message) => new(ErrorCode.InvalidRequest, message);
+
+    // Without DESCRIBE on the cluster, the source lists only some of its groups, and does not say so.
+    private static async Task CheckClusterRightAsync(SourceReader source, bool copiesAcls)
+    {
+        try
+        {
+            await source.AclsAsync(new AclFilter { ResourceType = AclResourceType.Cluster }, default);
+        }
+        catch (MirrorException error) when (error.Error == ErrorCode.ClusterAuthorizationFailed)
+        {
+            throw Invalid("The login is not authorized: it lacks DESCRIBE on the source's cluster "
+                + "(CLUSTER_AUTHORIZATION_FAILED). A mirror also needs READ and DESCRIBE_CONFIGS on the topics, and "
+                + "DESCRIBE on the groups");
+        }
+        catch (MirrorException) when (!copiesAcls)
+        {
+            // The source has no authorizer, or one of another kind.
+        }
+    }
+
+    private static (List<string> Topics, List<string> Warnings) CheckTopics(
+        MetadataResponse source, TopicPattern pattern)
+    {
+        var topics = source.Topics.FindAll(topic => topic.Name is not null && pattern.Matches(topic.Name));
+        List<string> warnings =
+        [
+            .. from topic in topics
+               let right = SourceReader.FindMissingRight(topic)
+               where right is not null
+               select $"The login is not authorized: it lacks {right} on the source's topic {topic.Name} "
+                   + "(TOPIC_AUTHORIZATION_FAILED)",
+        ];
+        if (topics.Count == 0)
+        {
+            warnings.Add("The source shows no matching topic yet. It hides those on which the login lacks READ");
+        }
+        else if (warnings.Count == topics.Count)
+        {
+            throw Invalid(warnings[0] + (topics.Count > 1 ? ", and no other topic can be copied" : ""));
+        }
+
+        return ([.. topics.Select(topic => topic.Name!).Order(StringComparer.Ordinal)], warnings);
+    }
+
+    private void Check(string name, MirrorCommand command, byte[] login)
+    {
+        if (!TopicNames.IsValid(name))
+        {
+            throw Invalid("The name of a mirror has 1 to 249 ASCII letters, digits, '.', '_' and '-'");
+        }
+
+        if (node.Image.Mirrors.Definitions.ContainsKey(name))
+        {
+            throw new MirrorException(ErrorCode.DuplicateResource, $"Mirror '{name}' exists already");
+        }
+
+        if (command.Source?.Length > MaxTextLength || command.Topics?.Length > MaxTextLength)
+        {
+            throw Invalid($"The addresses and the regular expression may have {MaxTextLength} characters each");
+        }
+
+        if (login.Length > SourceLogin.MaxBytes)
+        {
+            throw Invalid($"The login and its files need {login.Length} bytes; the limit is {SourceLogin.MaxBytes}");
+        }
+
+        if (command.CopiesAcls && !node.Authorizer.IsEnabled)
+        {
+            throw Invalid("This cluster has no authorizer, so it cannot take ACLs. Set authorizer.class.name");
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Server.Mirroring.Sync;
+
+namespace KRaftSharp.Server.Mirroring;
+
+/// <summary>Joins the state of a mirror's records with its notes.</summary>
+internal static class MirrorStatuses
+{
+    public static async Task<MirrorStatus> OfAsync(KafkaNode node, MirrorDefinition mirror)
+    {
+        IReadOnlyList<MirroredTopicStatus> copies = await node.Mirrors.DescribeAsync(mirror.Name);
+        MirrorNotes notes = new(node.Image.Mirrors, mirror.Name);
+        SortedDictionary<string, TopicStatus> topics = new(StringComparer.Ordinal);
+        Dictionary<string, string> blocked = notes.Of(MirrorNotes.Blocked);
+        Dictionary<string, string> configs = notes.Of(MirrorNotes.Configs);
+        foreach ((string name, string reason) in notes.Of(MirrorNotes.Foreign).Concat(blocked))
+        {
+            topics[name] = new TopicStatus(name, TopicStates.Stopped, 0, 0, reason);
+        }
+
+        foreach (MirroredTopicStatus copy in copies)
+        {
+            string?[] reasons = copy.State == MirrorState.Writable
+                ? [copy.Reason]
+                : [copy.Reason, blocked.GetValueOrDefault(copy.Topic), configs.GetValueOrDefault(copy.Topic)];
+            string reason = string.Join(". ", reasons.OfType<string>().Select(one => one.TrimEnd('.')));
+            long lag = copy is { IsLagKnown: false, Lag: 0 } ? TopicStatus.UnknownLag : copy.Lag;
+            topics[copy.Topic] = new TopicStatus(
+                copy.Topic, NameOf(copy.State), lag, copy.Lost, reason.Length > 0 ? reason : null, copy.LagAgeMs,
+                copy.Copied);
+        }
+
+        return new MirrorStatus(
+            mirror.Name, mirror.Servers, mirror.SourceClusterId, mirror.TopicPattern, mirror.CopiesAcls,
+            [.. topics.Values], notes.HasEnded ? [] : [.. notes.Of(MirrorNotes.Warning).Values]);
+    }
+
+    public static string NameOf(MirrorState state) => state switch
+    {
+        MirrorState.Mirroring => TopicStates.Mirroring,
+        MirrorState.Unreachable => TopicStates.Unreachable,
+        MirrorState.Stopped => TopicStates.Stopped,
+        _ => TopicStates.Writable,
+    };
+}

@@ -1,0 +1,27 @@
+using KRaftSharp.Client.Admin;
+
+namespace KRaftSharp.Server.Mirroring.Sync;
+
+/// <summary>Brings the ACLs of a source here, once.</summary>
+internal static class AclSync
+{
+    public static async Task RunAsync(SyncRound round)
+    {
+        IReadOnlyList<AclBinding> source = await round.Source.AclsAsync(new AclFilter(), round.Cancellation);
+        await round.ReadSourceAsync([]);
+        ILookup<bool, string> topics = round.Topics.Own.ToLookup(one => one.State.IsFollowing, one => one.Name);
+        AclScope scope = new(
+            round.Pattern.Matches, [.. topics[true]], [.. topics[false], .. round.Notes.Of(MirrorNotes.Foreign).Keys],
+            round.Pattern.Text is null);
+        AclPlan plan = AclPlan.Of(source, await round.Local.AclsAsync(), round.Notes.Of(MirrorNotes.Acl).Keys, scope);
+
+        // With the note first, a kill leaves no ACL that the mirror would never remove.
+        await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Acl, plan.Made.ToDictionary(key => key, _ => "made"));
+
+        // Denials come first and go last, because the ACLs may need several requests.
+        await round.Local.CreateAclsAsync(plan.Add.OrderByDescending(IsDenial));
+        await round.Local.DeleteAclsAsync(plan.Remove.OrderBy(IsDenial));
+    }
+
+    private static bool IsDenial(AclBinding acl) => acl.Permission == AclPermission.Deny;
+}

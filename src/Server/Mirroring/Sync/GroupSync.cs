@@ -1,0 +1,120 @@
+using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Client;
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
+using GroupOffsets = System.Collections.Generic.Dictionary<
+    KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
+
+namespace KRaftSharp.Server.Mirroring.Sync;
+
+/// <summary>Brings the committed offsets of a source's groups here, once. The coordinator rejects them for a group that
+/// has members here or has committed here, so no check can come too late.</summary>
+internal sealed class GroupSync(SyncRound round)
+{
+    private const int ParallelGroups = 32;
+    private const int MaxNamedGroups = 10;
+
+    private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
+    private MirrorException? _firstError;
+
+    /// <summary>Returns a warning about the groups that are left alone, or null.</summary>
+    /// <exception cref="MirrorException">The offsets of a group are not copied. Those of the others are.</exception>
+    public async Task<string?> RunAsync()
+    {
+        Dictionary<string, GroupOffsets> source = await ReadSourceAsync();
+        Dictionary<string, int> coordinators = await round.Local.FindCoordinatorsAsync(source.Keys);
+        Dictionary<string, GroupOffsets> here = await round.Local.CommittedAsync(coordinators);
+        TopicPartition[] changed =
+        [
+            .. (from one in source
+                from offset in one.Value
+                where !Has(here, one.Key, offset.Key, CopiedOffsets.Of(offset.Value, long.MaxValue))
+                select offset.Key).Distinct(),
+        ];
+        HashSet<string> confirmed = await round.ConfirmAsync([.. changed.Select(one => one.Topic).Distinct()]);
+        Dictionary<TopicPartition, long> ends =
+            await round.Local.EndsAsync(changed.Where(one => confirmed.Contains(one.Topic)));
+        if (round.Promoted is not null && changed.Where(one => !ends.ContainsKey(one)).ToArray() is [var unknown, ..])
+        {
+            Fail(ErrorCode.LeaderNotAvailable, $"Cannot copy the offsets of {unknown}: it has no leader here yet");
+        }
+
+        foreach (KeyValuePair<string, GroupOffsets>[] some in source.Chunk(ParallelGroups))
+        {
+            round.Cancellation.ThrowIfCancellationRequested();
+            ErrorCode[] errors = await Task.WhenAll(some.Select(one => round.Local.CommitAsync(
+                one.Key, coordinators[one.Key],
+                [
+                    .. from offset in one.Value
+                       where ends.ContainsKey(offset.Key)
+                       let copy = CopiedOffsets.Of(offset.Value, ends[offset.Key])
+                       where !Has(here, one.Key, offset.Key, copy)
+                       select KeyValuePair.Create(offset.Key, copy),
+                ])));
+            foreach ((KeyValuePair<string, GroupOffsets> group, ErrorCode error) in some.Zip(errors))
+            {
+                Count(group.Key, error);
+            }
+        }
+
+        return _firstError is null ? DescribeMoved() : throw _firstError;
+    }
+
+    private static bool Has(
+        Dictionary<string, GroupOffsets> groups, string id, TopicPartition partition, OffsetAndMetadata offset) =>
+        groups.TryGetValue(id, out GroupOffsets? offsets) && offsets.TryGetValue(partition, out OffsetAndMetadata found)
+        && (found.Offset, found.Metadata) == (offset.Offset, offset.Metadata);
+
+    private async Task<Dictionary<string, GroupOffsets>> ReadSourceAsync()
+    {
+        HashSet<string> topics =
+        [
+            .. round.Topics.Own.Where(one => one.State.IsFollowing && round.Promoted?.Invoke(one.Name) != false)
+                .Select(one => one.Name),
+        ];
+        Dictionary<string, GroupOffsets> groups = [];
+        if (topics.Count == 0)
+        {
+            return groups;
+        }
+
+        foreach ((string id, var result) in
+            await round.Source.OffsetsAsync(topics.Contains, round.Promoted is not null, round.Cancellation))
+        {
+            if (result.Error == ErrorCode.GroupAuthorizationFailed)
+            {
+                Fail(result.Error, $"The login is not authorized: it needs DESCRIBE on the source's group {id}");
+            }
+            else if (result.Error is not (ErrorCode.None or ErrorCode.GroupIdNotFound))
+            {
+                Fail(result.Error, $"Cannot read the offsets of the source's group {id}: {result.Text.TrimEnd('.')}");
+            }
+            else if (result is { IsOk: true, Value.Count: > 0 })
+            {
+                groups[id] = result.Value;
+            }
+        }
+
+        return groups;
+    }
+
+    private void Count(string id, ErrorCode error)
+    {
+        if (error is ErrorCode.UnknownMemberId or ErrorCode.PolicyViolation or ErrorCode.GroupIdNotFound)
+        {
+            _moved.Add(id);
+        }
+        else if (error != ErrorCode.None)
+        {
+            Fail(error, $"Cannot commit the offsets of group {id} here: {ErrorCodes.Message(error).TrimEnd('.')}");
+        }
+    }
+
+    private void Fail(ErrorCode error, string message) =>
+        _firstError ??= new MirrorException(error, $"{message} ({ErrorCodes.KafkaName(error)})");
+
+    private string? DescribeMoved() => _moved.Count == 0
+        ? null
+        : "These groups have members or commits in this cluster, so their offsets are not copied: "
+            + string.Join(", ", _moved.Take(MaxNamedGroups)) + (_moved.Count > MaxNamedGroups ? " and others" : "");
+}

@@ -1,0 +1,155 @@
+using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Coordination;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Server.Mirroring.Sync;
+
+/// <summary>The requests of a mirror to this cluster, as this broker. A call makes one attempt, because the next round
+/// is the retry.</summary>
+/// <remarks>Calls throw <see cref="MirrorException"/> if they fail as a whole.</remarks>
+internal sealed class LocalCluster(KafkaNode node)
+{
+    private const int ItemsPerRequest = 1000;
+
+    private readonly BrokerRequests _brokers = new(node.Peers, "mirror-sync", TimeSpan.FromSeconds(10));
+
+    /// <summary>Returns the error of each topic whose changes were rejected.</summary>
+    public async Task<IEnumerable<(string Topic, string Error)>> AlterConfigsAsync(
+        IEnumerable<(string Topic, List<ConfigChange> Changes)> topics)
+    {
+        var response = await CallAsync<IncrementalAlterConfigsResponse>(node.Config.NodeId, ConfigAdmin.AlterRequest(
+            topics.Select(one => (ConfigResource.Topic(one.Topic), one.Changes.AsEnumerable())), validateOnly: false));
+        return response.Responses.Where(result => result.ErrorCode != ErrorCode.None)
+            .Select(result => (result.ResourceName, new Outcome(result.ErrorCode, result.ErrorMessage).Text));
+    }
+
+    public async Task<Dictionary<string, int>> FindCoordinatorsAsync(IEnumerable<string> groups)
+    {
+        Dictionary<string, int> coordinators = [];
+        foreach (string[] some in groups.Chunk(ItemsPerRequest))
+        {
+            var response = await CallAsync<FindCoordinatorResponse>(
+                node.Config.NodeId, new FindCoordinatorRequest { CoordinatorKeys = [.. some] });
+            foreach (FindCoordinatorResponse.Coordinator found in response.Coordinators)
+            {
+                Check($"find the coordinator of group {found.Key}", new Outcome(found.ErrorCode, found.ErrorMessage));
+                coordinators[found.Key] = found.NodeId;
+            }
+        }
+
+        return coordinators;
+    }
+
+    /// <summary>Returns the offsets of groups. A group that its coordinator cannot serve has none.</summary>
+    public async Task<Dictionary<string, Dictionary<TopicPartition, OffsetAndMetadata>>> CommittedAsync(
+        Dictionary<string, int> coordinators)
+    {
+        Dictionary<string, Dictionary<TopicPartition, OffsetAndMetadata>> offsets = [];
+        foreach (IGrouping<int, string> groups in coordinators.GroupBy(one => one.Value, one => one.Key))
+        {
+            foreach (string[] some in groups.Chunk(ItemsPerRequest))
+            {
+                OffsetFetchRequest request = new()
+                {
+                    Groups = [.. some.SelectMany(id => OffsetRequests.Fetch(id, null, requireStable: false).Groups)],
+                };
+                var response =
+                    await CallAsync<OffsetFetchResponse>(groups.Key, request, OffsetRequests.ManyGroups.Highest);
+                Array.ForEach(some, id => offsets[id] = new(FetchedOffsets.Of(response, id)!.Committed()));
+            }
+        }
+
+        return offsets;
+    }
+
+    /// <summary>Returns the high watermarks of the partitions whose leader responds.</summary>
+    public async Task<Dictionary<TopicPartition, long>> EndsAsync(IEnumerable<TopicPartition> partitions)
+    {
+        ListOffsetsResponse?[] responses = await Task.WhenAll(partitions
+            .GroupBy(one => node.Image.Topics.Partition(one.Topic, one.Partition)?.Leader ?? -1)
+            .Select(led => TryCallAsync<ListOffsetsResponse>(
+                led.Key,
+                PeerMessages.ListOffsets(led.Select(one => (one.Topic, one.Partition)), PeerMessages.Latest))));
+        return (from response in responses
+                from topic in response?.Topics ?? []
+                from found in topic.Partitions
+                where found.ErrorCode == ErrorCode.None
+                select (new TopicPartition(topic.Name, found.PartitionIndex), found.Offset)).ToDictionary();
+    }
+
+    /// <summary>Commits offsets as copies. Returns the first error.</summary>
+    public async Task<ErrorCode> CommitAsync(
+        string group, int coordinator, KeyValuePair<TopicPartition, OffsetAndMetadata>[] offsets)
+    {
+        if (offsets.Length == 0)
+        {
+            return ErrorCode.None;
+        }
+
+        OffsetCommitRequest request = OffsetRequests.Commit(group, offsets);
+        request.UnknownTags = OffsetTags.CopyFlag();
+        var response =
+            await TryCallAsync<OffsetCommitResponse>(coordinator, request, OffsetRequests.ByTopicName.Highest);
+        return response?.Topics.SelectMany(topic => topic.Partitions).Select(partition => partition.ErrorCode)
+            .FirstOrDefault(error => error != ErrorCode.None) ?? ErrorCode.NetworkException;
+    }
+
+    public async Task<IReadOnlyList<AclBinding>> AclsAsync()
+    {
+        Outcome<IReadOnlyList<AclBinding>> acls = AclMessages.Read(
+            await CallAsync<DescribeAclsResponse>(node.Config.NodeId, AclMessages.Describe(new AclFilter())));
+        Check("read the ACLs", acls);
+        return acls.Value;
+    }
+
+    /// <summary>Creates the ACLs that are valid, also if it throws for another.</summary>
+    public async Task CreateAclsAsync(IEnumerable<AclBinding> acls)
+    {
+        List<(AclBinding Acl, CreateAclsResponse.AclCreationResult Result)> results = [];
+        foreach (AclBinding[] some in acls.Chunk(ItemsPerRequest))
+        {
+            results.AddRange(
+                some.Zip((await CallAsync<CreateAclsResponse>(node.Config.NodeId, AclMessages.Create(some))).Results));
+        }
+
+        results.ForEach(one => Check(
+            $"create an ACL of {one.Acl.Principal} for {one.Acl.ResourceName}",
+            new Outcome(one.Result.ErrorCode, one.Result.ErrorMessage)));
+    }
+
+    public async Task DeleteAclsAsync(IEnumerable<AclBinding> acls)
+    {
+        foreach (AclFilter[] some in acls.Select(AclFilter.Of).Chunk(ItemsPerRequest))
+        {
+            var response = await CallAsync<DeleteAclsResponse>(node.Config.NodeId, AclMessages.Delete(some));
+            response.FilterResults.ForEach(result => Check("delete an ACL", AclMessages.Read(result)));
+        }
+    }
+
+    private static void Check(string purpose, Outcome result)
+    {
+        if (!result.IsOk)
+        {
+            throw new MirrorException(
+                result.Error,
+                $"Cannot {purpose} in this cluster: {result.Text.TrimEnd('.')} ({ErrorCodes.KafkaName(result.Error)})");
+        }
+    }
+
+    private async Task<T> CallAsync<T>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
+        where T : class, IApiMessage => await TryCallAsync<T>(broker, request, maxVersion)
+        ?? throw new MirrorException(ErrorCode.NetworkException, $"Broker {broker} of this cluster does not respond");
+
+    private async Task<T?> TryCallAsync<T>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
+        where T : class, IApiMessage
+    {
+        T? response = await _brokers.SendAsync<T>(broker, request, maxVersion);
+        await Task.Yield(); // the steps are too slow for the socket's thread
+        return response;
+    }
+}

@@ -1,0 +1,44 @@
+using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Mirroring.Source;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Mirroring.Sync;
+
+/// <summary>The parts that the steps of one round share.</summary>
+internal sealed record SyncRound(
+    KafkaNode Node, MirrorDefinition Mirror, TopicPattern Pattern, SourceReader Source, LocalCluster Local,
+    MirrorNotes Notes, CancellationToken Cancellation)
+{
+    /// <summary>The topics of a promotion, whose last round this may be; otherwise null.</summary>
+    public Func<string, bool>? Promoted { get; init; }
+
+    public MirrorStore Store => Node.Mirrors.Store;
+
+    public MirroredTopics Topics => new(Node.Image, Mirror.Name);
+
+    /// <summary>Returns topics of the source, if it is still the same cluster. Other responses do not name their
+    /// cluster or their topic's id, so a step calls this between reading and changing.</summary>
+    /// <param name="names">Null for all topics.</param>
+    /// <exception cref="MirrorException">The source does not respond, or is another cluster.</exception>
+    public async Task<List<MetadataResponse.MetadataResponseTopic>> ReadSourceAsync(IEnumerable<string>? names)
+    {
+        MetadataResponse source = await Source.DescribeAsync(names, Cancellation);
+        return (source.ClusterId ?? "") == Mirror.SourceClusterId
+            ? source.Topics.FindAll(one => one is { ErrorCode: ErrorCode.None, Name: not null, Partitions: [_, ..] })
+            : throw new MirrorException(
+                ErrorCode.InconsistentClusterId,
+                $"{Mirror.Servers} now leads to the cluster {source.ClusterId}, and not to {Mirror.SourceClusterId}");
+    }
+
+    /// <summary>Returns those of the topics that are still copies of the source's.</summary>
+    public async Task<HashSet<string>> ConfirmAsync(IReadOnlyCollection<string> names)
+    {
+        List<MetadataResponse.MetadataResponseTopic> source = names.Count > 0 ? await ReadSourceAsync(names) : [];
+        MirroredTopics ours = Topics;
+        return [.. source.Where(topic => ours.Follows(topic.Name!, topic.TopicId)).Select(topic => topic.Name!)];
+    }
+}

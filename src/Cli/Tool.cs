@@ -5,6 +5,7 @@ using KRaftSharp.Cli.DeadLetters;
 using KRaftSharp.Cli.Dev;
 using KRaftSharp.Cli.Dump;
 using KRaftSharp.Cli.Groups;
+using KRaftSharp.Cli.Mirrors;
 using KRaftSharp.Cli.Partitions;
 using KRaftSharp.Cli.Perf;
 using KRaftSharp.Cli.Records;
@@ -43,6 +44,7 @@ internal static class Tool
             SchemasCommand.Create(options),
             DeadLettersCommand.Create(options),
             PartitionsCommand.Create(options),
+            MirrorCommands.Create(options),
             ClusterCommand.Create(options),
             QuorumCommand.Create(options),
             FeaturesCommand.Create(options),

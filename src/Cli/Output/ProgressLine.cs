@@ -50,13 +50,19 @@ internal sealed class ProgressLine(ToolConfiguration configuration) : IDisposabl
         }
 
         double part = Math.Clamp(done / total, 0, 1);
-        int full = (int)(part * BarCells);
         string rest = part is > 0.01 and < 1
             ? $"  {Quantities.Duration(elapsed / part * (1 - part))} left"
             : "";
+        return $"{Bar(part)}  {words}{rest}";
+    }
+
+    /// <param name="part">From 0 to 1.</param>
+    public static string Bar(double part)
+    {
+        int full = (int)(part * BarCells);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{new string('█', full)}{new string('░', BarCells - full)} {part * 100,3:0}%  {words}{rest}");
+            $"{new string('█', full)}{new string('░', BarCells - full)} {part * 100,3:0}%");
     }
 
     // A line that wraps could not be redrawn.

@@ -1,0 +1,48 @@
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Server.Mirroring.Commands;
+
+namespace KRaftSharp.Cli.Mirrors;
+
+/// <summary>Estimates from a series of states when a copy catches up. It uses the fall of the lag, so the source's
+/// producers count too.</summary>
+internal sealed class CopyProgress
+{
+    private const int MaxSamples = 15;
+
+    // Under load the lag is seldom 0. The copy has caught up if it was complete a moment ago.
+    private const long CaughtUpMs = 1000;
+
+    private readonly Queue<(TimeSpan Time, long Lag)> _samples = [];
+
+    /// <summary>The copied part, from 0 to 1.</summary>
+    public double Part { get; private set; }
+
+    public string Words { get; private set; } = "";
+
+    public bool IsDone { get; private set; }
+
+    public void Add(TimeSpan time, List<TopicStatus> topics)
+    {
+        List<TopicStatus> active = topics.FindAll(one => one.State is TopicStates.Mirroring or TopicStates.Unreachable);
+        (long lag, long copied) = (active.Sum(one => Math.Max(one.Lag, 0)), active.Sum(one => one.Copied));
+        _samples.Enqueue((time, lag));
+        (TimeSpan Time, long Lag) first = _samples.Count > MaxSamples ? _samples.Dequeue() : _samples.Peek();
+        double rate = time > first.Time ? (first.Lag - lag) / (time - first.Time).TotalSeconds : 0;
+        bool isReachable = active.TrueForAll(topic => topic.State == TopicStates.Mirroring);
+        IsDone = isReachable && active.TrueForAll(
+            topic => topic.Lag == 0 || (topic is { Lag: > 0, LagAgeMs: < CaughtUpMs } && _samples.Count > 2));
+        Part = IsDone ? 1 : (double)copied / Math.Max(copied + lag, 1);
+        string outlook = rate switch
+        {
+            _ when active.Count == 0 => "no topic is being copied",
+            _ when IsDone => "caught up",
+            _ when !isReachable => "the source is unreachable",
+            > 0 when active.TrueForAll(topic => topic.Lag != TopicStatus.UnknownLag) =>
+                $"{Quantities.Count(rate)}/s, {Quantities.Duration(TimeLeft(lag, rate))} left",
+            _ => "time left unknown",
+        };
+        Words = $"copied {Quantities.Count(copied)} offsets, lag {Quantities.Count(lag)}, {outlook}";
+    }
+
+    private static TimeSpan TimeLeft(long lag, double rate) => TimeSpan.FromSeconds(Math.Min(lag / rate, int.MaxValue));
+}

@@ -1,0 +1,106 @@
+using System.CommandLine;
+using System.Diagnostics;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Server.Mirroring.Commands;
+
+namespace KRaftSharp.Cli.Mirrors;
+
+/// <summary><c>mirror status</c>: lists the mirrors, or the topics of one.</summary>
+internal static class MirrorStatusCommand
+{
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
+
+    public static Command Create(ClusterOptions options)
+    {
+        Argument<string?> name = new("name")
+        {
+            Description = "A mirror. Without it, lists all mirrors",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Option<bool> watch = new("--watch")
+        {
+            Description = "Show the progress and the time left, until the copy has caught up",
+        };
+        Command command = new("status", "Show the state and the lag of each topic") { name, watch };
+        return command.Run(options, async (context, cancellation) =>
+        {
+            await using MirrorCalls calls = new(context);
+            MirrorCommand status = new(MirrorAction.Status, context.Value(name));
+            List<MirrorStatus> mirrors = context.Value(watch)
+                ? await WatchAsync(context, AskAsync, cancellation)
+                : await AskAsync();
+            foreach (MirrorStatus mirror in mirrors)
+            {
+                mirror.Warnings.ForEach(warning => context.Warn($"warning: mirror {mirror.Mirror}: {warning}"));
+            }
+
+            if (status.Name is null)
+            {
+                context.Screen.Show(ListOf(mirrors));
+            }
+            else
+            {
+                context.Screen.Show(PageOf(mirrors[0]));
+            }
+
+            return 0;
+
+            async Task<List<MirrorStatus>> AskAsync() => (await calls.RunAsync(status, cancellation)).Mirrors!;
+        });
+    }
+
+    private static async Task<List<MirrorStatus>> WatchAsync(
+        ToolContext context, Func<Task<List<MirrorStatus>>> ask, CancellationToken cancellation)
+    {
+        using ProgressLine line = new(context.Configuration);
+        CopyProgress progress = new();
+        long start = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            List<MirrorStatus> mirrors = await ask();
+            progress.Add(Stopwatch.GetElapsedTime(start), [.. mirrors.SelectMany(mirror => mirror.Topics)]);
+            if (context.Configuration.IsErrorTerminal && !progress.IsDone)
+            {
+                line.Update(0, 0, $"{ProgressLine.Bar(progress.Part)}  {progress.Words}");
+            }
+            else
+            {
+                line.Dispose();
+                context.Screen.PrintNote($"{Math.Floor(progress.Part * 100)}%  {progress.Words}");
+            }
+
+            if (progress.IsDone)
+            {
+                return mirrors;
+            }
+
+            await Task.Delay(WatchInterval, cancellation);
+        }
+    }
+
+    private static Report ListOf(List<MirrorStatus> mirrors) =>
+        new Report(["mirror", "source", "topics", .. TopicStates.All, "lag"]) { Empty = "no mirrors" }.AddRange(
+            mirrors.Select(Cell[] (mirror) =>
+            [
+                mirror.Mirror, mirror.Source, mirror.Topics.Count,
+                .. TopicStates.All.Select(Cell (state) => mirror.Topics.Count(topic => topic.State == state)),
+                mirror.Topics.Sum(topic => Math.Max(topic.Lag, 0)),
+            ]));
+
+    private static Page PageOf(MirrorStatus mirror) => new Page("mirror", mirror.Mirror)
+        .Fact("source", mirror.Source).Fact("source cluster id", mirror.SourceClusterId)
+        .Fact("pattern", mirror.Pattern ?? ".*").Fact("acls", mirror.Acls)
+        .Add("topics", new Report("topic", "state", "lag", "lost", "reason").AddRange(mirror.Topics.Select(
+            Cell[] (topic) => [topic.Topic, StateOf(topic.State), LagOf(topic), topic.Lost, topic.Reason])));
+
+    private static Cell LagOf(TopicStatus topic) =>
+        topic.Lag == TopicStatus.UnknownLag ? Cell.Of(topic.Lag, "?") : topic.Lag;
+
+    private static Cell StateOf(string state) => ((Cell)state).As(state switch
+    {
+        TopicStates.Mirroring => Tone.Good,
+        TopicStates.Unreachable => Tone.Warning,
+        TopicStates.Stopped => Tone.Bad,
+        _ => Tone.Plain,
+    });
+}

@@ -5,6 +5,7 @@ using KRaftSharp.Server.Admin.Metrics;
 using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Routes.Clients;
 using KRaftSharp.Server.Admin.Routes.Cluster;
+using KRaftSharp.Server.Admin.Routes.Mirrors;
 using KRaftSharp.Server.Admin.Routes.Placement;
 using KRaftSharp.Server.Admin.Routes.Records;
 using KRaftSharp.Server.Admin.Routes.Users;
@@ -49,6 +50,7 @@ internal static class AdminRoutes
             .. new FenceRoutes(services).Routes,
             .. new DrainRoutes(services).Routes,
             .. new DeadLetterRoutes(services).Routes,
+            .. new MirrorRoutes(services).Routes,
             .. new ThrottleRoutes(services).Routes,
             .. new ReplicaRoutes(services).Routes,
             .. new AclRoutes(services).Routes,

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Security;
@@ -63,6 +65,8 @@ public sealed class KerberosListenerTests : IDisposable
             () => node.LogInAsync(new GssapiClient("other", "127.0.0.1")));
         Assert.Contains("invalid credentials with SASL mechanism GSSAPI", error.Message);
 
+        await LogInAsMirrorAsync(node, jaas);
+
         // A replayed ticket, and truncated or changed copies of it.
         using GssapiClient client = new("kafka", "127.0.0.1");
         byte[] ticket = await client.BeginAsync(default);
@@ -76,6 +80,22 @@ public sealed class KerberosListenerTests : IDisposable
         }
 
         Assert.Equal(ErrorCode.SaslAuthenticationFailed, await SendAsync(node, []));
+    }
+
+    // A mirror brings its key table along, and the node reads it from memory.
+    private static async Task LogInAsMirrorAsync(SecureNode node, string jaas)
+    {
+        SourceLogin login = SourceLogin.Read(
+            new Dictionary<string, string>
+            {
+                ["security.protocol"] = "SASL_SSL",
+                ["sasl.jaas.config"] = jaas,
+                ["ssl.truststore.location"] = $"{SecureNode.Stores}/trust.jks",
+            },
+            Assert.Fail);
+        await using SourceReader source = new(new SourceOptions(
+            $"127.0.0.1:{node.Server.Ports["SASL_SSL"]}", login, providers: null, ProcessSources.Instance));
+        Assert.Equal("secure", (await source.DescribeAsync(null, default)).ClusterId);
     }
 
     private static async Task<ErrorCode> SendAsync(SecureNode node, byte[] token)

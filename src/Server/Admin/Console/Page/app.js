@@ -4,7 +4,7 @@ import { allows, call, emit, get, on, session, url, withQuery } from './lib/api.
 import { dateTime } from './lib/format.js';
 import { connect, disconnect, live, loadBrokers } from './lib/live.js';
 import { View } from './ui/view.js';
-import { button, empty, heading, note, pill } from './ui/widgets.js';
+import { button, empty, heading, link, note, pill } from './ui/widgets.js';
 import { brokerPage } from './pages/broker.js';
 import { HEALTH, clusterPage } from './pages/cluster.js';
 import { groupPage } from './pages/group.js';
@@ -18,6 +18,10 @@ import { topicPage } from './pages/topic.js';
 import { topicsPage } from './pages/topics.js';
 import { transactionsPage } from './pages/transactions.js';
 
+/** @param {View} view @param {string} [name] */
+const mirrorsPage = (view, name) => [heading(name ?? 'Mirrors', name && link('#/mirrors', 'Mirrors')),
+  view.lazy(async () => (await import('./pages/mirrors.js')).mirrorsPage(view, name))];
+
 // The title, the icon, the page, and the page of one item.
 const PAGES = new Map(Object.entries({
   cluster: ['Cluster', 'M2 2h12v5H2zM2 9h12v5H2zM4.5 4.5h1M4.5 11.5h1', clusterPage, brokerPage],
@@ -25,6 +29,7 @@ const PAGES = new Map(Object.entries({
   groups: ['Groups', 'M6 2h4v4H6zM2 10h4v4H2zM10 10h4v4h-4zM4 10l4-4 4 4', groupsPage, groupPage],
   schemas: ['Schemas', 'M6 2H4v4L2 8l2 2v4h2M10 2h2v4l2 2-2 2v4h-2', schemasPage, subjectPage],
   transactions: ['Transactions', 'M2 5h12l-3-3M14 11H2l3 3', transactionsPage],
+  mirrors: ['Mirrors', 'M8 1v14M5 4v8l-4-4zM11 4v8l4-4z', mirrorsPage],
   security: ['Security', 'M3 7h10v7H3zM5 7V5a3 3 0 016 0v2', securityPage],
   operations: ['Operations', 'M2 5h12M2 11h12M6 3v4M10 9v4', operationsPage],
   metadata: ['Metadata log', 'M3 2h10v12H3zM6 6h4M6 10h4', metadataPage],
@@ -56,7 +61,7 @@ function show() {
   view = new View(location.hash);
   if (redirect(view)) return location.replace(redirect(view));
   const offered = [...PAGES].filter(([name]) =>
-    isLoggedIn() && (allows('DESCRIBE') || !['cluster', 'metadata'].includes(name)));
+    isLoggedIn() && (allows('DESCRIBE') || !['cluster', 'mirrors', 'metadata'].includes(name)));
   const [current = offered[0]?.[0], ...rest] = segments(view.path);
   const [, , page = notFound, itemPage = page] = PAGES.get(current) ?? [];
   $('main').replaceChildren(h('div', isLoggedIn() ? (rest.length ? itemPage : page)(view, ...rest) : loginPage(start)));

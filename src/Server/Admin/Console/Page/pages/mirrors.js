@@ -1,0 +1,131 @@
+// The mirrors of the cluster, and the topics of one. This module loads when its page is opened.
+import { allows, call, get, url } from '../lib/api.js';
+import { duration, exact, firstOf, plural, sum } from '../lib/format.js';
+import { actionButton } from '../ui/dialogs.js';
+import { field } from '../ui/forms.js';
+import { LIST_QUERY, pagedTable } from '../ui/lists.js';
+import { facts, hint, link, note, pill, toolbar, topicLink } from '../ui/widgets.js';
+
+/** @typedef {import('../ui/view.js').View} View */
+/** @typedef {{ topic: string, state: string, lag: number, lost: number, reason: ?string, lag_age_ms: number }} Topic */
+/** @typedef {{ mirror: string, source: string, source_cluster_id: string, pattern: ?string, acls: boolean,
+ *   topics: Topic[], warnings: string[] }} Mirror */
+/** @typedef {{ topic: string, partition: number, first_offset: number }} Aborted */
+/** @typedef {{ mirror: string, topics: string[], aborted: Aborted[], warnings: string[] }} Change */
+/** @typedef {{ name: string, source: string, source_config: string, topics?: string, acls: boolean }} Values */
+/** @template Row @typedef {[string, (row: Row) => unknown, string?][]} Columns */
+
+/** @type {Record<string, string>} */
+const TONES = { mirroring: 'good', unreachable: 'warn', stopped: 'bad', writable: '' };
+const RELOAD = { every: 2000, watch: LIST_QUERY };
+const TOPICS = field('topics', 'Topics, as a regular expression', { optional: true, placeholder: 'All' });
+
+/** @param {Values} values */
+const topicsOption = ({ topics }) => topics && ['--topics', topics];
+/** @param {Change} change */
+const warningsOf = change => change.warnings.map(warning => ` Warning: ${warning}.`).join('');
+/** @param {Change} change */
+const abortedOf = ({ aborted }) =>
+  firstOf(aborted.map(one => `${one.topic}-${one.partition} from offset ${one.first_offset}`), 5);
+
+// It has no `request`, because the dialog would show the login in its command line.
+const create = {
+  title: 'Create a mirror',
+  about: 'The brokers copy the topics, configs and group offsets of the source, and never write to it.',
+  fields: [
+    field('name', 'Name', { half: true }),
+    field('source', 'Brokers of the source', { half: true, placeholder: 'host:9092' }),
+    field('source_config', 'Client properties, with certificates as PEM text', { rows: 5, optional: true }),
+    TOPICS, field('acls', 'Copy ACLs too', { type: 'checkbox' }),
+  ],
+  run: (/** @type {Values} */ values) => call('POST', '/v1/mirrors', values, undefined),
+  done(/** @type {Change} */ change) {
+    location.hash = url`#/mirrors/${change.mirror}`;
+    return `Created mirror ${change.mirror} with ${plural(change.topics.length, 'topic')}.${warningsOf(change)}`;
+  },
+};
+
+/** @param {string} name @param {'promote' | 'failover'} verb */
+const makeWritable = (name, verb) => ({
+  fields: [TOPICS],
+  request: (/** @type {Values} */ { topics }) => ['POST', url`/v1/mirrors/${name}:${verb}`, { topics }],
+  command: (/** @type {Values} */ values) => ['mirror', verb, name, topicsOption(values)],
+  preview: (/** @type {Change} */ change) => note('warn',
+    `This makes ${plural(change.topics.length, 'topic')} writable, and copies nothing more to them.`,
+    verb === 'failover' && ' It aborts their open transactions.', warningsOf(change)),
+  done: (/** @type {Change} */ change) => `Made ${plural(change.topics.length, 'topic')} writable.`
+    + `${change.aborted.length ? ` Aborted the transactions in ${abortedOf(change)}.` : ''}${warningsOf(change)}`,
+});
+
+/** @param {string} name */
+const actions = name => [
+  actionButton('Promote', {
+    ...makeWritable(name, 'promote'),
+    title: `Promote ${name}`,
+    about: 'Stop the producers and consumers of the source first. The last records and group offsets are then copied.',
+  }),
+  actionButton('Fail over', {
+    ...makeWritable(name, 'failover'),
+    title: `Fail over ${name}`,
+    about: 'For a source that is gone. Records that have not arrived yet will be missing here.',
+    danger: true,
+    confirm: name,
+  }),
+  actionButton('Delete', {
+    title: `Delete ${name}`,
+    danger: true,
+    request: () => ['DELETE', url`/v1/mirrors/${name}`],
+    command: () => ['mirror', 'delete', name],
+    preview: () => note('warn', 'This forgets the mirror and its login. The topics stay.'),
+    done() {
+      location.hash = '#/mirrors';
+      return `Deleted mirror ${name}.`;
+    },
+  }),
+];
+
+/** @param {Mirror} mirror */
+const statesOf = mirror => Object.entries(TONES).map(([state, tone]) => {
+  const count = mirror.topics.filter(topic => topic.state === state).length;
+  return count > 0 && [pill(`${exact(count)} ${state}`, tone), ' '];
+});
+
+/** @type {Columns<Mirror>} */
+const MIRROR_COLUMNS = [
+  ['Mirror', row => link(url`#/mirrors/${row.mirror}`, row.mirror)], ['Source', row => row.source, 'wrap.wide'],
+  ['Topics', statesOf],
+  ['Lag in offsets', row => exact(sum(row.topics, (/** @type {Topic} */ one) => Math.max(one.lag, 0))), 'num'],
+];
+
+/** @type {Columns<Topic>} */
+const TOPIC_COLUMNS = [
+  ['Topic', row => topicLink(row.topic), 'wrap'], ['State', row => pill(row.state, TONES[row.state])],
+  ['Lag in offsets', row => exact(row.lag < 0 ? null : row.lag), 'num'],
+  ['Behind for', row => duration(row.lag > 0 ? row.lag_age_ms : null), 'num.wide'],
+  ['Lost', row => exact(row.lost), 'num'], ['Reason', row => row.reason, 'wrap.grow'],
+];
+
+/** @param {View} view */
+const listPage = view => [
+  hint('A mirror copies another Kafka cluster into this one, with the same offsets: to move in, or as a standby.'),
+  toolbar(view.filter('Filter mirrors'), allows('ALTER') && actionButton('Create mirror', create, 'primary')),
+  view.panel(() => get('/v1/mirrors', view.signal), (/** @type {Mirror[]} */ mirrors) => pagedTable(view, 'Mirrors',
+    MIRROR_COLUMNS, mirrors.filter(row => view.matches(row.mirror)), 'No mirrors.',
+    (/** @type {Mirror} */ row) => row.mirror), RELOAD),
+];
+
+/** @param {View} view @param {string} name */
+const mirrorPage = (view, name) => [
+  hint('Clients can read a mirrored topic, but not write to it. Promote or fail over to make it writable.'),
+  toolbar(view.filter('Filter topics'), allows('ALTER') && actions(name)),
+  view.panel(() => get(url`/v1/mirrors/${name}`, view.signal), (/** @type {Mirror} */ mirror) => [
+    facts(['Source', `${mirror.source}, cluster ${mirror.source_cluster_id}`], ['Topics', mirror.pattern ?? 'All'],
+      ['ACLs', mirror.acls ? 'Copied' : 'Not copied']),
+    mirror.warnings.map(warning => note('warn', warning)),
+    pagedTable(view, 'Topics', TOPIC_COLUMNS, mirror.topics.filter(row => view.matches(row.topic)),
+      'No topic of the source matches.', (/** @type {Topic} */ row) => row.topic),
+  ], RELOAD),
+];
+
+/** @param {View} view @param {string} [name] */
+export const mirrorsPage = (view, name) => name ? mirrorPage(view, name) : listPage(view);

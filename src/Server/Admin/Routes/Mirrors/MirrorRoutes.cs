@@ -1,0 +1,122 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Properties;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Server.Mirroring.Source;
+
+namespace KRaftSharp.Server.Admin.Routes.Mirrors;
+
+/// <summary>Routes that show, create, switch and delete mirrors.</summary>
+internal sealed class MirrorRoutes(AdminServices services)
+{
+    private const string All = "/v1/mirrors";
+    private const string One = All + "/{mirror}";
+
+    private static readonly AdminQuery[] ChangeQuery =
+    [
+        AdminQuery.DryRun,
+        new("timeout_ms", "integer", "The wait for the source and for the last records (default 10000)."),
+    ];
+
+    public IEnumerable<AdminRoute> Routes =>
+    [
+        new("GET", All, Right.DescribeCluster, "Lists the mirrors, with the state of each topic.", ListAsync)
+        { Response = MirrorJson.Default.ListMirrorStatus },
+        new("GET", One, Right.DescribeCluster, "Shows the state and the lag of a mirror's topics.", ShowAsync)
+        { Response = MirrorJson.Default.MirrorStatus },
+        Change("POST", All, "Logs in to a source, and starts to copy it with the same offsets.", CreateAsync) with
+        {
+            Body = MirrorJson.Default.CreateMirrorBody,
+        },
+        Switch(MirrorAction.Promote, ":promote", "Copies the last records and offsets, and makes topics writable."),
+        Switch(MirrorAction.Failover, ":failover", "Aborts open transactions, and makes topics writable."),
+        Change("DELETE", One, "Forgets a mirror whose topics are writable, and its login.",
+            call => ChangeAsync(call, new MirrorCommand(MirrorAction.Delete, call.Route("mirror")))),
+    ];
+
+    private static AdminRoute Change(string method, string path, string summary, AdminHandler handle) =>
+        new(method, path, Right.AlterCluster, summary, handle)
+        {
+            Response = MirrorJson.Default.ChangedMirror,
+            Query = ChangeQuery,
+        };
+
+    // An error of the source is no error of the caller's own login or rights, so it is never 401 or 403.
+    private static AdminHttpException ErrorOf(MirrorAction action, ErrorCode error, string message) => error switch
+    {
+        ErrorCode.ResourceNotFound => AdminHttpException.NotFound(message),
+        ErrorCode.PolicyViolation or ErrorCode.DuplicateResource => new(409, 40901, message),
+        _ when ErrorCodes.IsRetriable(error) || error == ErrorCode.BrokerNotAvailable => new(503, 50003, message),
+        _ when error == ErrorCode.InvalidRequest || action == MirrorAction.Create =>
+            AdminHttpException.BadRequest(message),
+        _ => new(409, 40901, message),
+    };
+
+    private static SourceLogin LoginOf(CreateMirrorBody body)
+    {
+        try
+        {
+            return new SourceLogin(PropertyText.Parse(body.SourceConfig?.TrimStart('\uFEFF') ?? ""), body.Files ?? []);
+        }
+        catch (FormatException error)
+        {
+            throw AdminHttpException.BadRequest($"source_config: {error.Message}");
+        }
+    }
+
+    private AdminRoute Switch(MirrorAction action, string verb, string summary) =>
+        Change("POST", One + verb, summary, call => SwitchAsync(call, action)) with
+        {
+            Body = MirrorJson.Default.SwitchMirrorBody,
+            IsBodyOptional = true,
+        };
+
+    private async ValueTask<AdminResponse> ListAsync(AdminCall call) => AdminResponse.Ok(
+        (await RunAsync(call, new MirrorCommand(MirrorAction.Status, null))).Mirrors!,
+        MirrorJson.Default.ListMirrorStatus);
+
+    private async ValueTask<AdminResponse> ShowAsync(AdminCall call) => AdminResponse.Ok(
+        (await RunAsync(call, new MirrorCommand(MirrorAction.Status, call.Route("mirror")))).Mirrors![0],
+        MirrorJson.Default.MirrorStatus);
+
+    private async ValueTask<AdminResponse> CreateAsync(AdminCall call)
+    {
+        CreateMirrorBody body = await call.ReadAsync(MirrorJson.Default.CreateMirrorBody);
+        return await ChangeAsync(call, new MirrorCommand(MirrorAction.Create, body.Name)
+        {
+            Source = body.Source,
+            Login = LoginOf(body),
+            Topics = body.Topics,
+            CopiesAcls = body.Acls,
+        });
+    }
+
+    private async ValueTask<AdminResponse> SwitchAsync(AdminCall call, MirrorAction action)
+    {
+        byte[] json = await call.ReadBytesAsync();
+        SwitchMirrorBody body = json.Length == 0
+            ? new()
+            : await call.ParseAsync(json, MirrorJson.Default.SwitchMirrorBody, call.Budget.Memory);
+        return await ChangeAsync(call, new MirrorCommand(action, call.Route("mirror")) { Topics = body.Topics });
+    }
+
+    private async ValueTask<AdminResponse> ChangeAsync(AdminCall call, MirrorCommand command)
+    {
+        int timeoutMs = (int)call.QueryLong("timeout_ms", command.TimeoutMs, 1, MirrorCommand.MaxTimeoutMs);
+        MirrorResult result = await RunAsync(call, command with { IsDryRun = call.IsDryRun, TimeoutMs = timeoutMs });
+        return AdminResponse.Ok(result.Change!, MirrorJson.Default.ChangedMirror);
+    }
+
+    private async Task<MirrorResult> RunAsync(AdminCall call, MirrorCommand command)
+    {
+        MirrorResult result =
+            await services.Mirrors.RunAsync(command, new(call.Caller.ToString(), call.Caller.MayDescribeTopic));
+        string aborted = string.Concat(
+            from one in result.Change?.Aborted ?? []
+            select $" Aborted: {one.Topic}-{one.Partition} from offset {one.FirstOffset}.");
+        return result.Error == ErrorCode.None
+            ? result
+            : throw ErrorOf(command.Action, result.Error, result.Message + aborted);
+    }
+}

@@ -1,0 +1,73 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Testing;
+
+namespace KRaftSharp.Tests.Integration.Mirrors;
+
+/// <summary>A source that offers the mirror only the API versions of Kafka 2.1, and so no topic ids.</summary>
+public sealed class OldSourceTests
+{
+    // All of these only read.
+    private static readonly Dictionary<ApiKey, short> Versions = new()
+    {
+        [ApiKey.ApiVersions] = 2,
+        [ApiKey.Metadata] = 7,
+        [ApiKey.Fetch] = 10,
+        [ApiKey.ListOffsets] = 4,
+        [ApiKey.OffsetForLeaderEpoch] = 2,
+        [ApiKey.DescribeConfigs] = 2,
+        [ApiKey.DescribeAcls] = 1,
+        [ApiKey.ListGroups] = 2,
+        [ApiKey.FindCoordinator] = 2,
+        [ApiKey.OffsetFetch] = 5,
+    };
+
+    private readonly ConcurrentBag<IApiMessage> _requests = [];
+
+    [Fact]
+    public async Task Mirror_OfKafka21_CopiesRecordsAndOffsetsAndOnlyReads()
+    {
+        await using KafkaTestCluster source = await KafkaTestCluster.StartAsync();
+        await using KafkaTestCluster ours = await KafkaTestCluster.StartAsync();
+        await using KafkaAdmin there = source.CreateAdmin(), here = ours.CreateAdmin();
+        using MirrorTool tool = new(ours);
+        source.Nodes[0].Node!.Listeners[0].Processor.Intercept = AsOldKafkaAsync;
+        await source.CreateTopicAsync("orders");
+        await source.ProduceAsync("orders", "k", "v");
+
+        await tool.DoAsync($"create old --source {source.BootstrapServers}");
+        await tool.HasAsync("old", "orders", 1);
+        Assert.Equal(["orders"], source.Nodes[0].Node!.Image.Topics.ByName.Keys);
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [new("orders", 0)] = new(1) };
+        (await there.Groups.AlterOffsetsAsync("g", offsets)).ThrowIfAnyFailed();
+        await tool.DoAsync("promote old");
+
+        Assert.Equal(offsets, await here.Groups.ListOffsetsAsync("g"));
+        Assert.DoesNotContain(_requests, request => request is MetadataRequest { AllowAutoTopicCreation: true });
+        Assert.Contains(_requests, request => request is FetchRequest);
+        Assert.Empty(_requests.Select(request => request.Key).Except(Versions.Keys));
+    }
+
+    private async ValueTask<IApiMessage?> AsOldKafkaAsync(
+        RequestContext context, IApiMessage request, IRequestHandler handler)
+    {
+        if (context.ClientId != "kraftsharp-mirror")
+        {
+            return await handler.HandleAsync(context, request);
+        }
+
+        _requests.Add(request);
+        return request is not ApiVersionsRequest ? await handler.HandleAsync(context, request) : new ApiVersionsResponse
+        {
+            ApiKeys = [.. ApiTable.All.Select(api => new ApiVersionsResponse.ApiVersion
+            {
+                ApiKey = (short)api.Key,
+                MaxVersion = Versions.GetValueOrDefault(api.Key, api.HighestVersion),
+            })],
+        };
+    }
+}

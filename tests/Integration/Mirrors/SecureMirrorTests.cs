@@ -1,0 +1,109 @@
+using System.Text;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Security;
+using KRaftSharp.Testing;
+using KRaftSharp.Tests.Integration.Admin;
+using KRaftSharp.Tests.Integration.Tool;
+
+namespace KRaftSharp.Tests.Integration.Mirrors;
+
+/// <summary>A mirror between two clusters with users and ACLs.</summary>
+public sealed class SecureMirrorTests(SecureFixture ours) : IClassFixture<SecureFixture>, IAsyncLifetime, IDisposable
+{
+    private readonly MirrorTool _tool = new(ours.Cluster);
+    private KafkaTestCluster _source = null!;
+
+    private TestSecurity Here => ours.Cluster.Security;
+
+    public async Task InitializeAsync()
+    {
+        _source = await KafkaTestCluster.StartAsync(new TestClusterOptions { Secure = true });
+        _tool.CommandConfig = _tool.Write(Here.ClientProperties());
+    }
+
+    public async Task DisposeAsync() => await _source.DisposeAsync();
+
+    public void Dispose() => _tool.Dispose();
+
+    [Fact]
+    public async Task Create_WrongAddressLoginOrRight_NamesItAndStoresNothing()
+    {
+        SaslOptions user = await _source.Security.CreateUserAsync("weak");
+        await _source.CreateTopicAsync("shown");
+        string closed = $"127.0.0.1:{TestServer.FreePort()}";
+
+        await _tool.RefusesAsync($"create x --source {closed}", closed, "refused");
+        await _tool.RefusesAsync("create x --source nowhere", "nowhere");
+        await _tool.RefusesAsync($"create x --source {_source.BootstrapServers}", "security.protocol");
+        await _tool.RefusesAsync(Create("x", user with { Password = "wrong-password" }), "SASL_AUTHENTICATION_FAILED");
+        await _tool.RefusesAsync(Create("x", user), "DESCRIBE on the source's cluster");
+        await _source.Security.CreateAclsAsync(
+            OnCluster("weak", AclOperation.Describe), OnTopic("weak", "shown", AclOperation.DescribeConfigs),
+            OnTopic("weak", "shown", AclOperation.Describe));
+        await _tool.RefusesAsync(Create("x", user), "lacks READ on the source's topic shown");
+        await _tool.RefusesAsync($"{Create("x", user)} --topics (", "regular expression");
+        await _tool.RefusesAsync(Create("a/b", user), "letters");
+        await _tool.RefusesAsync(
+            $"create x --source {ours.Cluster.BootstrapServers} --source-config {_tool.CommandConfig}", "this cluster");
+        await _tool.RefusesAsync("status x", "no mirror 'x'");
+    }
+
+    [Fact]
+    public async Task Mirror_WithTheFewestRights_CopiesAclsAndNeverShowsItsLogin()
+    {
+        SaslOptions user = await _source.Security.CreateUserAsync("copier");
+        AclBinding copied = OnTopic("app", "orders", AclOperation.Read);
+        AclBinding onBoth = OnTopic("app", "orders", AclOperation.Write);
+        await Here.CreateAclsAsync(onBoth);
+        await _source.Security.CreateAclsAsync(
+            OnCluster("copier", AclOperation.Describe), OnTopic("copier", "orders", AclOperation.Read),
+            OnTopic("copier", "orders", AclOperation.DescribeConfigs), copied, onBoth,
+            OnTopic("app", "classified", AclOperation.Read), OnCluster("app", AclOperation.Alter));
+        await _source.CreateTopicAsync("orders");
+        await _source.ProduceAsync("orders", null, "v");
+        await using KafkaAdmin there = _source.CreateAdmin(), here = ours.Cluster.CreateAdmin();
+        AclFilter ofApp = new() { Principal = "User:app" };
+
+        ToolRun created = await _tool.DoAsync($"{Create("old", user)} --acls --topics orders");
+        await _tool.HasAsync("old", "orders", 1);
+        await Wait.UntilAsync(
+            async () => (await here.Acls.DescribeAsync(ofApp)).ToHashSet().SetEquals([copied, onBoth]));
+        (await there.Acls.DeleteAsync([ofApp])).ThrowIfAnyFailed();
+        await Wait.UntilAsync(async () => await here.Acls.DescribeAsync(ofApp) is [var left] && left == onBoth);
+
+        using HttpClient http = ours.Connect(Here.Admin);
+        string shown = created.Output + created.Error + (await _tool.DoAsync("status old --output json")).Output;
+        string[] paths =
+        [
+            "/v1/mirrors", "/v1/metadata/records?limit=5000", "~/broker-configs", "~/brokers/1/configs", "/metrics",
+        ];
+        foreach (string path in paths)
+        {
+            shown += await ours.ExpectAsync(200, http, $"GET {path}");
+        }
+
+        // The login is stored in base64, which has three alignments.
+        byte[] password = Encoding.UTF8.GetBytes(user.Password);
+        Assert.All(
+            Enumerable.Range(0, 3).Select(skip => Convert.ToBase64String(password, skip, 24)).Append(user.Password),
+            secret => Assert.DoesNotContain(secret, shown));
+
+        _tool.CommandConfig = _tool.Write(Here.ClientProperties(await Here.CreateUserAsync("watcher")));
+        await _tool.RefusesAsync("status", "CLUSTER_AUTHORIZATION_FAILED");
+        await ours.AllowAsync("watcher", AclOperation.Describe);
+        Assert.DoesNotContain("mirroring", (await _tool.DoAsync("status old")).Output);
+        foreach (string line in new[] { Create("new", user), "promote old", "failover old", "delete old" })
+        {
+            await _tool.RefusesAsync(line, "CLUSTER_AUTHORIZATION_FAILED");
+        }
+    }
+
+    private static AclBinding OnTopic(string user, string topic, AclOperation operation) =>
+        new(AclResourceType.Topic, topic, $"User:{user}", operation);
+
+    private static AclBinding OnCluster(string user, AclOperation operation) =>
+        new(AclResourceType.Cluster, AclBinding.ClusterName, $"User:{user}", operation);
+
+    private string Create(string name, SaslOptions user) => $"create {name} --source {_source.BootstrapServers} "
+        + $"--source-config {_tool.Write(_source.Security.ClientProperties(user))}";
+}

@@ -105,6 +105,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.consumergroup }} has members and lag in {{ $labels.topic }}, but commits nothing. Check its handlers."
+      - alert: KafkaMirrorBehind
+        expr: >-
+          kraftsharp_mirror_state{state=~"stopped|unreachable"} == 1
+          or kraftsharp_mirror_lag_age_seconds > 60
+          or kraftsharp_mirror_errors > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} is not a current copy of its source. Run kraftsharp mirror status {{ $labels.mirror }}."
       - alert: KafkaDeadLetters
         expr: >-
           sum by (job, namespace, topic) (delta(kafka_topic_partition_current_offset{topic=~".+[.]dlq|dlq[.].+"}[30m])) > 0

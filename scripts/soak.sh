@@ -7,6 +7,7 @@
 #   compaction     compacted topics under load
 #   operations     voter changes, reassignment, a failed disk, a downgrade, a replaced broker
 #   mixed          our nodes and Apache Kafka's in one cluster
+#   tiered         three tiered Kafka nodes, replaced one by one with their history
 #   secure         five clients with each SASL mechanism over TLS, while nodes are killed
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh

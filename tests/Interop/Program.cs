@@ -1,6 +1,8 @@
+using System.Globalization;
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
 using KRaftSharp.Tests.Interop.Groups;
+using KRaftSharp.Tests.Interop.Tiering;
 using Xunit.Sdk;
 
 namespace KRaftSharp.Tests.Interop;
@@ -10,6 +12,13 @@ internal static class Program
 {
     private static async Task<int> Main(string[] arguments)
     {
+        if (arguments is ["tiered", var plugin, var storeUrl, var portBase])
+        {
+            return await ReportAsync(new TieredMove(
+                await File.ReadAllLinesAsync(plugin), storeUrl, int.Parse(portBase, CultureInfo.InvariantCulture))
+                .RunAsync());
+        }
+
         if (arguments is not ["groups", var bootstrap, var topic, var input, var client, var protocol, var change])
         {
             Console.Error.WriteLine("usage: groups BOOTSTRAP TOPIC INPUT CLIENT PROTOCOL kill|upgrade");
@@ -22,16 +31,26 @@ internal static class Program
         {
             LaterProtocol = kills ? null : "consumer",
         };
-        try
+        return await ReportAsync(RunGroupAsync());
+
+        async Task RunGroupAsync()
         {
             int duplicates = await scenario.RunUnderLoadAsync(bootstrap, topic, lines, kills);
             string run = kills ? $"{client} {protocol}" : $"{client} {protocol} to consumer";
             Console.WriteLine($"{run}: {lines.Count} records, in order per key, {duplicates} duplicates; the lag is 0");
+        }
+    }
+
+    private static async Task<int> ReportAsync(Task scenario)
+    {
+        try
+        {
+            await scenario;
             return 0;
         }
         catch (Exception error) when (error is XunitException or TimeoutException)
         {
-            Console.Error.WriteLine(error.Message);
+            await Console.Error.WriteLineAsync(error.Message);
             return 1;
         }
     }

@@ -13,6 +13,12 @@ internal sealed class NodeProcess(string config, string directory, string cluste
 
     private Process? _process;
 
+    /// <summary>The class path of Apache Kafka if the next start runs that instead, or null.</summary>
+    public string? KafkaJars { get; set; }
+
+    /// <summary>The log output since the last start.</summary>
+    public ConcurrentQueue<string> Output { get; private set; } = [];
+
     /// <summary>Formats the storage if it is new, starts the node, and waits until it serves clients.</summary>
     public async Task StartAsync()
     {
@@ -23,11 +29,11 @@ internal sealed class NodeProcess(string config, string directory, string cluste
 
         if (!File.Exists(Path.Combine(directory, "meta.properties")))
         {
-            await Shell.RunAsync(
-                "dotnet", [BuiltTool.Assembly, "storage", "format", "--cluster-id", clusterId, "--config", config]);
+            string[] tool = Command("kafka.tools.StorageTool", "storage");
+            await Shell.RunAsync(tool[0], [.. tool[1..], "format", "--cluster-id", clusterId, "--config", config]);
         }
 
-        ConcurrentQueue<string> output = [];
+        ConcurrentQueue<string> output = Output = [];
         Process process = _process = Launch(output);
         await Wait.UntilAsync(() => process.HasExited || output.Any(IsReadyLine), () => string.Join('\n', output));
         if (process.HasExited)
@@ -49,12 +55,29 @@ internal sealed class NodeProcess(string config, string directory, string cluste
         }
     }
 
+    /// <summary>Sends SIGTERM, and waits until the process is gone.</summary>
+    public async Task StopAsync()
+    {
+        await Shell.RunAsync("bash", ["-c", $"kill {_process!.Id}"]);
+        await _process.WaitForExitAsync().WaitAsync(Wait.Timeout);
+        await KillAsync();
+    }
+
     private static bool IsReadyLine(string line) => line.Contains(ReadyLine, StringComparison.Ordinal);
+
+    private string[] Command(string kafkaClass, params string[] ownCommand) => KafkaJars is null
+        ? ["dotnet", BuiltTool.Assembly, .. ownCommand]
+        :
+        [
+            "java", "-Xmx400M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", KafkaJars,
+            $"-Dlog4j2.configurationFile={Repository.PathOf("scripts", "lib", "log4j2.properties")}", kafkaClass,
+        ];
 
     private Process Launch(ConcurrentQueue<string> output)
     {
+        string[] server = Command("kafka.Kafka", "server", "--config");
         Process process = Process.Start(
-            new ProcessStartInfo("dotnet", [BuiltTool.Assembly, "server", "--config", config])
+            new ProcessStartInfo(server[0], [.. server[1..], config])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,

@@ -114,7 +114,8 @@ public sealed class RemoteLogTests
 
             Exception? error = Record.Exception(() =>
             {
-                Assert.Equal(FirstFrom(RemoteRecordsOf(tier), time), tier.Await(tier.Remote.FindOffsetAsync(time)));
+                long? found = tier.Await(tier.Remote.FindOffsetAsync(time))?.Offset;
+                Assert.Equal(FirstFrom(RemoteRecordsOf(tier), time)?.Offset, found);
                 tier.Await(tier.ConsumeAsync(offset, 1 << random.Below(14), isCommitted: true, read));
             });
 

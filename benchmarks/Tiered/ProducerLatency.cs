@@ -27,14 +27,13 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
         TieredTopic backlog = new TieredTopic(cluster, "backlog").Create(
             "remote.storage.enable=true", $"{CopyLag}=-1", "retention.ms=-1", "segment.bytes=67108864");
         await backlog.FillAsync(options.Megabytes);
-        Run("sync");
         if (options.Server is { } store)
         {
             Run("chrt", "--idle", "--all-tasks", "--pid", "0", $"{store.ProcessId}");
         }
 
         return new ProducerLatency(cluster, history, historyEnd, backlog)
-            .Compare(options.Rounds, options.Number("--seconds", 5));
+            .Compare(options.Rounds, options.Number("--seconds", 5), options.Megabytes);
     }
 
     private static void Run(string program, params string[] arguments)
@@ -43,7 +42,7 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
         process.WaitForExit();
     }
 
-    private bool Compare(int rounds, int seconds)
+    private bool Compare(int rounds, int seconds, int megabytes)
     {
         using Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         socket.Connect(IPAddress.Loopback, cluster.PortOf(1));
@@ -53,6 +52,7 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
         Console.WriteLine("round   p50 ms  p99 ms  max ms   p50 ms  p99 ms  max ms  upload MB/s  read MB/s");
         for (int round = 1; round <= rounds; round++)
         {
+            Refill(megabytes);
             WaitUntilIdle();
             List<double> calm = ProducerProbe.Measure(socket, seconds);
             (List<double> loaded, double uploaded, double read) = Loaded(socket, seconds);
@@ -94,6 +94,14 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
         }
 
         return total;
+    }
+
+    /// <summary>Brings the backlog back to its size, and to the disk.</summary>
+    private void Refill(int megabytes)
+    {
+        long waiting = backlog.OffsetAt(TieredTopic.End) - backlog.OffsetAt(TieredTopic.LastTiered);
+        backlog.FillAsync(Math.Max(1, megabytes - (int)(waiting * RecordMegabytes))).GetAwaiter().GetResult();
+        Run("sync");
     }
 
     /// <summary>Keeps the last upload out of the calm turn.</summary>

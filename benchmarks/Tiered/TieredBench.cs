@@ -7,7 +7,7 @@ namespace KRaftSharp.Benchmarks.Tiered;
 /// <summary>Runs the benchmarks of tiered storage. Each starts nodes of its own.</summary>
 internal static class TieredBench
 {
-    // A part prints its figures, and returns false if they miss its target.
+    // A part prints its figures, and returns false if they miss its target. The last lowers the store's priority.
     private static readonly (string Name, Func<TieredOptions, Task<bool>> Run)[] Parts =
     [
         ("read", ColdReads.RunAsync),

@@ -5,7 +5,7 @@
 # Options:
 #   --store folder   a temporary folder. The default is SeaweedFS, if scripts/lib/install-clients.sh has installed it.
 #   --delay-ms N     read: also measure with this delay for each request to SeaweedFS (default 100)
-#   --mb N           the size of the history (default 2000)
+#   --mb N           the size of the history; several times the cache of 192 MiB (default 2000)
 #   --segment-mb N   the size of a segment (default 256)
 #   --seconds N      the length of each turn of latency (default 5)
 #   --rounds N       the number of turns (default 3)

@@ -12,6 +12,7 @@ internal static class TieredBench
     [
         ("read", ColdReads.RunAsync),
         ("latency", ProducerLatency.RunAsync),
+        ("replica", NewReplica.RunAsync),
     ];
 
     /// <param name="args">The command of the tool, the names of parts, and options with values.</param>

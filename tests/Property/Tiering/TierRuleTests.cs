@@ -126,6 +126,13 @@ public sealed class TierRuleTests
         Assert.False(CopyRule.IsDue(tiering with { IsCopyDisabled = true }, segment, 10, ageMs));
     }
 
+    [Theory]
+    [InlineData(2, 25, true)]
+    [InlineData(2, 23, false)]
+    [InlineData(3, 1000, false)]
+    public void UnknownObjects_AreAFragmentOnlyIfIncompleteAndOld(int count, int hours, bool isFragment) =>
+        Assert.Equal(isFragment, OrphanRule.IsFragment(count, TimeSpan.FromHours(hours)));
+
     [Property(MaxTest = 100)]
     public void CopyQuota_AnySegmentSize_KeepsTheRateAndUsesIt(DoNotSize<ulong> seed)
     {

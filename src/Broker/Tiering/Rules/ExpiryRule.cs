@@ -18,12 +18,12 @@ internal static class ExpiryRule
 
         long tieredEnd = log.TieredEnd;
         long restBytes = options.RetentionBytes < 0 ? 0 : log.SizeBytes;
-        foreach (RemoteRange range in log.History.From(start).TakeWhile(range => range.StartOffset < tieredEnd))
+        foreach (RemoteRange range in log.History.From(start))
         {
             restBytes -= range.SizeBytes;
             bool isTooOld = options.RetentionMs >= 0 && nowMs - NewestMs(range.Segment) > options.RetentionMs;
             bool isTooLarge = options.RetentionBytes >= 0 && restBytes >= options.RetentionBytes;
-            if (!isTooOld && !isTooLarge)
+            if (range.StartOffset >= tieredEnd || (!isTooOld && !isTooLarge))
             {
                 break;
             }

@@ -14,8 +14,9 @@ internal static class OrphanRule
 
     /// <summary>Tests that the objects of one segment are the old remains of an upload, which no node can read.
     /// </summary>
-    public static bool IsFragment(IReadOnlyList<ObjectEntry> objects, DateTimeOffset now) =>
-        objects.Count < ObjectsPerSegment && objects.All(entry => now - entry.WrittenAt > MaxUploadTime);
+    /// <param name="age">The time since the last of them was written.</param>
+    public static bool IsFragment(int objectCount, TimeSpan age) =>
+        objectCount < ObjectsPerSegment && age > MaxUploadTime;
 
     /// <summary>Tests that a partition of this cluster has another copy of a segment's first live offset.</summary>
     public static bool IsReplaced(long startOffset, RemoteSegmentList listed, long logStartOffset)

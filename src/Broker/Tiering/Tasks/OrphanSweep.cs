@@ -15,12 +15,12 @@ internal sealed class OrphanSweep(TierServices services, PrefixClaim claim, Segm
         claim.Doubt();
         await claim.VerifyAsync();
         await services.Catalog.CatchUpAllAsync(services.Stopping);
-        List<(ObjectName Name, ObjectEntry Entry)> unlisted = [];
+        List<StoredObject> unlisted = [];
         await foreach (ObjectEntry entry in services.Objects.ListAsync(services.KeyPrefix, services.Stopping))
         {
             if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name) && IsUnlisted(name))
             {
-                unlisted.Add((name, entry));
+                unlisted.Add(new StoredObject(name, entry.Key, services.Time.GetUtcNow() - entry.WrittenAt));
             }
         }
 
@@ -29,7 +29,7 @@ internal sealed class OrphanSweep(TierServices services, PrefixClaim claim, Segm
         if (services.Catalog.IsComplete)
         {
             await DeleteOrphansAsync(unlisted.Where(one => IsUnlisted(one.Name))
-                .GroupBy(static one => one.Name, static one => one.Entry));
+                .GroupBy(static one => one.Key[..one.Key.LastIndexOf('.')], StringComparer.Ordinal));
         }
 
         DateTimeOffset before = services.Time.GetUtcNow() - OrphanRule.MaxUploadTime;
@@ -44,14 +44,14 @@ internal sealed class OrphanSweep(TierServices services, PrefixClaim claim, Segm
     private bool IsUnlisted(ObjectName name) =>
         services.Catalog.SegmentsOf(name.TopicId, name.Partition) is { } listed && listed.Find(name.SegmentId) is null;
 
-    private async Task DeleteOrphansAsync(IEnumerable<IGrouping<ObjectName, ObjectEntry>> segments)
+    private async Task DeleteOrphansAsync(IEnumerable<IEnumerable<StoredObject>> segments)
     {
         (List<string> orphans, List<string> kept) = ([], []);
-        foreach (IGrouping<ObjectName, ObjectEntry> objects in segments)
+        foreach (IEnumerable<StoredObject> objects in segments)
         {
-            bool isOrphan = OrphanRule.IsFragment([.. objects], services.Time.GetUtcNow())
-                || await IsReplacedAsync(objects.Key);
-            (isOrphan ? orphans : kept).AddRange(objects.Select(static entry => entry.Key));
+            StoredObject last = objects.MinBy(static one => one.Age.Ticks)!;
+            bool isOrphan = OrphanRule.IsFragment(objects.Count(), last.Age) || await IsReplacedAsync(last.Name);
+            (isOrphan ? orphans : kept).AddRange(objects.Select(static one => one.Key));
         }
 
         if (kept.Count > 0)
@@ -79,4 +79,6 @@ internal sealed class OrphanSweep(TierServices services, PrefixClaim claim, Segm
         return response is { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } start] }] }
             && OrphanRule.IsReplaced(name.StartOffset, listed, start.Offset);
     }
+
+    private sealed record StoredObject(ObjectName Name, string Key, TimeSpan Age);
 }

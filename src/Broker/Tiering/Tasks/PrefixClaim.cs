@@ -31,7 +31,7 @@ internal sealed class PrefixClaim(TierServices services)
     public async Task CheckAtStartAsync()
     {
         string? owner = await ReadAsync(_key);
-        if (owner is null && !await TopicsInStore().AnyAsync(services.Stopping))
+        if (owner is null && !await HasTopicAsync(static _ => true))
         {
             owner = await ClaimAsync();
         }
@@ -134,35 +134,30 @@ internal sealed class PrefixClaim(TierServices services)
     private async Task<bool> HasOnlyForeignTopicsAsync()
     {
         HashSet<Uuid> unknown = [];
-        await foreach (Uuid topicId in TopicsInStore())
-        {
-            if (services.Image().Topics.ById.ContainsKey(topicId))
-            {
-                return false;
-            }
-
-            unknown.Add(topicId);
-        }
-
-        if (unknown.Count == 0)
+        if (await HasTopicAsync(topicId => unknown.Add(topicId) && IsOwn(topicId)) || unknown.Count == 0)
         {
             return false;
         }
 
         await services.Catalog.CatchUpAllAsync(services.Stopping);
-        return !unknown.Overlaps(services.Image().Topics.ById.Keys)
-            && !unknown.Overlaps(services.Catalog.Partitions.Select(static partition => partition.TopicId));
+        return !unknown.Any(IsOwn);
     }
 
-    private async IAsyncEnumerable<Uuid> TopicsInStore()
+    private bool IsOwn(Uuid topicId) => services.Image().Topics.ById.ContainsKey(topicId)
+        || services.Catalog.Partitions.Any(partition => partition.TopicId == topicId);
+
+    /// <summary>Lists the store up to the first segment of a wanted topic.</summary>
+    private async Task<bool> HasTopicAsync(Func<Uuid, bool> isWanted)
     {
         await foreach (ObjectEntry entry in services.Objects.ListAsync(services.KeyPrefix, services.Stopping))
         {
-            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name))
+            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name) && isWanted(name.TopicId))
             {
-                yield return name.TopicId;
+                return true;
             }
         }
+
+        return false;
     }
 
     /// <summary>Returns the owner as the store has it afterwards, because another node may have been faster.</summary>

@@ -58,7 +58,7 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
 
     private ClosedSegment? NextDue(Partition partition) =>
         partition is { View.IsLeader: true, Log: { Options.Tiering: { } tiering } log }
-        && Uncopied(partition).Take(1).ToList() is [var next]
+        && Uncopied(partition).FirstOrDefault() is { } next
         && CopyRule.IsDue(tiering, next, log.LastStableOffset, services.Time.WallClockMs())
             ? next
             : null;

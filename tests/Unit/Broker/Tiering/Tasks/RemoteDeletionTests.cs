@@ -45,6 +45,24 @@ public sealed class RemoteDeletionTests : TieredCase
         AssertReadsBack(2 * PerSegment);
     }
 
+    [Fact]
+    public void Catalog_HasForgottenSegmentsThatTheStoreHas_TheLogStartStays()
+    {
+        Fill();
+        Cluster.PauseReplication(2);
+        Configure($"retention.bytes={2 * SegmentBytes}");
+        Cluster.AdvanceUntil(() => Objects.Count == 6);
+        Configure("retention.bytes=-1");
+        string forgotten = KeyOf(Orders.Name, LeaderLog.TopicId, 0, ObjectNames.Manifest);
+        Cluster.Store[forgotten] = [1];
+
+        Move(2, 1, 3);
+        Cluster.AdvanceUntil(() => Status.Error is not null);
+
+        Assert.Contains(forgotten, Status.Error, StringComparison.Ordinal);
+        Assert.Equal(0, LeaderLog.LogStartOffset);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(BarrierMs)]

@@ -11,8 +11,8 @@ internal static class TieredBench
     private static readonly (string Name, Func<TieredOptions, Task<bool>> Run)[] Parts =
     [
         ("read", ColdReads.RunAsync),
-        ("latency", ProducerLatency.RunAsync),
         ("replica", NewReplica.RunAsync),
+        ("latency", ProducerLatency.RunAsync),
     ];
 
     /// <param name="args">The command of the tool, the names of parts, and options with values.</param>

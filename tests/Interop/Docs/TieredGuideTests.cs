@@ -45,7 +45,7 @@ public sealed class TieredGuideTests(TieredGuideNodes cluster) : IClassFixture<T
         await page.AuditAsync("tiering: switch on");
         await page.SubmitAsync("switched is tiered");
         await UntilRemoteAsync("switched");
-        await page.ShowsAsync("0 B upload lag", "main");
+        await page.ShowsAsync("B remote", "main");
         await page.Expect("tbody tr").ToHaveCountAsync(6);
         await page.AuditAsync("tiering: on");
         await page.ClickAsync("Switch off");

@@ -5,7 +5,7 @@ import { bytes } from '../lib/format.js';
 import { changeButton, openAction, openDialog } from '../ui/dialogs.js';
 import { field } from '../ui/forms.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
-import { button, figures, hint, nodeTag, note, pill, soft, toolbar } from '../ui/widgets.js';
+import { button, figures, hint, nodeTag, note, pill, section, soft, toolbar } from '../ui/widgets.js';
 
 /** @typedef {'local_bytes' | 'remote_bytes' | 'upload_lag_bytes'} Size */
 /** @typedef {Record<Size, number | null> & { partition: number, leader: number | null, error: string | null }} Row */
@@ -103,11 +103,11 @@ function sizes(view, rows) {
   return [
     h('div', error && note('warn', error)),
     h('div.strip', figures(...SIZES.map(([title, size]) => [title, bytes(total(size))]))),
-    pagedTable(view, 'Tiered partitions', [
+    section('By partition', pagedTable(view, 'Tiered partitions', [
       ['Partition', (/** @type {Row} */ row) => row.partition],
       ['Leader', (/** @type {Row} */ row) => row.leader === null ? pill('None', 'bad') : nodeTag(row.leader)],
       ...SIZES.map(([title, size]) => [title, (/** @type {Row} */ row) => bytes(row[size]), 'num']),
-    ], rows, '', (/** @type {Row} */ row) => row.partition),
+    ], rows, '', (/** @type {Row} */ row) => row.partition)),
   ];
 }
 

@@ -24,8 +24,8 @@ function summary(page) {
   const [topic] = page.items;
   return !topic ? note('warn', 'This topic does not exist, or you have no access to it.') : [figures(
     ['Records', exact(topic.records), topic.retention?.replace(/^\d/, 'up to $&')],
-    ['Size', bytes(topic.size_bytes), `${bytes(topic.disk_bytes)} total`],
-    ...topic.is_tiered ? [['Remote', bytes(topic.remote_bytes), `${bytes(topic.upload_lag_bytes)} upload lag`]] : [],
+    ['Size', bytes(topic.size_bytes),
+      topic.is_tiered ? `and ${bytes(topic.remote_bytes)} remote` : `${bytes(topic.disk_bytes)} total`],
     ['Rate', rate(topic.records_in), byteRate(topic.bytes_in)],
     ['Lag', exact(topic.lag), plural(topic.groups, 'group')],
     ['Partitions', exact(topic.partitions)],

@@ -15,6 +15,9 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
 {
     private readonly BlobContainerClient _container = Connect(address);
 
+    /// <inheritdoc cref="S3Api.PageSize"/>
+    public int? PageSize { get; init; }
+
     public Task PutAsync(string key, Stream body, CancellationToken cancellation) =>
         Blob(key).UploadAsync(body, new BlobUploadOptions(), cancellation);
 
@@ -67,7 +70,7 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
         string prefix, string? token, CancellationToken cancellation)
     {
         await foreach (Page<BlobItem> page in _container
-            .GetBlobsAsync(new GetBlobsOptions { Prefix = prefix }, cancellation).AsPages(token))
+            .GetBlobsAsync(new GetBlobsOptions { Prefix = prefix }, cancellation).AsPages(token, PageSize))
         {
             return ([.. page.Values.Select(EntryOf)], page.ContinuationToken);
         }

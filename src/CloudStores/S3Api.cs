@@ -19,6 +19,9 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
     private readonly Lazy<AmazonS3Client> _client =
         new(() => AwsClients.NewS3(address), LazyThreadSafetyMode.PublicationOnly);
 
+    /// <summary>The objects in a page of a list; null for the server's limit.</summary>
+    public int? PageSize { get; init; }
+
     private AmazonS3Client Client => _client.Value;
 
     private string Bucket => address.Root;
@@ -115,8 +118,14 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
     public async Task<(ObjectEntry[] Entries, string? Next)> ListAsync(
         string prefix, string? token, CancellationToken cancellation)
     {
-        ListObjectsV2Response page = await Client.ListObjectsV2Async(
-            new ListObjectsV2Request { BucketName = Bucket, Prefix = prefix, ContinuationToken = token }, cancellation);
+        ListObjectsV2Request request = new()
+        {
+            BucketName = Bucket,
+            Prefix = prefix,
+            ContinuationToken = token,
+            MaxKeys = PageSize,
+        };
+        ListObjectsV2Response page = await Client.ListObjectsV2Async(request, cancellation);
         return ([.. (page.S3Objects ?? []).Select(EntryOf)], page.NextContinuationToken);
     }
 

@@ -12,16 +12,19 @@ public sealed class CloudStoreTests
     public async Task Contract_SeaweedFs_Holds()
     {
         await using StoreServer server = await StoreServer.StartS3Async();
+        using S3Api api = new(server.Address) { PageSize = 5 };
+        await CheckAbortAsync(server.Address, api);
 
-        await CheckAsync(server, listed: 1010, new StoreLogin { KeyId = server.Address.Login.KeyId, Secret = "wrong" });
+        await CheckAsync(server, api, new StoreLogin { KeyId = server.Address.Login.KeyId, Secret = "wrong" });
     }
 
     [AzureFact]
     public async Task Contract_Azurite_Holds()
     {
         await using StoreServer server = await StoreServer.StartAzureAsync();
+        using AzureApi api = new(server.Address) { PageSize = 5 };
 
-        await CheckAsync(server, listed: 12, new StoreLogin { Secret = "d3Jvbmc=" });
+        await CheckAsync(server, api, new StoreLogin { Secret = "d3Jvbmc=" });
     }
 
     [Theory]
@@ -55,17 +58,34 @@ public sealed class CloudStoreTests
         return new(StoreKind.S3, "history") { Endpoint = mock.Url, Region = "us-east-1", Login = login };
     }
 
-    private static async Task CheckAsync(StoreServer server, int listed, StoreLogin wrongLogin)
+    /// <summary>Cuts off two uploads. Only the one with the prefix is removed, and not while it is young.</summary>
+    private static async Task CheckAbortAsync(StoreAddress address, S3Api api)
+    {
+        CloudStore store = new(address, api);
+        (string cut, string other) = (await api.BeginAsync("t/0/a", default), await api.BeginAsync("t/1/a", default));
+
+        await store.AbortWritesAsync("t/0/", DateTimeOffset.UtcNow.AddHours(-1), default);
+        await ContinueAsync("t/0/a", cut);
+        await store.AbortWritesAsync("t/0/", DateTimeOffset.MaxValue, default);
+
+        await ContinueAsync("t/1/a", other);
+        await Assert.ThrowsAnyAsync<Amazon.S3.AmazonS3Exception>(() => ContinueAsync("t/0/a", cut));
+
+        Task ContinueAsync(string key, string upload) =>
+            api.PutPartAsync(key, upload, 0, new MemoryStream(Bytes(1)), default);
+    }
+
+    private static async Task CheckAsync(StoreServer server, ICloudApi api, StoreLogin wrongLogin)
     {
         StoreAddress address = server.Address with { Prefix = "a/b/", PartBytes = PartBytes };
-        using IObjectStore store = CloudDrivers.Open(address);
+        CloudStore store = new(address, api);
         using IObjectStore whole = CloudDrivers.Open(server.Address);
         using IObjectStore refused = CloudDrivers.Open(address with { Login = wrongLogin });
         using IObjectStore absent = CloudDrivers.Open(address with { Root = "absent" });
         await whole.WriteAsync("a/beside", new BytesContent(Bytes(1)), default);
 
         // SeaweedFS allows 255 characters between two slashes.
-        await new StoreContract(store) { TopicLength = address.Kind == StoreKind.S3 ? 227 : 249 }.CheckAsync(listed);
+        await new StoreContract(store) { TopicLength = address.Kind == StoreKind.S3 ? 227 : 249 }.CheckAsync(12);
         await FailsAlwaysAsync(ObjectStoreError.Denied, refused);
         await FailsAsync(ObjectStoreError.NoStore, () => absent.ReadAsync("a", 0, new byte[1], default));
         await store.WriteAsync("c", new BytesContent(Bytes(1)), default);

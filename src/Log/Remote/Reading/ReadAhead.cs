@@ -11,7 +11,7 @@ internal sealed class ReadAhead(
     public void Follow(OpenSegment segment, CachedPart block)
     {
         ReadRun run = block.Run ?? new ReadRun();
-        if (block.Run is not null && !block.IsDone)
+        if (block.Run is not null && services.Cache.IsLate(block))
         {
             run.Widen();
         }

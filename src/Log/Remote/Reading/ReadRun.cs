@@ -14,6 +14,6 @@ internal sealed class ReadRun
 
     public long Bytes { get; set; }
 
-    /// <summary>Grows the window after the reader had to wait. A slow reader therefore holds little memory.</summary>
+    /// <summary>Grows the window after a block came late. A slow reader therefore holds little memory.</summary>
     public void Widen() => Window = Math.Min(MaxWindow, Growth * Window);
 }

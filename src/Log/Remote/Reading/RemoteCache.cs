@@ -16,6 +16,7 @@ internal sealed class RemoteCache : IDisposable
 
     public const long MaxUnusedMs = 20_000;
 
+    private const int JustInTimeMs = 15;
     private const int MinBlocks = 32;
     private const int MinBlockBytes = 4 * 1024;
     private const int MaxBlockBytes = 4 * 1024 * 1024;
@@ -50,6 +51,9 @@ internal sealed class RemoteCache : IDisposable
 
     /// <summary>True while there are too many readers for a block each.</summary>
     public bool IsCrowded => _time.MonotonicMs() < Volatile.Read(ref _crowdedUntilMs);
+
+    /// <summary>Returns true if a reader has to wait for a block, or has only just escaped that.</summary>
+    public bool IsLate(CachedPart block) => !block.IsDone || _time.MonotonicMs() - block.LoadedAtMs < JustInTimeMs;
 
     /// <summary>Returns null for an unknown part, and false for one that is not loaded yet.</summary>
     public bool? IsLoaded(PartKey key)

@@ -20,7 +20,7 @@ internal sealed class CatalogReader(
         new(services.Peers, "remote-metadata-reads", TimeSpan.FromMilliseconds(2 * WaitMs));
 
     // The cursors in the last fetch to each broker that has a loop.
-    private readonly SortedDictionary<int, List<CatalogCursor>> _fetched = [];
+    private readonly Dictionary<int, List<CatalogCursor>> _fetched = [];
     private bool _isStopped;
 
     /// <summary>Adapts the fetches to new leaders and new cursors.</summary>
@@ -80,11 +80,17 @@ internal sealed class CatalogReader(
         _ => PeerMessages.DataOf(new FetchResponse { ErrorCode = response.ErrorCode }),
     };
 
-    private IEnumerable<CatalogCursor> LedBy(int broker, TopicImage? image) =>
-        from partition in Enumerable.Range(0, state.PartitionCount)
-        let cursor = state.CursorOf(partition)
-        where image is not null && cursor?.TopicId == image.Id && image.Partitions[partition].Leader == broker
-        select cursor!;
+    private IEnumerable<CatalogCursor> LedBy(int broker, TopicImage? image)
+    {
+        for (int home = 0; image is not null && home < state.PartitionCount; home++)
+        {
+            if (state.CursorOf(home) is { } cursor && cursor.TopicId == image.Id
+                && image.Partitions[home].Leader == broker)
+            {
+                yield return cursor;
+            }
+        }
+    }
 
     private async Task FollowAsync(int broker)
     {

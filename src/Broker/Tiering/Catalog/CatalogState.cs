@@ -46,7 +46,7 @@ internal sealed class CatalogState(int partitionCount)
 
     /// <summary>Returns the <see cref="Lists"/> whose records are in one partition of the catalog's topic.</summary>
     public IEnumerable<RemoteSegmentList> ListsAt(int home) =>
-        Sorted(_lists.Where(one => HomeOf(one.Key.TopicId, one.Key.Partition) == home).Select(one => one.Value));
+        Sorted(_lists.Values.Where(list => HomeOf(list.All[0].Partition) == home));
 
     /// <summary>Takes the lists of a snapshot. Call it before the first cursor exists.</summary>
     public void Restore(IEnumerable<RemoteSegmentList> lists)
@@ -100,8 +100,14 @@ internal sealed class CatalogState(int partitionCount)
         }
     }
 
-    private static IEnumerable<RemoteSegmentList> Sorted(IEnumerable<RemoteSegmentList> lists) => lists
-        .OrderBy(static list => list.All[0].Partition.TopicId).ThenBy(static list => list.All[0].Partition.Index);
+    private static List<RemoteSegmentList> Sorted(IEnumerable<RemoteSegmentList> lists)
+    {
+        List<RemoteSegmentList> sorted = [.. lists];
+        sorted.Sort(static (left, right) => KeyOf(left.All[0].Partition).CompareTo(KeyOf(right.All[0].Partition)));
+        return sorted;
+    }
+
+    private static TopicIdPartition KeyOf(RemotePartition partition) => new(partition.TopicId, partition.Index);
 
     private CatalogPosition ApplyBatch(RecordBatchView batch, CatalogPosition from, List<RemotePartition> changed)
     {
@@ -159,7 +165,7 @@ internal sealed class CatalogState(int partitionCount)
     private void Replace(RemotePartition partition, RemoteSegmentList list)
     {
         Interlocked.Add(ref _segmentCount, list.All.Count - ListOf(partition.TopicId, partition.Index).All.Count);
-        TopicIdPartition key = new(partition.TopicId, partition.Index);
+        TopicIdPartition key = KeyOf(partition);
         if (list.All.Count == 0)
         {
             _lists.TryRemove(key, out _);

@@ -52,14 +52,7 @@ internal static class SegmentRecords
             BrokerId = segment.BrokerId,
             MaxTimestampMs = segment.MaxTimestampMs,
             EventTimestampMs = segment.EventTimestampMs,
-            SegmentLeaderEpochs =
-            [
-                .. segment.Epochs.Select(static entry => new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry
-                {
-                    LeaderEpoch = entry.Epoch,
-                    Offset = entry.StartOffset,
-                }),
-            ],
+            SegmentLeaderEpochs = EntriesOf(segment.Epochs),
             SegmentSizeInBytes = segment.SizeBytes,
             CustomMetadata = RecordHeader.NullIfNoArray(segment.CustomMetadata),
             RemoteLogSegmentState = (sbyte)segment.State,
@@ -77,8 +70,12 @@ internal static class SegmentRecords
     /// <param name="known">The partition of an earlier segment. Equal partitions share one object.</param>
     public static RemoteSegment? SegmentOf(RemoteLogSegmentMetadataRecord record, RemotePartition? known)
     {
-        EpochEntry[] epochs =
-            [.. record.SegmentLeaderEpochs.Select(static entry => new EpochEntry(entry.LeaderEpoch, entry.Offset))];
+        var epochs = new EpochEntry[record.SegmentLeaderEpochs.Count];
+        for (int i = 0; i < epochs.Length; i++)
+        {
+            epochs[i] = new EpochEntry(record.SegmentLeaderEpochs[i].LeaderEpoch, record.SegmentLeaderEpochs[i].Offset);
+        }
+
         bool isPossible = record.StartOffset >= 0 && record.EndOffset >= record.StartOffset
             && record.EndOffset < long.MaxValue && record.SegmentSizeInBytes >= 0
             && IsState(record.RemoteLogSegmentState) && Increase(epochs);
@@ -117,6 +114,18 @@ internal static class SegmentRecords
                 EventTimestampMs = update.EventTimestampMs,
             }
             : null;
+
+    private static List<RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry> EntriesOf(
+        IReadOnlyList<EpochEntry> epochs)
+    {
+        List<RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry> entries = new(epochs.Count);
+        foreach ((int epoch, long offset) in epochs)
+        {
+            entries.Add(new() { LeaderEpoch = epoch, Offset = offset });
+        }
+
+        return entries;
+    }
 
     private static bool IsState(sbyte number) => number is >= 0 and <= (sbyte)RemoteSegmentState.DeleteFinished;
 

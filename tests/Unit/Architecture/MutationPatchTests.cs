@@ -11,7 +11,7 @@ public sealed partial class MutationPatchTests
     private static readonly string[] Sections =
     [
         "Quorum", "Controller and metadata", "Partition replication", "Idempotence and transactions", "Groups",
-        "What a client sees", "Bad input",
+        "What a client sees", "Bad input", "Tiered storage",
     ];
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed partial class MutationPatchTests
     }
 
     [GeneratedRegex("^Run: (sim (quorum|cluster|reassignments|operations|coordinators|moves|consumers|shares|clients"
-        + "|trims|setups|stalls|recovery"
+        + "|trims|setups|stalls|recovery|tiering"
         + @"|durable|access|silence|outages)(?=:)|(property|unit) (?<name>\w+)\.(?<name>\w+))(: (?<name>[^:]+))*$")]
     private static partial Regex Run();
 }

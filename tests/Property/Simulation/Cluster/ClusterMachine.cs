@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Security.Authentication;
+using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
@@ -42,6 +43,9 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
     /// <summary>Creates the outgoing connections of each process.</summary>
     public Func<SimProcess, ITransport> NewTransport { get; set; } = static process => process.Transport;
 
+    /// <summary>Creates the way of each process to the object store.</summary>
+    public Func<SimProcess, IObjectStore>? NewStore { get; set; }
+
     protected override void Launch(SimProcess process)
     {
         Process = process;
@@ -51,6 +55,7 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
         {
             OnFatalError = OnFault,
             FirstProducerEpoch = setup.FirstProducerEpoch,
+            ObjectStore = NewStore?.Invoke(process),
         };
         var node = new KafkaNode(environment, setup.ConfigOf(Id));
         foreach (NodeListener listener in node.Listeners)

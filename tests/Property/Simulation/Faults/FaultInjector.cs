@@ -21,12 +21,15 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
     private const int OvertakingMs = 6000;
     private bool _isHealed;
 
+    public static Prng RandomOf(SimWorld world, Fault fault) =>
+        new(world.Scenario.Seed ^ ((ulong)fault.AtMs << 20) ^ ((ulong)fault.Kind << 8));
+
     public void Schedule()
     {
         for (int i = 0; i < world.Scenario.Faults.Count; i++)
         {
             Fault fault = world.Scenario.Faults[i];
-            var random = new Prng(world.Scenario.Seed ^ ((ulong)fault.AtMs << 20) ^ ((ulong)fault.Kind << 8));
+            Prng random = RandomOf(world, fault);
             world.After(fault.AtMs, () => Strike(fault, random));
         }
     }

@@ -126,4 +126,21 @@ internal enum FaultKind
 
     /// <summary>Each write to one log of the target takes seconds.</summary>
     SlowWrites,
+
+    /// <summary>The object store is down, full, missing or refuses the login, for the target or for all nodes.
+    /// </summary>
+    StoreOutage,
+
+    /// <summary>Calls to the object store take up to three seconds.</summary>
+    SlowStore,
+
+    /// <summary>Calls to the object store fail, lose their response, or fail and take effect later.</summary>
+    StoreErrors,
+
+    /// <summary>SIGKILL of the node that next writes or deletes an object.</summary>
+    KillAtStoreCall,
+
+    /// <summary>A follower is down while its leader uploads. Then the leader dies, and the follower is elected.
+    /// </summary>
+    LoseBranch,
 }

@@ -51,7 +51,7 @@ internal sealed class RecoverySimulation : ISimulation
 
     private static void Strike(SimWorld world, RecoveryCluster cluster, Fault fault)
     {
-        var random = new Prng(world.Scenario.Seed ^ ((ulong)fault.AtMs << 20) ^ ((ulong)fault.Kind << 8));
+        Prng random = FaultInjector.RandomOf(world, fault);
         SimMachine target = cluster.Machines[(int)fault.Target % world.Scenario.NodeCount];
         world.CountFault(fault.Kind);
         world.Say("fault", $"{fault.Kind} of node {target.Id} for {fault.DurationMs} ms");

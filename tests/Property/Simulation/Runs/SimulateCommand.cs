@@ -13,6 +13,7 @@ using KRaftSharp.Tests.Property.Simulation.Setups;
 using KRaftSharp.Tests.Property.Simulation.Shares;
 using KRaftSharp.Tests.Property.Simulation.Silence;
 using KRaftSharp.Tests.Property.Simulation.Stalls;
+using KRaftSharp.Tests.Property.Simulation.Tiering;
 using KRaftSharp.Tests.Property.Simulation.Trims;
 
 namespace KRaftSharp.Tests.Property.Simulation.Runs;
@@ -51,6 +52,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new SilenceSimulation(),
         new OutageSimulation(),
         new StallSimulation(),
+        new TieringSimulation(),
     ];
 
     /// <summary>Returns 0 on success, 1 after a violation, and 2 for invalid arguments.</summary>

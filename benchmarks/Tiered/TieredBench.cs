@@ -13,6 +13,7 @@ internal static class TieredBench
         ("read", ColdReads.RunAsync),
         ("replica", NewReplica.RunAsync),
         ("latency", ProducerLatency.RunAsync),
+        ("start", StartWithSegments.RunAsync),
     ];
 
     /// <param name="args">The command of the tool, the names of parts, and options with values.</param>

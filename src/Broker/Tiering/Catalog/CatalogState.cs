@@ -15,7 +15,7 @@ internal sealed class CatalogState(int partitionCount)
     private const int MaxDecompressedBytes = 64 * 1024 * 1024;
 
     private readonly Lock _lock = new();
-    private readonly ConcurrentDictionary<TopicIdPartition, RemoteSegmentList> _lists = new();
+    private readonly ConcurrentDictionary<(Uuid TopicId, int Index), RemoteSegmentList> _lists = new();
     private readonly CatalogCursor?[] _cursors = new CatalogCursor?[partitionCount];
     private long _recordCount;
     private long _segmentCount;
@@ -42,7 +42,7 @@ internal sealed class CatalogState(int partitionCount)
     public bool IsCurrent(CatalogCursor cursor) => CursorOf(cursor.Partition) == cursor;
 
     public RemoteSegmentList ListOf(Uuid topicId, int partition) =>
-        _lists.GetValueOrDefault(new TopicIdPartition(topicId, partition), RemoteSegmentList.Empty);
+        _lists.TryGetValue((topicId, partition), out RemoteSegmentList? list) ? list : RemoteSegmentList.Empty;
 
     /// <summary>Returns the <see cref="Lists"/> whose records are in one partition of the catalog's topic.</summary>
     public IEnumerable<RemoteSegmentList> ListsAt(int home) =>
@@ -165,7 +165,7 @@ internal sealed class CatalogState(int partitionCount)
     private void Replace(RemotePartition partition, RemoteSegmentList list)
     {
         Interlocked.Add(ref _segmentCount, list.All.Count - ListOf(partition.TopicId, partition.Index).All.Count);
-        TopicIdPartition key = KeyOf(partition);
+        (Uuid, int) key = (partition.TopicId, partition.Index);
         if (list.All.Count == 0)
         {
             _lists.TryRemove(key, out _);

@@ -2,6 +2,7 @@ using KRaftSharp.Log.Indexes;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Segments;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Remote.Reading;
@@ -49,7 +50,9 @@ internal sealed class AbortSearch
     private async Task CollectAsync(RemoteLineage lineage)
     {
         // These segments keep their entries even if retention drops them meanwhile.
-        LogSegment[] local = lineage.Log.Segments;
+        LogSegment[] local = lineage.Log.Segments is [_, ..] open
+            ? open
+            : throw new RemoteReadException(ErrorCode.NotLeaderOrFollower, $"{lineage.Log.TopicPartition} has moved");
         long next = _records.StartOffset;
         foreach (RemoteRange range in lineage.Ranges(next, local[0].BaseOffset))
         {

@@ -28,7 +28,8 @@ public sealed class RemoteServices(
         {
             return await Cache.GetAsync<byte[]>(segment.SourceOf(kind), cancellation);
         }
-        catch (ObjectStoreException error) when (error.Error is ObjectStoreError.Missing or ObjectStoreError.Damaged)
+        catch (ObjectStoreException error) when (error.Error is ObjectStoreError.Missing or ObjectStoreError.Damaged
+            && !IsDeleted(segment.Segment))
         {
             onBadIndex(error);
             return [];
@@ -40,4 +41,9 @@ public sealed class RemoteServices(
         Cache.Distrust(segment.Segment.Id);
         onBadIndex(segment.Damaged(ObjectNames.Indexes, detail));
     }
+
+    // Retention can overtake a read.
+    private bool IsDeleted(RemoteSegment segment) =>
+        catalog.SegmentsOf(segment.Partition.TopicId, segment.Partition.Index)?.Find(segment.Id)?.State
+        != RemoteSegmentState.CopyFinished;
 }

@@ -3,6 +3,7 @@
 #   read       one consumer on cold history, by turns with a plain download of the same objects
 #   latency    a producer's p99 during uploads and cold reads, by turns with a calm node
 #   replica    the time until a new replica of a large partition is in sync, without tiering and with it
+#   start      the start and the memory of a node with --segments N remote segments (default 100000), and with a few
 # Options:
 #   --store folder   a temporary folder. The default is SeaweedFS, if scripts/lib/install-clients.sh has installed it.
 #   --delay-ms N     read: also measure with this delay for each request to SeaweedFS (default 100)

@@ -150,7 +150,15 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
     private void MoveStart(long offset)
     {
         log.StartOffset = offset;
-        log.Epochs.TruncateFromStart(offset);
+        if (log.Options.IsTiered)
+        {
+            log.Epochs.HideBefore(offset);
+        }
+        else
+        {
+            log.Epochs.TruncateFromStart(offset);
+        }
+
         log.PublishFirstUnstableOffset();
     }
 

@@ -13,6 +13,9 @@ public sealed class LeaderEpochCache
     internal const int Fields = 2;
 
     private EpochEntry[] _entries = [];
+
+    // The entries before the last call of HideBefore.
+    private EpochEntry[] _hidden = [];
     private bool _isDirty;
 
     internal LeaderEpochCache()
@@ -113,6 +116,15 @@ public sealed class LeaderEpochCache
         }
     }
 
+    /// <summary>Like <see cref="TruncateFromStart"/>, but the file keeps the entries until the next load.</summary>
+    /// <remarks>A crash can move the log start back to its checkpoint. Remote records are found by their epochs.
+    /// </remarks>
+    internal void HideBefore(long startOffset)
+    {
+        _hidden = WithHidden();
+        TruncateFromStart(startOffset);
+    }
+
     /// <summary>Returns the entries as they are from an offset on; the same array if that changes nothing.</summary>
     internal static EpochEntry[] From(EpochEntry[] entries, long startOffset)
     {
@@ -170,7 +182,7 @@ public sealed class LeaderEpochCache
         }
 
         _isDirty = false;
-        return Format(_entries);
+        return Format(WithHidden());
     }
 
     internal void Replace(EpochEntry[] entries)
@@ -182,5 +194,18 @@ public sealed class LeaderEpochCache
             entries.Length == 0 ? default : entries[^1]);
         _isDirty = true;
         Volatile.Write(ref _entries, entries);
+    }
+
+    private EpochEntry[] WithHidden()
+    {
+        for (int i = 0; i < _hidden.Length && _entries is [var first, ..]; i++)
+        {
+            if (_hidden[i].Epoch == first.Epoch && _hidden[i].StartOffset <= first.StartOffset)
+            {
+                return [.. _hidden.AsSpan(..(i + 1)), .. _entries.AsSpan(1)];
+            }
+        }
+
+        return _entries;
     }
 }

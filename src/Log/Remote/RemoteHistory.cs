@@ -21,10 +21,25 @@ public sealed class RemoteHistory
     }
 
     /// <summary>The highest tiered offset of the log, or -1.</summary>
-    public long HighestOffset => Last(wholeOnly: false)?.EndOffset ?? -1;
+    public long HighestOffset
+    {
+        get
+        {
+            long highest = -1;
+            for (int i = _segments.All.Count - 1; i >= 0; i--)
+            {
+                RemoteSegment segment = _segments.All[i];
+                if (highest >= 0 && _segments.EndsSearchBack(segment, highest))
+                {
+                    break;
+                }
 
-    /// <summary>The whole segment that ends last, or null.</summary>
-    public RemoteRange? LastWhole => Last(wholeOnly: true);
+                highest = Math.Max(highest, Usable(segment, wholeOnly: false)?.EndOffset ?? -1);
+            }
+
+            return highest;
+        }
+    }
 
     /// <summary>Returns the tiered offsets from an offset on, in order and each once.</summary>
     /// <remarks>Lazy. Offsets between two ranges are in no finished segment that this list knows.</remarks>
@@ -65,13 +80,17 @@ public sealed class RemoteHistory
         (long end, long agreeing) = (-1, 0);
         for (int i = 0; i < segment.Epochs.Count; i++)
         {
-            if (IndexOf(segment.Epochs[i].Epoch) is var known and >= 0)
+            if (IndexOf(segment.Epochs[i].Epoch) is not (>= 0 and int known))
             {
-                long first = Math.Max(start, Math.Max(segment.Epochs[i].StartOffset, _epochs[known].StartOffset));
-                long last = Math.Min(
-                    LastOffset(segment.Epochs, i, segment.EndOffset), LastOffset(_epochs, known, _logEndOffset - 1));
-                (end, agreeing) = first <= last ? (last, agreeing + (last - first + 1)) : (end, agreeing);
+                continue;
             }
+
+            // The log's first epoch has lost its true start with the older records.
+            long first = Math.Max(segment.StartOffset, segment.Epochs[i].StartOffset);
+            (start, first) = known == 0 ? (first, first) : (start, Math.Max(first, _epochs[known].StartOffset));
+            long last = Math.Min(
+                LastOffset(segment.Epochs, i, segment.EndOffset), LastOffset(_epochs, known, _logEndOffset - 1));
+            (end, agreeing) = first <= last ? (last, agreeing + (last - first + 1)) : (end, agreeing);
         }
 
         bool isWhole = agreeing == segment.EndOffset - start + 1;
@@ -124,25 +143,5 @@ public sealed class RemoteHistory
         }
 
         return offset;
-    }
-
-    private RemoteRange? Last(bool wholeOnly)
-    {
-        RemoteRange? best = null;
-        for (int i = _segments.All.Count - 1; i >= 0; i--)
-        {
-            RemoteSegment segment = _segments.All[i];
-            if (best is { } found && _segments.EndsSearchBack(segment, found.EndOffset))
-            {
-                break;
-            }
-
-            if (Usable(segment, wholeOnly) is { } range && range.EndOffset > (best?.EndOffset ?? -1))
-            {
-                best = range;
-            }
-        }
-
-        return best;
     }
 }

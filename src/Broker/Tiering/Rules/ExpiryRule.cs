@@ -57,12 +57,13 @@ internal static class ExpiryRule
             || (segment.State == RemoteSegmentState.CopyStarted && IsReplaced(segment, log)));
     }
 
-    /// <summary>Tests that finished copies hold all offsets of an unfinished one.</summary>
+    /// <summary>Tests that finished copies hold all that an unfinished one has of this log.</summary>
     /// <remarks>Until then it stays: a former leader can still finish it, and a follower then drops its local segment.
     /// </remarks>
     private static bool IsReplaced(RemoteSegment segment, TieredLogView log) =>
         segment.Epochs is [.., var last] && log.Epochs is [.., var latest] && last.Epoch <= latest.Epoch
-        && log.History.CopiedEnd(Math.Max(segment.StartOffset, log.StartOffset)) > segment.EndOffset;
+        && log.History.CopiedEnd(Math.Max(segment.StartOffset, log.StartOffset))
+            > (log.History.RangeOf(segment)?.EndOffset ?? -1);
 
     private static long NewestMs(RemoteSegment segment) =>
         segment.MaxTimestampMs >= 0 ? segment.MaxTimestampMs : segment.EventTimestampMs;

@@ -77,8 +77,10 @@ internal sealed class CopyChecker(SimWorld world, MemoryStore store, IReadOnlyLi
         LogBatches.Visit(log, from, now.End, batch => topic.Add(WrittenBatch.Of(batch)));
 
         // After a crash, a log can start below records that were deleted on purpose.
+        long start = topic.MayLoseItsStart && log.Epochs.Entries is [var first, ..] ? first.StartOffset : 0;
         long end = topic.MayLoseItsStart ? Math.Min(now.LocalStart, before?.End ?? 0) : now.LocalStart;
-        for (long offset = Math.Max(log.LogStartOffset, before?.LocalStart ?? 0); offset < end; offset++)
+        start = Math.Max(start, Math.Max(log.LogStartOffset, before?.LocalStart ?? 0));
+        for (long offset = start; offset < end; offset++)
         {
             if (!_copied.Contains((replica.TopicId, log.Epochs.EpochOf(offset), offset)))
             {

@@ -52,6 +52,10 @@ public sealed class RemoteHistoryTests
         Assert.Equal((199, 100, 0), (history.HighestOffset, history.CopiedEnd(100), history.SizeBytes(100, 150)));
     }
 
+    [Fact]
+    public void Find_BelowTheFirstEpochsRecordedStart_FindsASegmentOfThatEpoch() =>
+        Assert.True(HistoryOf(Of(1, 40, 59, new(1, 40), new(2, 50))).Find(45)?.IsWhole);
+
     [Theory]
     [InlineData(1, 500, true)]
     [InlineData(2, 119, true)]

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
@@ -57,6 +58,11 @@ internal sealed class ManualCluster : SynchronizationContext
     public MemoryStore Store { get; }
 
     public StoreFaults StoreFaults { get; } = new();
+
+    public TimeProvider Time => _time;
+
+    /// <summary>The source of all mirrors.</summary>
+    public IMirrorSource? MirrorSource { get; set; }
 
     public ManualConnection Connect(int node = 1, string principal = "User:ANONYMOUS")
     {
@@ -148,6 +154,7 @@ internal sealed class ManualCluster : SynchronizationContext
         NodeEnvironment environment = new(
             Disks[id], new Transport(this, id), _time, new Prng((ulong)id + 2), loggers)
         {
+            MirrorSources = (_, _) => MirrorSource!,
             ObjectStore = TieringOptions.IsEnabled(config)
                 ? new FaultyStore(Store, _time, new Prng((ulong)id)) { Faults = StoreFaults }
                 : null,

@@ -31,6 +31,9 @@ internal sealed class FetchedPiece
 
         Error = batches.Error switch
         {
+            // No checksum covers the base offset.
+            RecordErrorKind.None when Batches.IsEmpty && batches.BytesUsed > 0 && next < data.HighWatermark =>
+                new($"The batch at offset {next} of {partition.Name} has an offset beyond the end of the source."),
             RecordErrorKind.None => null,
             RecordErrorKind.UnsupportedMagic => new(
                 $"Offset {next} of {partition.Name} is damaged at the source, or in a message format from before Kafka "

@@ -20,6 +20,11 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
             piece.MayLackTombstones = piece.HasGap && MayMissTombstones(piece.Partition);
             if (piece.NeedsRecord)
             {
+                Reload(piece.Partition); // an attempt that timed out may have been stored
+            }
+
+            if (piece.NeedsRecord)
+            {
                 unrecorded.Add(piece);
             }
             else
@@ -61,6 +66,9 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
             _ => new(result.Message ?? $"The leader of {partition.Name} is changing here."),
         };
     }
+
+    private void Reload(MirroredPartition partition) =>
+        partition.Stored = services.Image.Mirrors.Partition(partition.Topic.TopicId, partition.Name.Partition);
 
     private bool MayMissTombstones(MirroredPartition partition) =>
         services.Image.Mirrors.Closed(partition.Topic.TopicId) is { MayLackTombstones: false }
@@ -108,7 +116,7 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
                     services.Logger, mirror, partition.EndOffset, partition.SkipTo - 1, partition.Name);
             }
 
-            partition.Stored = services.Image.Mirrors.Partition(partition.Topic.TopicId, partition.Name.Partition);
+            Reload(partition);
             recorded.Add(piece);
         }
 

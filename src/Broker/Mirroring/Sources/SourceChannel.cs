@@ -20,6 +20,7 @@ internal sealed class SourceChannel(
     private const int Consumer = -1;
     private const int MaxThrottleMs = 300_000;
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(30);
 
     private readonly IRpcChannel _channel = source.Open(target, "mirror");
@@ -138,7 +139,8 @@ internal sealed class SourceChannel(
     private async Task<T?> AskAsync<T>(IApiMessage request, short maxVersion)
         where T : class, IApiMessage
     {
-        using RpcResult? result = await SendAsync(request, maxVersion, ShortTimeout);
+        TimeSpan timeout = request is ApiVersionsRequest ? ConnectTimeout : ShortTimeout;
+        using RpcResult? result = await SendAsync(request, maxVersion, timeout);
         return (T?)result?.Response;
     }
 

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
@@ -102,7 +103,12 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
             log.AdvanceLogStartOffset(Math.Min(append.LogStartOffset, log.HighWatermark));
             if (log.LogEndOffset > endBefore || log.LogStartOffset > startBefore)
             {
-                partition.OnCopied(hasNewStart: log.LogStartOffset > startBefore);
+                Replicate(partition);
+            }
+
+            if (log.LogStartOffset > startBefore)
+            {
+                partition.ShortenPolls();
             }
 
             return failed ?? new CopyResult(ErrorCode.None, null, log.LogEndOffset)
@@ -142,6 +148,12 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
 
         string cause = result.ErrorMessage ?? $"The first batch from offset {log.LogEndOffset} on is damaged";
         return new CopyResult(ErrorCode.CorruptMessage, $"{cause} in {log.TopicPartition}.", log.LogEndOffset);
+    }
+
+    private static void Replicate(Partition partition)
+    {
+        using WakeScope wakes = WakeList.Open();
+        partition.OnGrown(wakes);
     }
 
     private bool Leads(ReplicationState state) => !_isClosed && state.Role == PartitionRole.Leader;
@@ -185,7 +197,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
         if (aborts && report.Open.Count > 0 && CopyOf(partition) is { Phase: CopyPhase.Aborting })
         {
             ForeignBatches.AbortOpenTransactions(partition.Log, state.LeaderEpoch);
-            partition.OnCopied(hasNewStart: false);
+            Replicate(partition);
             report.Open.ForEach(open =>
                 MirrorLogMessages.Aborted(logger, open.ProducerId, partition.TopicPartition, open.FirstOffset));
         }

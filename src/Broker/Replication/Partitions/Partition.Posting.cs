@@ -37,6 +37,9 @@ public sealed partial class Partition
         }
     }
 
+    /// <summary>Lets the followers learn of a new log start soon. Runs on the strand.</summary>
+    internal void ShortenPolls() => _followerGates.ShortenPolls(_services.NowMs);
+
     // The strand was busy, maybe in a write that hangs. The other partitions of the fetch have not waited for it.
     private void OnFetchedLate(FollowerUpdate update)
     {

@@ -114,7 +114,7 @@ public sealed partial class Partition
             _deletions.Add(deletion);
             _followerGates.AddChange(Log);
             CheckLowWatermark();
-            _followerGates.ShortenPolls(_services.NowMs);
+            ShortenPolls();
         }
     });
 
@@ -173,7 +173,7 @@ public sealed partial class Partition
             ReplicationLogMessages.BecameLeader(
                 _services.Logger, TopicPartition, _state.LeaderEpoch, Log.LogEndOffset, before);
             RecordEvent("leads");
-            _followerGates.ShortenPolls(_services.NowMs);
+            ShortenPolls();
         }
 
         MoveHighWatermark();
@@ -247,7 +247,8 @@ public sealed partial class Partition
         OnWritten();
     }
 
-    private void OnGrown(WakeScope wakes)
+    /// <summary>Replicates what the leader has appended. Runs on the strand.</summary>
+    internal void OnGrown(WakeScope wakes)
     {
         FlushIfDue();
         if (_state.Appended(Log.LogEndOffset, _services.NowMs))

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
@@ -46,6 +47,9 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
     /// <summary>Creates the way of each process to the object store.</summary>
     public Func<SimProcess, IObjectStore>? NewStore { get; set; }
 
+    /// <summary>Creates a process's connections to the source of a mirror.</summary>
+    public Func<SimProcess, IMirrorSource>? NewSource { get; init; }
+
     protected override void Launch(SimProcess process)
     {
         Process = process;
@@ -54,6 +58,7 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
             process.Storage, NewTransport(process), process.Time, process.Rng, new SimLoggerFactory(this, World))
         {
             OnFatalError = OnFault,
+            MirrorSources = (_, _) => NewSource!(process),
             FirstProducerEpoch = setup.FirstProducerEpoch,
             ObjectStore = NewStore?.Invoke(process),
         };

@@ -30,13 +30,17 @@ internal sealed class ClusterSetup
 
     private readonly bool _hasCoordinators;
     private readonly bool _doClocksJump;
+    private readonly int _firstId;
     private readonly int[] _controllerIds;
 
     /// <param name="hasCoordinators">True to shorten group and transaction timeouts to a second or two.</param>
     /// <param name="mayPart">True to use three separate controller machines in some runs.</param>
     /// <param name="mustPart">True to use them in this run.</param>
-    public ClusterSetup(SimWorld world, bool hasCoordinators = false, bool mayPart = false, bool mustPart = false)
+    /// <param name="firstId">The lowest node id, for a second cluster in the network.</param>
+    public ClusterSetup(
+        SimWorld world, bool hasCoordinators = false, bool mayPart = false, bool mustPart = false, int firstId = 0)
     {
+        _firstId = firstId;
         _hasCoordinators = hasCoordinators;
         _doClocksJump = world.Scenario.Faults.Any(fault => fault.Kind == FaultKind.ClockJump);
         BrokerCount = world.Scenario.NodeCount;
@@ -47,10 +51,10 @@ internal sealed class ClusterSetup
         _snapshotBytes = Text(_random.Between(2, 40) * 1000);
         ArePartedRoles = mustPart || (mayPart && _random.Below(4) == 0);
         _controllerIds = ArePartedRoles
-            ? [.. Enumerable.Range(BrokerCount, OwnControllers)]
-            : [.. Enumerable.Range(0, BrokerCount)];
+            ? [.. Enumerable.Range(firstId + BrokerCount, OwnControllers)]
+            : [.. Enumerable.Range(firstId, BrokerCount)];
         MachineCount = BrokerCount + (ArePartedRoles ? OwnControllers : 0);
-        _directories = [.. Enumerable.Range(0, MachineCount).Select(_ => _random.NextUuid())];
+        _directories = [.. Enumerable.Range(0, firstId + MachineCount).Select(_ => _random.NextUuid())];
         ClusterId = _random.NextUuid().ToString();
         FirstProducerEpoch = hasCoordinators && _random.Below(2) == 0
             ? (short)(LastEpoch - _random.Below(12))
@@ -129,7 +133,7 @@ internal sealed class ClusterSetup
             ',',
             _controllerIds.Select(voter => $"{voter}@{SimNetwork.NameOf(voter)}:{ControllerPort}"));
         string host = SimNetwork.NameOf(id);
-        bool isBroker = id < BrokerCount;
+        bool isBroker = id < _firstId + BrokerCount;
         string[] listeners =
         [
             .. isBroker ? [$"PLAINTEXT://{host}:{BrokerPort}"] : Array.Empty<string>(),

@@ -4,6 +4,7 @@ using KRaftSharp.Tests.Property.Simulation.Access;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Consumers;
 using KRaftSharp.Tests.Property.Simulation.Coordinators;
+using KRaftSharp.Tests.Property.Simulation.Mirrors;
 using KRaftSharp.Tests.Property.Simulation.Operations;
 using KRaftSharp.Tests.Property.Simulation.OwnClients;
 using KRaftSharp.Tests.Property.Simulation.Quorum;
@@ -53,6 +54,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new OutageSimulation(),
         new StallSimulation(),
         new TieringSimulation(),
+        new MirrorSimulation(),
     ];
 
     /// <summary>Returns 0 on success, 1 after a violation, and 2 for invalid arguments.</summary>

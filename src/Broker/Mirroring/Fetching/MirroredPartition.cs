@@ -40,7 +40,10 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     /// <summary>The source's log start, if that lies beyond our end.</summary>
     public long SkipTo { get; set; }
 
-    public long FetchOffset => Math.Max(EndOffset, SkipTo);
+    /// <summary>True until the source has sent our last batch again, for a comparison.</summary>
+    public bool RepeatsLastBatch { get; set; }
+
+    public long FetchOffset => RepeatsLastBatch ? EndOffset - 1 : Math.Max(EndOffset, SkipTo);
 
     /// <summary>The log start that the source has reported last.</summary>
     public long SourceStart { get; set; }

@@ -1,6 +1,9 @@
 using KRaftSharp.Broker.Mirroring.Sources;
+using KRaftSharp.Broker.Replication.Reading;
+using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Broker.Mirroring.Fetching;
 
@@ -67,6 +70,39 @@ internal static class SourceChecks
                 + $"the source's leader epoch {epoch}, and there epoch {end.LeaderEpoch} ends at {end.EndOffset}."),
         };
 
+    /// <summary>True if equal epochs prove too little: a new topic without an id repeats them, and so does a source
+    /// that was restored from a copy of its disks.</summary>
+    public static bool NeedsLastBatch(MirroredPartition partition) =>
+        partition.Partition.Log.LogStartOffset < partition.EndOffset
+        && (partition.FetchId.IsZero || partition.SourceEpoch <= partition.Stored?.SourceEpoch);
+
+    /// <summary>Compares the batch that the source has repeated with ours, and removes it from the response.</summary>
+    public static SourceError? CheckLastBatch(MirroredPartition partition, FetchResponse.PartitionData data)
+    {
+        if (data.Records is not { } records || !RecordBatchView.TryParse(records.Span, out RecordBatchView theirs))
+        {
+            return null;
+        }
+
+        partition.RepeatsLastBatch = false;
+        if (theirs.BaseOffset >= partition.EndOffset)
+        {
+            return null;
+        }
+
+        // Some servers cut their batches for each fetch. The next one shows if this batch really spans our end.
+        data.Records = records[(theirs.NextOffset == partition.EndOffset ? theirs.SizeInBytes : records.Length)..];
+        using LogReadResult read = PartitionReader.ForReplica(partition.Partition)
+            .Read(partition.EndOffset - 1, maxBytes: 0, minOneBatch: true);
+        return RecordBatchView.TryParse(read.Records.Span, out RecordBatchView ours) && IsWhole(ours) && IsWhole(theirs)
+            && ours.LastOffset == theirs.LastOffset && ours.MaxTimestamp != theirs.MaxTimestamp && theirs.IsCrcValid()
+            ? Stop(
+                partition,
+                $"The source has lost records of {partition.Name}, or the topic was created again: it has another "
+                + $"record at offset {ours.LastOffset}.")
+            : null;
+    }
+
     /// <summary>Handles OFFSET_OUT_OF_RANGE: skips to the source's log start, or finds that its end has fallen.
     /// </summary>
     public static SourceError? CheckRange(
@@ -109,6 +145,8 @@ internal static class SourceChecks
             ? new($"The mirror's user needs READ on topic {partition.Name.Topic} at the source.", NeedsOperator: true)
             : new($"The source has responded with {ErrorCodes.KafkaName(error)} for {partition.Name}.");
     }
+
+    private static bool IsWhole(RecordBatchView batch) => batch.RecordCount > batch.LastOffsetDelta;
 
     private static bool HasLasted(MirroredPartition partition, long nowMs) =>
         nowMs - (partition.DoubtSinceMs ??= nowMs) >= DoubtMs;

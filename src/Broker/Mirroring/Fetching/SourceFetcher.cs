@@ -93,6 +93,7 @@ internal sealed class SourceFetcher(
         }
 
         _owned[partition.Name] = partition;
+        partition.RepeatsLastBatch = SourceChecks.NeedsLastBatch(partition);
         _unchecked.Add(partition);
     }
 
@@ -258,31 +259,47 @@ internal sealed class SourceFetcher(
         {
             foreach (FetchResponse.PartitionData data in topic.Partitions)
             {
-                if (_session.Find(topic, data.PartitionIndex) is not { } partition)
-                {
-                    continue;
-                }
-
-                if (data.ErrorCode == ErrorCode.None)
+                if (_session.Find(topic, data.PartitionIndex) is { } partition && Accept(partition, data))
                 {
                     partition.Lag.Observe(data.HighWatermark, partition.EndOffset, _contact, nowMs);
                     (partition.SourceStart, partition.CheckedEpoch) = (data.LogStartOffset, partition.SourceEpoch);
                     pieces.Add(new FetchedPiece(partition, data));
                 }
-                else if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
-                {
-                    _session.Remove(partition);
-                    _behindStart.Remove(partition);
-                    _outOfRange.Add(partition);
-                }
-                else
-                {
-                    Return(partition, SourceChecks.ErrorOf(partition, data.ErrorCode));
-                }
             }
         }
 
         return pieces;
+    }
+
+    /// <summary>Handles the error of a partition. Returns true if there is none.</summary>
+    private bool Accept(MirroredPartition partition, FetchResponse.PartitionData data)
+    {
+        if (data.ErrorCode == ErrorCode.OffsetOutOfRange && partition.RepeatsLastBatch)
+        {
+            partition.RepeatsLastBatch = false;
+            _session.Moved(partition);
+            return false;
+        }
+
+        if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
+        {
+            _session.Remove(partition);
+            _behindStart.Remove(partition);
+            _outOfRange.Add(partition);
+            return false;
+        }
+
+        SourceError? error = data.ErrorCode switch
+        {
+            ErrorCode.None => partition.RepeatsLastBatch ? SourceChecks.CheckLastBatch(partition, data) : null,
+            var code => SourceChecks.ErrorOf(partition, code),
+        };
+        if (error is not null)
+        {
+            Return(partition, error);
+        }
+
+        return error is null;
     }
 
     private void OnWritten(MirroredPartition partition, SourceError? error)

@@ -98,6 +98,26 @@ public sealed class MirrorRecordTests
         Assert.Equal(ErrorCode.PolicyViolation, Assert.Throws<MirrorException>(() => _mirror.Promote()).Error);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Source_WroteOtherRecordsInTheSameEpoch_StopsTheTopic(int batchSize)
+    {
+        Source.Add(2);
+        _mirror.Start().CatchUp();
+        Source.IsDown = true;
+        Cluster.Advance(100);
+        Source.Batches.Clear();
+        Source.TimestampMs++;
+        Source.Add(batchSize);
+        Source.Add(9);
+        Source.IsDown = false;
+
+        _mirror.WaitFor(MirrorState.Stopped);
+
+        Assert.Equal(2, Cluster.Log(1).LogEndOffset);
+    }
+
     [Fact]
     public void Source_ChangesLeadersWithoutALoss_IsFollowed()
     {

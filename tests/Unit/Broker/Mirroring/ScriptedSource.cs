@@ -26,6 +26,8 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
 
     public long End => Math.Max(Start, Batches.Count == 0 ? 0 : View(Batches[^1]).NextOffset);
 
+    public long TimestampMs { get; set; }
+
     public bool IsDown { get; set; }
 
     public int ThrottleMs { get; set; }
@@ -44,7 +46,7 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
             new((options ?? new()) with { BaseOffset = End + gap, PartitionLeaderEpoch = Epoch });
         for (int i = 0; i < count; i++)
         {
-            builder.Append(0, new byte[] { (byte)i }, new byte[valueBytes]);
+            builder.Append(TimestampMs, new byte[] { (byte)i }, new byte[valueBytes]);
         }
 
         Batches.Add(builder.Build().ToArray());

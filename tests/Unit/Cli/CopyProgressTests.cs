@@ -1,0 +1,26 @@
+using KRaftSharp.Cli.Mirrors;
+using KRaftSharp.Server.Mirroring.Commands;
+
+namespace KRaftSharp.Tests.Unit.Cli;
+
+public sealed class CopyProgressTests
+{
+    [Theory]
+    [InlineData(TopicStates.Mirroring, 800, 9000, "100/s, 8.0 s left", false)]
+    [InlineData(TopicStates.Mirroring, 1200, 9000, "time left unknown", false)]
+    [InlineData(TopicStates.Mirroring, TopicStatus.UnknownLag, 0, "time left unknown", false)]
+    [InlineData(TopicStates.Unreachable, 0, 9000, "the source is unreachable", false)]
+    [InlineData(TopicStates.Mirroring, 3, 20, "caught up", true)]
+    [InlineData(TopicStates.Stopped, 800, 9000, "no topic is being copied", true)]
+    public void Progress_TwoSecondsAfterALagOf1000_EstimatesByItsFall(
+        string state, long lag, long ageMs, string outlook, bool isDone)
+    {
+        CopyProgress progress = new();
+        progress.Add(TimeSpan.Zero, [new("t", TopicStates.Mirroring, 1000, 0, null)]);
+        progress.Add(TimeSpan.FromSeconds(1), [new("t", TopicStates.Mirroring, 900, 0, null)]);
+        progress.Add(TimeSpan.FromSeconds(2), [new("t", state, lag, 0, null, ageMs, Copied: 200)]);
+
+        Assert.EndsWith(outlook, progress.Words);
+        Assert.Equal(isDone, progress.IsDone);
+    }
+}

@@ -22,10 +22,14 @@ internal static class MemberPrograms
             GroupClient.Python => new(Installed.PythonProgram, [PathOf("confluent_member.py"), .. arguments], none),
             GroupClient.KafkaJs => StartNode(Installed.KafkaJsFolder, "kafkajs-member.js", arguments),
             GroupClient.Platformatic => StartNode(Installed.PlatformaticFolder, "platformatic-member.mjs", arguments),
-            GroupClient.Java => new("java", [.. JavaOptions(await JavaClasses.Value), .. arguments], none),
+            GroupClient.Java => new("java", [.. await JavaOptionsAsync(), "JavaMember", .. arguments], none),
             _ => throw new ArgumentOutOfRangeException(nameof(client)),
         };
     }
+
+    /// <summary>Runs a class of the folder Members to its end, and returns its output.</summary>
+    public static async Task<string> RunJavaAsync(params string[] classAndArguments) =>
+        await Shell.RunAsync("java", [.. await JavaOptionsAsync(), .. classAndArguments]);
 
     private static string[] KcatArguments(string bootstrap, string name, string protocol)
     {
@@ -48,16 +52,18 @@ internal static class MemberPrograms
             ["KAFKAJS_NO_PARTITIONER_WARNING"] = "1",
         });
 
-    private static string[] JavaOptions(string classes) =>
+    private static async Task<string[]> JavaOptionsAsync() =>
     [
-        "-Xmx256M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", $"{classes}:{Installed.JavaClassPath}",
-        "JavaMember",
+        "-Xmx256M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp",
+        $"{await JavaClasses.Value}:{Installed.JavaClassPath}",
     ];
 
     private static async Task<string> CompileAsync()
     {
         string folder = Repository.ArtifactOf("members");
-        await Shell.RunAsync("javac", ["-cp", Installed.JavaClassPath!, "-d", folder, PathOf("JavaMember.java")]);
+        await Shell.RunAsync(
+            "javac",
+            ["-cp", Installed.JavaClassPath!, "-d", folder, PathOf("JavaMember.java"), PathOf("JavaReader.java")]);
         return folder;
     }
 

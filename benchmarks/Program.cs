@@ -4,6 +4,7 @@ using KRaftSharp.Benchmarks.Clients;
 using KRaftSharp.Benchmarks.Greedy;
 using KRaftSharp.Benchmarks.Http;
 using KRaftSharp.Benchmarks.Load;
+using KRaftSharp.Benchmarks.Mirror;
 using KRaftSharp.Benchmarks.Partitions;
 using KRaftSharp.Benchmarks.Registry;
 using KRaftSharp.Benchmarks.Report;
@@ -80,6 +81,13 @@ if (args is ["secure", _, _, ..])
 if (args is ["registry", ..])
 {
     await RegistryBench.RunAsync(args[1..]);
+    return 0;
+}
+
+// "mirror OPTION VALUE...": a mirror between two local clusters, for scripts/bench.sh mirror.
+if (args is ["mirror", ..])
+{
+    await new MirrorBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
     return 0;
 }
 

@@ -19,6 +19,12 @@ internal sealed class LoadMeter(LoadOptions options)
     /// <summary>The time since the start of the run.</summary>
     public TimeSpan Now => _time.Elapsed;
 
+    public static (double CpuSeconds, long Memory) UsageOf(int[] pids) => pids.Aggregate((0.0, 0L), (sum, pid) =>
+    {
+        using Process server = Process.GetProcessById(pid);
+        return (sum.Item1 + server.TotalProcessorTime.TotalSeconds, sum.Item2 + server.WorkingSet64);
+    });
+
     public void SleepUntil(TimeSpan due)
     {
         while ((due - Now).TotalMicroseconds is >= 1 and var wait)
@@ -92,9 +98,5 @@ internal sealed class LoadMeter(LoadOptions options)
     [DllImport("libc", EntryPoint = "usleep")]
     private static extern int SleepMicroseconds(uint microseconds);
 
-    private (double CpuSeconds, long Memory) ReadServers() => options.Pids.Aggregate((0.0, 0L), (sum, pid) =>
-    {
-        using Process server = Process.GetProcessById(pid);
-        return (sum.Item1 + server.TotalProcessorTime.TotalSeconds, sum.Item2 + server.WorkingSet64);
-    });
+    private (double CpuSeconds, long Memory) ReadServers() => UsageOf(options.Pids);
 }

@@ -1,0 +1,79 @@
+using KRaftSharp.Client;
+using KRaftSharp.Server.Backup.Format;
+
+namespace KRaftSharp.Server.Backup.Archive;
+
+/// <summary>Follows the indexes of partitions back to their log starts, newest first. It reads each index once, also
+/// for many points, and holds only the partitions that it has not finished.</summary>
+internal sealed class IndexWalk(BackupArchive archive)
+{
+    private readonly SortedDictionary<string, Dictionary<TopicPartition, Need>> _pending =
+        new(Comparer<string>.Create(static (one, other) => string.CompareOrdinal(other, one)));
+
+    /// <summary>Asks for the records of a partition of a point.</summary>
+    public void Add(TopicPartition partition, SavedPartition saved)
+    {
+        if (saved.Index is { } key)
+        {
+            Add(key, partition, new Need(saved.Start, saved.End));
+        }
+    }
+
+    /// <summary>Asks for all records of a point.</summary>
+    public void Add(BackupPoint point)
+    {
+        foreach (SavedTopic topic in point.Topics)
+        {
+            foreach ((int index, SavedPartition saved) in topic.Partitions.Index())
+            {
+                Add(new TopicPartition(topic.Name, index), saved);
+            }
+        }
+    }
+
+    /// <summary>Returns the next index with only the pieces that are asked for, or null if none is left.</summary>
+    /// <param name="minNumber">The number of the oldest point whose index may be read now.</param>
+    /// <exception cref="DamagedFileException">The index is damaged. The walk can continue without it.</exception>
+    public async Task<IndexView?> NextAsync(int minNumber, CancellationToken cancellation)
+    {
+        if (_pending.FirstOrDefault() is not ({ } key, { } needs)
+            || BackupKeys.NumberOf(BackupKeys.RunOf(key)!) < minNumber)
+        {
+            return null;
+        }
+
+        _pending.Remove(key);
+        IndexView view = new(key, await archive.ReadIndexAsync(key, cancellation));
+        int found = 0;
+        foreach (IndexedPartition entry in view.Index.Partitions)
+        {
+            TopicPartition partition = new(entry.Topic, entry.Partition);
+            if (needs.GetValueOrDefault(partition) is { } need && entry.To == need.End
+                && (entry.From <= need.Start || entry.Previous is not null))
+            {
+                found++;
+                if (entry.From > need.Start)
+                {
+                    Add(entry.Previous!, partition, need with { End = entry.From });
+                }
+            }
+        }
+
+        DamagedFileException.ThrowUnless(found == needs.Count, key, "it lacks records that a point needs");
+        return view.Where((partition, piece) => piece.Contents.To > needs.GetValueOrDefault(partition)?.Start);
+    }
+
+    private void Add(string key, TopicPartition partition, Need need)
+    {
+        if (!_pending.TryGetValue(key, out Dictionary<TopicPartition, Need>? needs))
+        {
+            _pending[key] = needs = [];
+        }
+
+        // Points that disagree about the end make the index fail.
+        Need known = needs.GetValueOrDefault(partition, need);
+        needs[partition] = new Need(Math.Min(known.Start, need.Start), known.End == need.End ? need.End : -1);
+    }
+
+    private sealed record Need(long Start, long End);
+}

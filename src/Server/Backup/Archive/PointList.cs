@@ -1,0 +1,62 @@
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Running;
+
+namespace KRaftSharp.Server.Backup.Archive;
+
+/// <summary>The points of a backup, as the names of its files show them.</summary>
+internal sealed class PointList
+{
+    private const int ReadWidth = 16;
+
+    public PointList(IEnumerable<string> keys)
+    {
+        Keys = keys.Where(key => BackupKeys.PointOf(key) > 0).ToHashSet();
+        int pruned = Keys.Where(key => key == BackupKeys.Pruned(BackupKeys.PointOf(key)))
+            .Select(BackupKeys.PointOf).DefaultIfEmpty().Max();
+        Numbers = [.. Keys.Select(BackupKeys.PointOf).Where(number => number > pruned).Distinct().Order()];
+        Next = Keys.Select(BackupKeys.PointOf).DefaultIfEmpty().Max() + 1;
+    }
+
+    /// <summary>The files of all points, also those that a prune has left behind.</summary>
+    public IReadOnlySet<string> Keys { get; }
+
+    /// <summary>The points that have at least one of their two files, oldest first.</summary>
+    public IReadOnlyList<int> Numbers { get; }
+
+    /// <summary>The number for a new point.</summary>
+    public int Next { get; }
+
+    /// <summary>Returns the summaries, oldest first. A point with two damaged files is left out with a warning.
+    /// </summary>
+    public async Task<List<PointSummary>> ReadSummariesAsync(BackupArchive archive, CancellationToken cancellation)
+    {
+        var found = new PointSummary?[Numbers.Count];
+        await TaskGroup.ForEachAsync(
+            [.. Enumerable.Range(0, found.Length)], ReadWidth,
+            async (i, token) => found[i] = await TryReadSummaryAsync(archive, Numbers[i], token), cancellation);
+        return [.. found.OfType<PointSummary>()];
+    }
+
+    private static async Task<PointSummary?> TryReadSummaryAsync(
+        BackupArchive archive, int number, CancellationToken cancellation)
+    {
+        try
+        {
+            return await archive.ReadSummaryAsync(number, cancellation);
+        }
+        catch (DamagedFileException)
+        {
+            // The point's own file has the summary too.
+        }
+
+        try
+        {
+            return (await archive.ReadPointAsync(number, cancellation)).Summary;
+        }
+        catch (DamagedFileException error)
+        {
+            archive.Services.Warn(error.Message);
+            return null;
+        }
+    }
+}

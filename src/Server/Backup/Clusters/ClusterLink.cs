@@ -1,0 +1,128 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Metadata;
+using KRaftSharp.Client.Network;
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Backup.Running;
+
+namespace KRaftSharp.Server.Backup.Clusters;
+
+/// <summary>The connections of a backup command to a cluster: an admin client, and raw requests to the leaders.
+/// Thread-safe.</summary>
+internal sealed class ClusterLink : IAsyncDisposable
+{
+    // A request can wait for 30 seconds in a broker.
+    private static readonly TimeSpan MinRequestTimeout = TimeSpan.FromSeconds(40);
+
+    private readonly ClusterClient _cluster;
+    private readonly Retries _retries;
+    private readonly TimeSpan _timeout;
+
+    public ClusterLink(AdminOptions options, BackupServices services)
+    {
+        Admin = KafkaAdmin.Create(options);
+        Services = services;
+        _cluster = new ClusterClient(options, SocketRuntime.Create(options));
+        _cluster.TrackAllTopics();
+        _retries = new Retries(services, firstRetryMs: 0);
+        _timeout = options.RequestTimeout > MinRequestTimeout ? options.RequestTimeout : MinRequestTimeout;
+    }
+
+    public KafkaAdmin Admin { get; }
+
+    public BackupServices Services { get; }
+
+    public static bool IsUnknownTopic(ErrorCode error) =>
+        error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.InconsistentTopicId;
+
+    /// <exception cref="KafkaException">The code is an error.</exception>
+    public static void ThrowIfFailed(object subject, ErrorCode error, string? message = null)
+    {
+        if (error != ErrorCode.None)
+        {
+            throw new KafkaException(error, $"{subject}: {new Outcome(error, message).Text}");
+        }
+    }
+
+    public Task<T> RetryAsync<T>(Func<Task<T>> call, CancellationToken cancellation) =>
+        _retries.RunAsync(call, cancellation);
+
+    public Task RetryAsync(Func<Task> call, CancellationToken cancellation) => _retries.RunAsync(call, cancellation);
+
+    /// <summary>Repeats a call with several items until each has a value, or belongs to a deleted topic.</summary>
+    public Task<Dictionary<TKey, TValue>> EachAsync<TKey, TValue>(
+        Func<Task<IReadOnlyDictionary<TKey, Outcome<TValue>>>> call, CancellationToken cancellation)
+        where TKey : notnull => RetryAsync(
+            async () =>
+            {
+                Dictionary<TKey, TValue> values = [];
+                foreach ((TKey key, Outcome<TValue> result) in await call())
+                {
+                    if (!IsUnknownTopic(result.Error))
+                    {
+                        ThrowIfFailed(key is ConfigResource topic ? topic.Name : key, result.Error, result.Message);
+                        values[key] = result.Value;
+                    }
+                }
+
+                return values;
+            },
+            cancellation);
+
+    public Task<IReadOnlyList<TopicView>> ListTopicsAsync(CancellationToken cancellation) =>
+        RetryAsync(() => Admin.Topics.ListAsync(includeInternal: true, cancellation), cancellation);
+
+    /// <summary>Repeats an exchange with a partition's leader, each time with new metadata.</summary>
+    /// <param name="exchange">Receives the way to send a request. It throws a retriable error to be repeated.</param>
+    public Task<T> WithLeaderAsync<T>(
+        TopicPartition partition, Func<Leader, Task<T>> exchange, CancellationToken cancellation)
+    {
+        bool isStale = false;
+        return RetryAsync(
+            async () =>
+            {
+                if (isStale || _cluster.View.Find(partition) is null)
+                {
+                    await _cluster.RefreshAsync().WaitAsync(cancellation);
+                }
+
+                isStale = true;
+                return await exchange(new Leader(this, partition, cancellation));
+            },
+            cancellation);
+    }
+
+    /// <summary>Makes one attempt with any broker. The caller disposes the response.</summary>
+    public async Task<BrokerResponse> SendToAnyAsync(IApiMessage request, CancellationToken cancellation) =>
+        Checked(await _cluster.SendToAnyAsync(request, VersionRange.All, _timeout).WaitAsync(cancellation));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        await Admin.DisposeAsync();
+    }
+
+    private static BrokerResponse Checked(BrokerResponse response) =>
+        response.Message is null ? throw new KafkaException(response.TransportError, response.Reason) : response;
+
+    /// <summary>The leader of a partition, by the metadata of the moment.</summary>
+    internal sealed class Leader(ClusterLink link, TopicPartition partition, CancellationToken cancellation)
+    {
+        /// <summary>Returns the id of the topic by new metadata, or null if there is no such topic.</summary>
+        public async Task<Uuid?> ReadTopicIdAsync()
+        {
+            await link._cluster.RefreshAsync().WaitAsync(cancellation);
+            return link._cluster.View.Topics.GetValueOrDefault(partition.Topic)?.Id;
+        }
+
+        /// <summary>The caller disposes the response.</summary>
+        public async Task<BrokerResponse> SendAsync(IApiMessage request, VersionRange versions)
+        {
+            PartitionView view = link._cluster.View.Find(partition)
+                ?? throw new KafkaException(ErrorCode.UnknownTopicOrPartition, $"{partition} does not exist");
+            IBrokerChannel channel = link._cluster.ChannelTo(view.LeaderId)
+                ?? throw new KafkaException(ErrorCode.LeaderNotAvailable, $"{partition} has no leader");
+            return Checked(await channel.SendAsync(request, versions, link._timeout).WaitAsync(cancellation));
+        }
+    }
+}

@@ -1,0 +1,164 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Metadata;
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Backup.Creating;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Running;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Backup.Clusters;
+
+/// <summary>Any Kafka cluster as the source of a backup. It only reads.</summary>
+internal sealed class ClusterSource(ClusterLink link) : IBackupSource
+{
+    private const int GroupWidth = 8;
+
+    private readonly HashSet<string> _warnings = [];
+
+    private KafkaAdmin Admin => link.Admin;
+
+    public async Task<string> ReadClusterIdAsync(CancellationToken cancellation) => (await link.RetryAsync(
+        () => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation)).ClusterId;
+
+    public async Task<SourceState> ReadStateAsync(TopicPattern topics, CancellationToken cancellation)
+    {
+        SavedGroup[] groups = await ReadGroupsAsync(topics, cancellation);
+        SavedAcl[]? acls = await IfAllowedAsync(
+            "the ACLs are not saved: the login lacks DESCRIBE on the cluster",
+            () => ClusterRights.ReadAclsAsync(Admin, cancellation), cancellation);
+        SavedQuota[]? quotas = await IfAllowedAsync(
+            "the quotas are not saved: the login lacks DESCRIBE_CONFIGS on the cluster",
+            () => ClusterRights.ReadQuotasAsync(Admin, cancellation), cancellation);
+        TopicView[] views =
+        [
+            .. (await link.ListTopicsAsync(cancellation))
+                .Where(topic => topic.Partitions.Count > 0 && topics.Matches(topic.Name)),
+        ];
+        var configs = await link.EachAsync(
+            () => Admin.Configs.DescribeAsync(views.Select(ResourceOf), new(), cancellation), cancellation);
+        return new SourceState(
+            [
+                .. views.Where(topic => configs.ContainsKey(ResourceOf(topic))).Select(topic => new SourceTopic(
+                    topic.Name, topic.Id, topic.Partitions.Count, topic.Partitions[0].Replicas.Count,
+                    configs[ResourceOf(topic)])),
+            ],
+            groups, acls, quotas);
+
+        static ConfigResource ResourceOf(TopicView topic) => ConfigResource.Topic(topic.Name);
+    }
+
+    public async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
+        IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation)
+    {
+        OffsetSpec spec = kind == LogOffset.Start ? OffsetSpec.Earliest : OffsetSpec.Latest;
+        var listed = await link.EachAsync(
+            () => Admin.Logs.ListOffsetsAsync(partitions, spec, kind == LogOffset.LastStable, cancellation),
+            cancellation);
+        return listed.ToDictionary(one => one.Key, one => one.Value.Offset);
+    }
+
+    public async Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        ClusterDescription cluster =
+            await link.RetryAsync(() => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation);
+        Dictionary<string, TopicView> topics = (await link.ListTopicsAsync(cancellation)).ToDictionary(one => one.Name);
+        HashSet<TopicPartition> wanted = [.. partitions];
+        Dictionary<TopicPartition, long> sizes = [];
+        foreach ((int broker, var dirs) in await Admin.Logs.DescribeDirsAsync(
+            cluster.Brokers.Select(node => node.Id), cancellation))
+        {
+            if (!dirs.IsOk)
+            {
+                WarnOnce($"the sizes on broker {broker} are not known, so its compacted topics grow in the backup: "
+                    + dirs.Text);
+                continue;
+            }
+
+            // The leader's replica is the one that a new copy reads.
+            foreach (LogDirReplica replica in dirs.Value.SelectMany(dir => dir.Replicas))
+            {
+                (string topic, int index) = replica.Partition;
+                if (!replica.IsFuture && wanted.Contains(replica.Partition)
+                    && topics.GetValueOrDefault(topic)?.Find(index)?.LeaderId == broker)
+                {
+                    sizes[replica.Partition] = replica.SizeBytes;
+                }
+            }
+        }
+
+        return sizes;
+    }
+
+    public Task<Dictionary<TopicPartition, ListedOffset>> ReadEpochEndsAsync(
+        IReadOnlyDictionary<TopicPartition, int> epochs, CancellationToken cancellation) =>
+        link.EachAsync(() => Admin.Logs.EndOffsetsOfEpochAsync(epochs, cancellation), cancellation);
+
+    public Task<FetchedBatches> FetchAsync(
+        SourceTopic topic, int partition, long offset, CancellationToken cancellation) =>
+        new BatchFetch(link, topic, partition, offset, cancellation).RunAsync();
+
+    private async Task<SavedGroup[]> ReadGroupsAsync(TopicPattern topics, CancellationToken cancellation)
+    {
+        IReadOnlyList<GroupListing> listed =
+            await link.RetryAsync(() => Admin.Groups.ListAsync(cancellation: cancellation), cancellation);
+        string[] ids = [.. listed.Where(CopiedOffsets.IsCopied).Select(group => group.Id).Distinct()];
+        var groups = new SavedGroup?[ids.Length];
+        await TaskGroup.ForEachAsync(
+            [.. Enumerable.Range(0, ids.Length)], GroupWidth,
+            async (i, token) => groups[i] = await IfAllowedAsync(
+                $"the offsets of group {ids[i]} are not saved: the login lacks DESCRIBE on it",
+                () => ReadGroupAsync(ids[i], topics, token), token),
+            cancellation);
+        return [.. groups.OfType<SavedGroup>()];
+    }
+
+    private async Task<SavedGroup> ReadGroupAsync(string id, TopicPattern topics, CancellationToken cancellation)
+    {
+        List<SavedOffset> saved = [];
+        try
+        {
+            foreach ((TopicPartition partition, OffsetAndMetadata offset) in
+                await Admin.Groups.ListOffsetsAsync(id, cancellation: cancellation))
+            {
+                if (offset.Offset >= 0 && topics.Matches(partition.Topic))
+                {
+                    saved.Add(new SavedOffset(partition.Topic, partition.Partition, offset.Offset, offset.Metadata));
+                }
+            }
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.GroupIdNotFound)
+        {
+            // The group was deleted after it was listed.
+        }
+
+        return new SavedGroup(id, [.. saved]);
+    }
+
+    private async Task<T?> IfAllowedAsync<T>(string warning, Func<Task<T>> read, CancellationToken cancellation)
+        where T : class
+    {
+        try
+        {
+            return await link.RetryAsync(read, cancellation);
+        }
+        catch (KafkaException error) when (
+            error.Code is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed)
+        {
+            WarnOnce(warning);
+            return null;
+        }
+    }
+
+    private void WarnOnce(string warning)
+    {
+        lock (_warnings)
+        {
+            if (_warnings.Add(warning))
+            {
+                link.Services.Warn(warning);
+            }
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using System.Text;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Server.Backup.Archive;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Backup.Creating;
+
+/// <summary>The failure of a run that another run or a prune has overtaken. The next run can succeed.</summary>
+internal sealed class OvertakenException(string message) : BackupException(
+    message, "the backup is not damaged; let only one 'backup create' use it at a time");
+
+/// <summary>Adds a point to a backup. The point's file is written last, and only if it is absent.</summary>
+internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
+{
+    // The tool has two seconds to end after a signal.
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(1);
+
+    public async Task<PointSummary> RunAsync(TopicPattern topics, CancellationToken cancellation)
+    {
+        string clusterId = await source.ReadClusterIdAsync(cancellation);
+        PointList points = await ListAsync(cancellation);
+        BackupPoint? previous = await ReadNewestAsync(points, cancellation);
+        if (previous is not null && previous.Summary.ClusterId != clusterId)
+        {
+            throw new BackupException(
+                $"{archive.Name} is a backup of the cluster {previous.Summary.ClusterId}, and this is the cluster "
+                + clusterId, "give each cluster its own folder or prefix");
+        }
+
+        string run = BackupKeys.Run(points.Next, archive.Services.Random.NextBits());
+        BackupPoint point;
+        try
+        {
+            await archive.WriteAsync(
+                BackupKeys.Started(run), Encoding.UTF8.GetBytes(archive.Services.Process + "\n"), cancellation);
+            point = await CopyAsync(run, clusterId, topics, previous, cancellation);
+            if (!await RunClaim.TryKeepAsync(archive, run, cancellation))
+            {
+                throw new OvertakenException("a prune took this run for dead, and has removed its files");
+            }
+
+            // A prune can have removed the point with this number already.
+            if ((await archive.ListPointsAsync(cancellation)).Next > point.Number)
+            {
+                throw Overtaken();
+            }
+        }
+        catch
+        {
+            await CleanUpAsync(run);
+            throw;
+        }
+
+        // From here on, a call that fails can still have made the point, so its files must stay.
+        byte[] file = SealedFile.Write(point, BackupJson.Default.BackupPoint);
+        if (!await archive.TryCreateAsync(BackupKeys.Point(point.Number), file, cancellation))
+        {
+            await CleanUpAsync(run);
+            throw Overtaken();
+        }
+
+        await archive.WriteSummaryAsync(point.Summary, cancellation);
+        await archive.DeleteAsync([BackupKeys.Started(run), BackupKeys.Claim(run)], cancellation);
+        return point.Summary;
+    }
+
+    private OvertakenException Overtaken() => new($"another run has added a point to {archive.Name} first");
+
+    private async Task<PointList> ListAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await archive.ListPointsAsync(cancellation);
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.NoStore)
+        {
+            // The first write creates a folder, and reports a bucket that is missing.
+            return new PointList([]);
+        }
+    }
+
+    private async Task<BackupPoint?> ReadNewestAsync(PointList points, CancellationToken cancellation)
+    {
+        for (int i = points.Numbers.Count - 1; i >= 0; i--)
+        {
+            try
+            {
+                return await archive.ReadPointAsync(points.Numbers[i], cancellation);
+            }
+            catch (DamagedFileException error) when (i > 0)
+            {
+                archive.Services.Warn($"{error.Message}; the new point continues the one before it");
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<BackupPoint> CopyAsync(
+        string run, string clusterId, TopicPattern pattern, BackupPoint? previous, CancellationToken cancellation)
+    {
+        // The group offsets come before the ends, so that no group is ahead of the records.
+        SourceState state = await source.ReadStateAsync(pattern, cancellation);
+        PointPlanner planner = new(source, archive.Services);
+        var ends = await planner.ReadSettledEndsAsync([.. state.Topics.SelectMany(topic => topic.All)], cancellation);
+        long time = Math.Max(archive.Services.Time.WallClockMs(), (previous?.Time ?? 0) + 1);
+        CopiedRecords copied = await new PointCopy(archive, source, planner, run).RunAsync(
+            await planner.PlanAsync(state.Topics, ends, previous, cancellation), cancellation);
+        if (copied.Topics.Length == 0)
+        {
+            archive.Services.Warn(pattern.Text is null
+                ? "the cluster has no topic that this login can see"
+                : $"no topic matches '{pattern.Text}'");
+        }
+
+        HashSet<string> names = [.. copied.Topics.Select(topic => topic.Name)];
+        IEnumerable<SavedGroup> groups = state.Groups.Select(
+            group => group with { Offsets = Array.FindAll(group.Offsets, offset => names.Contains(offset.Topic)) });
+        return new BackupPoint(
+            new PointSummary(BackupKeys.NumberOf(run), time, clusterId, names.Count, copied.Bytes, copied.Lost), run,
+            copied.Topics, [.. groups.Where(group => group.Offsets.Length > 0)], state.Acls, state.Quotas);
+    }
+
+    /// <summary>Frees the space of a run that has failed, perhaps because the disk is full.</summary>
+    private async Task CleanUpAsync(string run)
+    {
+        using CancellationTokenSource limit = new(CleanUpTimeout, archive.Services.Time);
+        try
+        {
+            await RunClaim.RemoveFilesAsync(archive, run, limit.Token);
+            await archive.DeleteAsync([BackupKeys.Claim(run)], limit.Token);
+        }
+        catch (Exception error) when (error is ObjectStoreException or OperationCanceledException)
+        {
+            // The next prune removes the files.
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Globalization;
+using KRaftSharp.Client;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Running;
+
+namespace KRaftSharp.Server.Backup.Creating;
+
+/// <summary>Reads the offsets of a new point, and decides how each partition continues the previous point.</summary>
+internal sealed class PointPlanner(IBackupSource source, BackupServices services)
+{
+    private const int MaxSettleMs = 500;
+
+    /// <summary>Returns the ends at a moment when the markers that were in flight at the call have arrived. It gives
+    /// up after a moment, because a transaction can stay open for long.</summary>
+    public async Task<Dictionary<TopicPartition, long>> ReadSettledEndsAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        Dictionary<TopicPartition, long> ends = await source.ReadOffsetsAsync(partitions, LogOffset.End, cancellation);
+        List<TopicPartition> unsettled = [.. ends.Keys];
+        for (int pauseMs = 8; ; pauseMs *= 2)
+        {
+            var stable = await source.ReadOffsetsAsync(unsettled, LogOffset.LastStable, cancellation);
+            unsettled.RemoveAll(partition => stable.GetValueOrDefault(partition, long.MaxValue) >= ends[partition]);
+            if (unsettled.Count == 0 || 2 * pauseMs > MaxSettleMs)
+            {
+                return await source.ReadOffsetsAsync(partitions, LogOffset.End, cancellation);
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), services.Time, cancellation);
+        }
+    }
+
+    /// <summary>Returns the plans of the topics that still exist.</summary>
+    public async Task<List<PartitionPlan>> PlanAsync(
+        IReadOnlyList<SourceTopic> topics, Dictionary<TopicPartition, long> ends, BackupPoint? previous,
+        CancellationToken cancellation)
+    {
+        var starts = await source.ReadOffsetsAsync(ends.Keys, LogOffset.Start, cancellation);
+
+        // A transaction that has a marker before the ends has all its records before the tails' ends.
+        var tails = await ReadSettledEndsAsync(ends.Keys, cancellation);
+        Dictionary<string, SavedTopic> saved = (previous?.Topics ?? []).ToDictionary(topic => topic.Name);
+        List<PartitionPlan> plans = [];
+        foreach (SourceTopic topic in topics.Where(
+            topic => topic.All.All(one => starts.ContainsKey(one) && tails.ContainsKey(one))))
+        {
+            SavedTopic? same = saved.GetValueOrDefault(topic.Name);
+            if (same is not null && same.Id != topic.Id.ToString())
+            {
+                services.Warn($"topic {topic.Name} was created again; the older points keep the old one");
+                same = null;
+            }
+
+            long safeUntil = TombstonesSafeUntil(topic, previous?.Time ?? 0);
+            plans.AddRange(topic.All.Select(one => new PartitionPlan(topic, one, starts[one], ends[one], tails[one])
+            {
+                Previous = same?.Partitions.ElementAtOrDefault(one.Partition),
+                TombstonesSafeUntilMs = safeUntil,
+            }));
+        }
+
+        return await ChooseCopiesAsync(await CheckEpochsAsync(plans, cancellation), cancellation);
+    }
+
+    /// <summary>Returns the plan after a copy that could not finish, or null if the topic is deleted.</summary>
+    public async Task<PartitionPlan?> ReplanAsync(PartitionCopy copy, CopyEnd end, CancellationToken cancellation)
+    {
+        (PartitionPlan plan, TopicPartition partition) = (copy.Plan, copy.Plan.Partition);
+        if (end == CopyEnd.TopicDeleted
+            || !(await source.ReadOffsetsAsync([partition], LogOffset.Start, cancellation))
+                .TryGetValue(partition, out long start)
+            || !(await source.ReadOffsetsAsync([partition], LogOffset.End, cancellation))
+                .TryGetValue(partition, out long logEnd))
+        {
+            return null;
+        }
+
+        plan = plan with { End = Math.Min(plan.End, logEnd), TailEnd = Math.Min(plan.TailEnd, logEnd) };
+        if (end == CopyEnd.MissedTombstones)
+        {
+            // Without its marker, an open transaction of the previous point must not be continued by later batches.
+            SavedPartition previous = plan.Previous!;
+            bool hasOpen = Array.Exists(previous.Transactions, part => part.ReachesPast(previous.End));
+            return plan with
+            {
+                Start = Math.Max(plan.Start, start),
+                CopiesAll = true,
+                Previous = hasOpen ? null : previous,
+            };
+        }
+
+        return end == CopyEnd.OutOfRange && start > copy.Position
+            ? plan with { Start = start }
+            : Truncated(plan with { Start = start });
+    }
+
+    private static long TombstonesSafeUntil(SourceTopic topic, long previousTime) => topic.IsCompacted
+        && long.TryParse(topic.ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture, out long ms)
+            ? previousTime + Math.Min(ms, long.MaxValue - previousTime)
+            : long.MaxValue;
+
+    private async Task<List<PartitionPlan>> CheckEpochsAsync(List<PartitionPlan> plans, CancellationToken cancellation)
+    {
+        var epochEnds = await source.ReadEpochEndsAsync(
+            plans.Where(plan => plan.Continues && plan.Previous!.Epoch >= 0)
+                .ToDictionary(plan => plan.Partition, plan => plan.Previous!.Epoch),
+            cancellation);
+        return plans.ConvertAll(plan => plan.Previous switch
+        {
+            null => plan,
+            { } previous when plan.End < previous.End || (epochEnds.TryGetValue(plan.Partition, out var epochEnd)
+                && PartitionPlan.IsTruncated(previous.Epoch, previous.End, epochEnd)) => Truncated(plan),
+
+            // A new leader's log can start a little earlier.
+            { } previous => plan with { Start = Math.Max(plan.Start, previous.Start) },
+        });
+    }
+
+    /// <summary>Copies a compacted log again when its files are twice its size, so that a prune can free them.
+    /// </summary>
+    private async Task<List<PartitionPlan>> ChooseCopiesAsync(List<PartitionPlan> plans, CancellationToken cancellation)
+    {
+        TopicPartition[] compacted =
+            [.. plans.Where(plan => plan.Continues && plan.Topic.IsCompacted).Select(plan => plan.Partition)];
+        var sizes = compacted.Length == 0 ? [] : await source.ReadSizesAsync(compacted, cancellation);
+        return plans.ConvertAll(plan => plan with
+        {
+            CopiesAll = sizes.TryGetValue(plan.Partition, out long size) && plan.Previous!.Bytes / 2 >= size,
+        });
+    }
+
+    private PartitionPlan Truncated(PartitionPlan plan)
+    {
+        services.Warn($"the cluster has truncated {plan.Partition}; it is copied again from its start, and the older "
+            + "points keep the old records");
+        return plan with { Previous = null };
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text.Json.Serialization;
+
+namespace KRaftSharp.Server.Backup.Format;
+
+// The records of this room are stored data: docs/internals/backup-format.md describes them. Add only optional members.
+
+/// <summary>The state of a cluster at one time, with the way to its records.</summary>
+/// <param name="Run">The name of the folder with the files that this point has added.</param>
+/// <param name="Acls">Null if the login could not read them.</param>
+/// <param name="Quotas">Null if the login could not read them.</param>
+internal sealed record BackupPoint(
+    PointSummary Summary, string Run, SavedTopic[] Topics, SavedGroup[] Groups, SavedAcl[]? Acls, SavedQuota[]? Quotas)
+{
+    [JsonIgnore]
+    public int Number => Summary.Number;
+
+    [JsonIgnore]
+    public long Time => Summary.Time;
+}
+
+/// <param name="Time">Unix milliseconds. It rises with the number.</param>
+/// <param name="Bytes">The size of the batches that this point has added.</param>
+/// <param name="Lost">The number of offsets that the source had deleted before this point could save them.</param>
+internal sealed record PointSummary(int Number, long Time, string ClusterId, int Topics, long Bytes, long Lost);
+
+/// <param name="Id">The topic id as text. A source without ids has the id zero.</param>
+internal sealed record SavedTopic(
+    string Name, string Id, int Replicas, SavedConfig[] Configs, SavedPartition[] Partitions);
+
+/// <param name="Source">The source as DescribeConfigs numbers it.</param>
+internal sealed record SavedConfig(string Name, string Value, int Source);
+
+/// <param name="Series">The number of the point that first saw this log. A truncation or a new topic begins another
+/// series.</param>
+/// <param name="Epoch">The leader epoch of the last batch, or -1.</param>
+/// <param name="Bytes">The size of all pieces since the log was last copied from its start.</param>
+/// <param name="Index">The key of the index with the newest pieces. Null for an empty log.</param>
+/// <param name="Transactions">The parts that reach past the end, and those before it that they may belong to.</param>
+internal sealed record SavedPartition(
+    int Series, long Start, long End, int Epoch, long Bytes, string? Index, TransactionPart[] Transactions);
+
+internal sealed record SavedGroup(string Id, SavedOffset[] Offsets);
+
+internal sealed record SavedOffset(string Topic, int Partition, long Offset, string Metadata);
+
+/// <summary>An ACL, with the numbers of the protocol for its kinds.</summary>
+internal sealed record SavedAcl(
+    int ResourceType, string ResourceName, int PatternType, string Principal, string Host, int Operation,
+    int Permission);
+
+/// <param name="Entity">The names by entity type. Null is the default entity.</param>
+internal sealed record SavedQuota(Dictionary<string, string?> Entity, string Key, double Value);

@@ -1,0 +1,79 @@
+using KRaftSharp.Client;
+using KRaftSharp.Server.Backup.Archive;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Transactions;
+
+namespace KRaftSharp.Server.Backup.Restoring;
+
+/// <summary>The line through all partitions of a backup at which a restore ends.</summary>
+/// <remarks>It does not depend on the choice of topics, so that separate restores of one time fit together.</remarks>
+/// <param name="Ends">The end of each partition that continues with the next point's batches.</param>
+/// <param name="Next">The index with these batches.</param>
+internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule, IndexView? Next)
+{
+    /// <summary>Returns the cut at the ends of a point.</summary>
+    public static Cut At(BackupPoint point) => new(
+        [],
+        new AbortRule(
+            from topic in point.Topics
+            from partition in Enumerable.Range(0, topic.Partitions.Length)
+            let saved = topic.Partitions[partition]
+            from part in saved.Transactions
+            select new PlacedPart(new TopicPartition(topic.Name, partition), part, part.ReachesPast(saved.End))),
+        null);
+
+    /// <summary>Returns the cut at a time between two points.</summary>
+    /// <param name="isRestored">Chooses the topics whose ends are needed.</param>
+    public static async Task<Cut> BetweenAsync(
+        BackupArchive archive, BackupPoint point, BackupPoint next, long until, Func<string, bool> isRestored,
+        CancellationToken cancellation)
+    {
+        string? key = next.Topics.SelectMany(topic => topic.Partitions).Select(partition => partition.Index)
+            .FirstOrDefault(index => index is not null && BackupKeys.RunOf(index) == next.Run);
+        IndexView? view = key is null ? null : new(key, await archive.ReadIndexAsync(key, cancellation));
+        Dictionary<TopicPartition, CutSearch> searches = CutSearch.Of(point, next, until);
+        string[] broken =
+        [
+            .. searches.Where(one => one.Value.IsBroken && isRestored(one.Key.Topic)).Select(one => one.Key.Topic)
+                .Distinct(),
+        ];
+        if (broken.Length > 0)
+        {
+            archive.Services.Warn($"the records of {string.Join(", ", broken)} end at the point, since the next point "
+                + "does not continue them. A transaction after the point can lack its part there");
+        }
+
+        HashSet<TopicPartition> transactional =
+            [.. view?.Pieces.Where(piece => piece.Contents.HasTransactions).Select(view.PartitionOf) ?? []];
+        await ScanAsync((source, piece) => searches.GetValueOrDefault(source) is { } search
+            && (isRestored(source.Topic) || transactional.Contains(source)) && search.Needs(piece));
+        List<PlacedPart> parts = [.. searches.Values.SelectMany(search => search.Parts)];
+
+        // The parts near a partition's cut can be far from the time of a marker that needs matching.
+        Dictionary<long, long> times = parts.GroupBy(one => one.Part.Producer).Select(AbortRule.FirstOutside)
+            .Where(first => first is { NeedsMatching: true })
+            .ToDictionary(first => first!.Part.Producer, first => first!.Part.Marker!.Time);
+        if (times.Count > 0)
+        {
+            searches.Values.ToList().ForEach(search => search.RestartAround(times));
+            await ScanAsync((source, piece) =>
+                piece.Contents.HasTransactions && searches.GetValueOrDefault(source)?.Needs(piece) == true);
+            parts.AddRange(searches.Values.SelectMany(search => search.Parts));
+        }
+
+        return new Cut(
+            searches.Where(one => one.Value.Continues).ToDictionary(one => one.Key, one => one.Value.End),
+            new AbortRule(parts), view);
+
+        Task ScanAsync(Func<TopicPartition, Piece, bool> reads) => view is null
+            ? Task.CompletedTask
+            : PieceFeed.RunAsync(
+                archive,
+                feed => feed.AddAsync(view.Where(reads), (source, piece, bytes, _) =>
+                {
+                    searches[source].Add(piece, bytes.Span);
+                    return Task.CompletedTask;
+                }),
+                cancellation);
+    }
+}

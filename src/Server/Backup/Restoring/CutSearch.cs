@@ -1,0 +1,121 @@
+using KRaftSharp.Client;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Transactions;
+
+namespace KRaftSharp.Server.Backup.Restoring;
+
+/// <summary>Finds the end of one partition at a time between two points, and the transactions around it.</summary>
+internal sealed class CutSearch
+{
+    private readonly TopicPartition _partition;
+    private readonly SavedPartition? _saved;
+    private readonly SavedPartition? _next;
+    private readonly long _pointTime;
+    private readonly long _until;
+    private OpenTransactions _open = new();
+    private TransactionWindow _window;
+    private bool _hasLatePiece;
+
+    /// <param name="saved">The partition in the earlier point, or null.</param>
+    /// <param name="next">The partition of that name in the later point, or null.</param>
+    private CutSearch(TopicPartition partition, SavedPartition? saved, SavedPartition? next, long pointTime, long until)
+    {
+        (_partition, _saved, _next, _pointTime, _until) = (partition, saved, next, pointTime, until);
+        Continues = saved is not null && next?.Series == saved.Series && next.Start <= saved.End;
+
+        // Nothing is restored of another log than the point's.
+        End = Continues ? next!.End : long.MinValue;
+        _window = Restart(part => part.ReachesPast(End));
+    }
+
+    /// <summary>True if the later point has the same log, without a hole after the earlier point's end.</summary>
+    public bool Continues { get; }
+
+    public bool IsBroken => _saved is not null && !Continues;
+
+    /// <summary>The offset after the last batch before the first one with a timestamp after the time.</summary>
+    public long End { get; private set; }
+
+    /// <summary>The parts that decide about transactions, after all needed pieces were added.</summary>
+    public IEnumerable<PlacedPart> Parts
+    {
+        get
+        {
+            IEnumerable<TransactionPart> later = _window.Parts.Concat(
+                _next?.Transactions.Where(part => part.ReachesPast(_next.End)) ?? []);
+            return Continues
+                ? later.Select(part => new PlacedPart(_partition, part, part.ReachesPast(End)))
+                : later.Where(part => !(part.Marker?.Time < _pointTime))
+                    .Select(part => new PlacedPart(_partition, part, IsOutside: true))
+                    .Concat((_saved?.Transactions ?? [])
+                        .Select(part => new PlacedPart(_partition, part, part.ReachesPast(_saved!.End))));
+        }
+    }
+
+    /// <summary>Returns a search for each partition of either point.</summary>
+    public static Dictionary<TopicPartition, CutSearch> Of(BackupPoint point, BackupPoint next, long until)
+    {
+        var earlier = point.Topics.ToDictionary(topic => topic.Name, topic => topic.Partitions);
+        var later = next.Topics.ToDictionary(topic => topic.Name, topic => topic.Partitions);
+        Dictionary<TopicPartition, CutSearch> searches = [];
+        foreach (string topic in earlier.Keys.Union(later.Keys))
+        {
+            SavedPartition[] saved = earlier.GetValueOrDefault(topic, []);
+            SavedPartition[] following = later.GetValueOrDefault(topic, []);
+            for (int i = 0; i < Math.Max(saved.Length, following.Length); i++)
+            {
+                searches[new(topic, i)] =
+                    new(new(topic, i), saved.ElementAtOrDefault(i), following.ElementAtOrDefault(i), point.Time, until);
+            }
+        }
+
+        return searches;
+    }
+
+    /// <summary>Tells if the search must read the next piece of the later point.</summary>
+    public bool Needs(Piece piece)
+    {
+        PieceContents contents = piece.Contents;
+        if (!Continues)
+        {
+            return contents.HasTransactions && contents.MaxTimestamp >= _pointTime;
+        }
+
+        bool isFirstLate = !_hasLatePiece && contents.MaxTimestamp > _until;
+        _hasLatePiece |= isFirstLate && contents.From >= _saved!.End;
+        return contents.To > _saved!.End && (isFirstLate || contents.HasTransactions);
+    }
+
+    public void Add(Piece piece, ReadOnlySpan<byte> bytes)
+    {
+        long first = Continues ? _saved!.End : 0;
+        long position = Math.Max(first, piece.Contents.From);
+        foreach (RecordBatchView batch in new RecordBatchEnumerator(bytes))
+        {
+            if (batch.BaseOffset < first)
+            {
+                continue;
+            }
+
+            End = batch.MaxTimestamp > _until ? Math.Min(End, position) : End;
+            position = batch.NextOffset;
+
+            // A topic that the later point has for the first time can have a long history.
+            if (_open.Add(batch) is { } part && (Continues || part.Marker!.Time >= _pointTime))
+            {
+                _window.Add(part);
+            }
+        }
+    }
+
+    /// <summary>Prepares a second pass, which gathers the parts around a time for each producer.</summary>
+    public void RestartAround(Dictionary<long, long> times) =>
+        _window = Restart(part => part.Marker!.Time >= times.GetValueOrDefault(part.Producer, long.MaxValue));
+
+    private TransactionWindow Restart(Func<TransactionPart, bool> isAfter)
+    {
+        _open = OpenTransactions.After(Continues ? _saved : null);
+        return TransactionWindow.After(Continues ? _saved : null, isAfter);
+    }
+}

@@ -1,0 +1,45 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Backup.Format;
+
+namespace KRaftSharp.Server.Backup.Restoring;
+
+/// <summary>The cluster that a restore writes. Each call is safe to repeat after a kill.</summary>
+/// <remarks>An id names a restore, and is the same in each run of it.</remarks>
+internal interface IRestoreTarget
+{
+    /// <summary>True if it takes batches with their offsets; false if it numbers the records itself.</summary>
+    bool KeepsOffsets { get; }
+
+    Task<IReadOnlyCollection<string>> ListTopicsAsync(CancellationToken cancellation);
+
+    /// <summary>Returns the topics that a restore has created and not finished.</summary>
+    Task<IReadOnlyCollection<string>> ListUnfinishedAsync(string id, CancellationToken cancellation);
+
+    /// <summary>Throws if the cluster would not create the topics, or not take ACLs.</summary>
+    /// <returns>The number of replicas that the topics get, or -1 if it is unknown.</returns>
+    Task<int> CheckAsync(string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation);
+
+    /// <summary>Creates the topics that the restore does not have yet.</summary>
+    Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
+
+    /// <summary>Returns the end of a log, or null if the last step of the restore has begun.</summary>
+    /// <param name="start">The log start to set, if the target keeps offsets.</param>
+    Task<long?> ReadEndAsync(TopicPartition partition, long start, CancellationToken cancellation);
+
+    /// <summary>Appends batches, which it may change, and returns the new end. Without offsets it takes one batch.
+    /// </summary>
+    /// <param name="end">The end that the caller knows.</param>
+    /// <exception cref="KafkaException">With OffsetOutOfRange: the log has lost records that it had.</exception>
+    Task<long> AppendAsync(
+        TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation);
+
+    /// <summary>Returns false if the group is in use.</summary>
+    Task<bool> TryCommitAsync(
+        string group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation);
+
+    Task AddRightsAsync(SavedAcl[] acls, SavedQuota[] quotas, CancellationToken cancellation);
+
+    /// <summary>Aborts the open transactions, and then makes all topics ordinary ones in one step.</summary>
+    Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
+}

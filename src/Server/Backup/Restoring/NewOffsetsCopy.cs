@@ -1,0 +1,55 @@
+using KRaftSharp.Client;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Running;
+
+namespace KRaftSharp.Server.Backup.Restoring;
+
+/// <summary>Produces the committed records of a restore, which get the offsets from 0 on.</summary>
+internal sealed class NewOffsetsCopy(RestorePlan plan, IRestoreTarget target)
+{
+    private const int Width = 16;
+
+    /// <summary>Returns the translation of the plan's group offsets.</summary>
+    public async Task<Func<RestoredPartition, OffsetAndMetadata, OffsetAndMetadata>> RunAsync(
+        CancellationToken cancellation)
+    {
+        // A marker comes after its records, so a first pass finds the aborted transactions.
+        RestoredRecords records = plan.Records;
+        var aborted = records.Partitions.ToDictionary(one => one, _ => new List<FetchResponse.AbortedTransaction>());
+        await records.ReadAsync(
+            static (_, _) => false, static (_, _, _) => Task.CompletedTask,
+            (partition, part) =>
+                aborted[partition].Add(new() { ProducerId = part.Producer, FirstOffset = part.FirstOffset }),
+            cancellation);
+
+        ILookup<RestoredPartition, SavedOffset> committed =
+            plan.Groups.SelectMany(group => group.Offsets).ToLookup(offset => records.Find(offset)!);
+        Dictionary<RestoredPartition, Renumbering> logs = records.Partitions.ToDictionary(
+            one => one, one => new Renumbering(one, aborted[one], committed[one].Select(offset => offset.Offset)));
+        await TaskGroup.ForEachAsync(
+            records.Partitions, Width,
+            async (one, token) => logs[one].End = await target.ReadEndAsync(one.Target, 0, token) ?? 0, cancellation);
+        await records.ReadAsync(
+            static (_, _) => true,
+            async (partition, batches, token) =>
+            {
+                Renumbering log = logs[partition];
+                foreach (byte[] batch in log.Convert(batches.Span))
+                {
+                    log.End = await target.AppendAsync(partition.Target, 0, log.End, batch, token);
+                }
+            },
+            null, cancellation);
+        if (Array.Find(records.Partitions, one => logs[one].End != logs[one].Count) is { } foreign)
+        {
+            throw ForeignRecords(foreign.Target);
+        }
+
+        return (partition, offset) => new(logs[partition].NewOffsetOf(offset.Offset), offset.Metadata);
+    }
+
+    public static BackupException ForeignRecords(TopicPartition partition) => new(
+        $"{partition} has records that this restore has not written",
+        "stop the topic's producers, delete the topic, and restore it again");
+}

@@ -1,0 +1,82 @@
+using System.Globalization;
+using KRaftSharp.Server.Backup.Archive;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Running;
+
+namespace KRaftSharp.Server.Backup.Restoring;
+
+/// <summary>The points of a restore. A run that continues another uses the same ones, also if the backup has newer
+/// points by now.</summary>
+/// <param name="Point">The last point at or before the time.</param>
+/// <param name="Next">The point after it, or null for a restore of the point alone.</param>
+/// <param name="Foreign">The topics of the cluster that do not belong to this restore.</param>
+internal sealed record PointChoice(
+    string Id, BackupPoint Point, BackupPoint? Next, bool IsResumed, IReadOnlySet<string> Foreign)
+{
+    private const int SearchWidth = 16;
+
+    /// <summary>Returns a time as <c>--until</c> takes it, to the millisecond.</summary>
+    public static string TextOf(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs)
+        .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    public static async Task<PointChoice> FindAsync(
+        BackupArchive archive, IRestoreTarget target, RestoreOptions options, CancellationToken cancellation)
+    {
+        PointList points = await archive.ListPointsAsync(cancellation);
+        List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
+        int number = points.Numbers.Count > 0 ? points.Numbers[^1] : throw archive.NoPoint();
+        if (options.Until is { } until && summaries is [var first, ..])
+        {
+            number = summaries.FindLast(summary => summary.Time <= until)?.Number ?? throw new BackupException(
+                $"{TextOf(until)} is before the first point, which is from {TextOf(first.Time)}",
+                "'kraftsharp backup list' shows the points");
+        }
+
+        BackupPoint point = await archive.ReadPointAsync(number, cancellation);
+        BackupPoint? next = await ReadNextAsync(archive, points, point, options.Until, cancellation);
+        PointChoice choice = await AskAsync(point, next);
+        string[] names = [.. point.Topics.Select(one => one.Name).Where(options.Topics.Matches).Select(options.NameOf)];
+        if (choice.IsResumed || (names.Length > 0 && !names.Any(choice.Foreign.Contains)))
+        {
+            return choice;
+        }
+
+        // An earlier run can have begun when another point was the newest.
+        int begun = 0;
+        await TaskGroup.ForEachAsync(
+            summaries.FindAll(summary => summary.Number <= number), SearchWidth,
+            async (summary, token) =>
+            {
+                if ((await target.ListUnfinishedAsync(options.IdAt(summary, usesNext: false), token)).Count > 0)
+                {
+                    begun = summary.Number;
+                }
+            },
+            cancellation);
+        return begun == 0 ? choice : await AskAsync(await archive.ReadPointAsync(begun, cancellation), null);
+
+        async Task<PointChoice> AskAsync(BackupPoint at, BackupPoint? after)
+        {
+            string id = options.IdAt(at.Summary, after is not null);
+            IReadOnlyCollection<string> own = await target.ListUnfinishedAsync(id, cancellation);
+            IReadOnlyCollection<string> all = await target.ListTopicsAsync(cancellation);
+            return new(id, at, after, own.Count > 0, all.Except(own).ToHashSet());
+        }
+    }
+
+    private static async Task<BackupPoint?> ReadNextAsync(
+        BackupArchive archive, PointList points, BackupPoint point, long? until, CancellationToken cancellation)
+    {
+        int number = points.Numbers.FirstOrDefault(one => one > point.Number);
+        try
+        {
+            return until is null || number == 0 ? null : await archive.ReadPointAsync(number, cancellation);
+        }
+        catch (DamagedFileException error) when (until == point.Time)
+        {
+            // The exact time of a point is the way around a damaged later one.
+            archive.Services.Warn($"{error.Message}; the restore ends at the point before it");
+            return null;
+        }
+    }
+}

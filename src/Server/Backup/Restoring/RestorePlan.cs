@@ -1,0 +1,57 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Backup.Format;
+
+namespace KRaftSharp.Server.Backup.Restoring;
+
+/// <summary>All that a restore writes.</summary>
+/// <param name="Point">The last point at or before the time of the restore.</param>
+/// <param name="IsResumed">True if an earlier run has created topics.</param>
+internal sealed record RestorePlan(
+    string Id, BackupPoint Point, RestoredTopic[] Topics, RestoredRecords Records, bool IsResumed)
+{
+    /// <summary>True if the records continue with those of the next point.</summary>
+    public bool UsesNext { get; init; }
+
+    /// <summary>The groups, with only their offsets in the restored partitions, under the old names.</summary>
+    public SavedGroup[] Groups { get; init; } = [];
+
+    public SavedAcl[] Acls { get; init; } = [];
+
+    public SavedQuota[] Quotas { get; init; } = [];
+}
+
+/// <param name="LiftedRetentionMs">The saved <c>retention.ms</c>, if the topic gets -1 in its place.</param>
+internal sealed record RestoredTopic(
+    string SavedName, NewTopic Creation, RestoredPartition[] Partitions, long? LiftedRetentionMs);
+
+/// <summary>The part of a saved log that a restore writes.</summary>
+internal sealed class RestoredPartition(TopicPartition source, TopicPartition target, SavedPartition saved)
+{
+    public TopicPartition Source => source;
+
+    public TopicPartition Target => target;
+
+    public SavedPartition Saved => saved;
+
+    /// <summary>The offset after the last saved batch that the restore takes.</summary>
+    public long End { get; set; } = saved.End;
+
+    /// <summary>The size of the pieces that the restore reads.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The oldest timestamp in these pieces.</summary>
+    public long MinTimestamp { get; private set; } = long.MaxValue;
+
+    /// <summary>The key of the oldest index with pieces of this log. Older ones can have those of another.</summary>
+    public string? OldestIndex { get; set; }
+
+    public void Count(Piece piece)
+    {
+        Bytes += piece.Size;
+        if (piece.Contents.MinTimestamp >= 0)
+        {
+            MinTimestamp = Math.Min(MinTimestamp, piece.Contents.MinTimestamp);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using System.Text;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Server.Backup.Archive;
+using KRaftSharp.Server.Backup.Format;
+
+namespace KRaftSharp.Server.Backup.Upkeep;
+
+/// <summary>The removal of old points, of the data that only they need, and of the files of dead runs.</summary>
+/// <remarks>A kill leaves a mark that hides the removed points, and the next prune finishes the work.</remarks>
+internal sealed class Pruning
+{
+    /// <summary>The time without a new file after which a run on another machine counts as dead.</summary>
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromDays(1);
+
+    private readonly BackupArchive _archive;
+    private readonly PointList _points;
+    private readonly List<PointSummary> _missingSummaries = [];
+    private readonly List<ObjectEntry> _unneeded = [];
+    private readonly List<IGrouping<string, ObjectEntry>> _deadRuns = [];
+    private readonly int _lastRemoved;
+
+    private Pruning(BackupArchive archive, PointList points, List<PointSummary> removed)
+    {
+        (_archive, _points, Removed) = (archive, points, removed);
+        _lastRemoved = removed.Count > 0 ? removed[^1].Number : (points.Numbers.Count > 0 ? points.Numbers[0] - 1 : 0);
+    }
+
+    public IReadOnlyList<PointSummary> Removed { get; }
+
+    public int Kept => _points.Numbers.Count(number => number > _lastRemoved);
+
+    /// <summary>The size of the data files and indexes to remove.</summary>
+    public long Bytes => _unneeded.Concat(_deadRuns.SelectMany(run => run)).Sum(file => file.Size);
+
+    /// <summary>Finds what to remove, and changes nothing.</summary>
+    /// <exception cref="DamagedFileException">A point that stays cannot be read, so its needs are unknown.</exception>
+    public static async Task<Pruning> PlanAsync(BackupArchive archive, long beforeMs, CancellationToken cancellation)
+    {
+        PointList points = await archive.ListPointsAsync(cancellation);
+        List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
+        Pruning plan = new(archive, points, [.. summaries.SkipLast(1).TakeWhile(one => one.Time < beforeMs)]);
+        HashSet<string> needed = await plan.FindNeededAsync(cancellation);
+        foreach (IGrouping<string, ObjectEntry> run in (await archive.ListAsync(BackupKeys.Data, cancellation))
+            .Where(file => BackupKeys.RunOf(file.Key) is not null).GroupBy(file => BackupKeys.RunOf(file.Key)!))
+        {
+            // A run whose number has a point is finished, or can never finish.
+            if (BackupKeys.NumberOf(run.Key) < points.Next)
+            {
+                plan._unneeded.AddRange(run.Where(file => !needed.Contains(file.Key)));
+            }
+            else if (await plan.IsDeadAsync(run, cancellation))
+            {
+                plan._deadRuns.Add(run);
+            }
+        }
+
+        return plan;
+    }
+
+    public async Task ApplyAsync(CancellationToken cancellation)
+    {
+        // The claim of a killed run excuses its missing summary, and is removed below.
+        foreach (PointSummary summary in _missingSummaries)
+        {
+            await _archive.WriteSummaryAsync(summary, cancellation);
+        }
+
+        string mark = BackupKeys.Pruned(_lastRemoved);
+        string[] points = [.. _points.Keys.Where(key => BackupKeys.PointOf(key) <= _lastRemoved && key != mark)];
+        if (points.Length > 0)
+        {
+            await _archive.WriteAsync(mark, "pruned\n"u8.ToArray(), cancellation);
+            await _archive.DeleteAsync(points, cancellation);
+        }
+
+        await _archive.DeleteAsync(points.Length > 0 || _points.Keys.Contains(mark) ? [mark] : [], cancellation);
+        foreach (string run in _unneeded.Select(file => BackupKeys.RunOf(file.Key)!)
+            .Where((run, i) => _unneeded[i].Key == BackupKeys.Started(run)))
+        {
+            await _archive.AbortWritesAsync(BackupKeys.FolderOf(run), DateTimeOffset.MaxValue, cancellation);
+        }
+
+        await _archive.DeleteAsync(_unneeded.ConvertAll(file => file.Key), cancellation);
+        foreach (IGrouping<string, ObjectEntry> run in _deadRuns)
+        {
+            await RunClaim.TryRemoveAsync(_archive, run.Key, cancellation);
+        }
+
+        foreach (string folder in (string[])[BackupKeys.Points, BackupKeys.Data])
+        {
+            await _archive.AbortWritesAsync(folder, _archive.Services.Time.GetUtcNow() - MaxSilence, cancellation);
+        }
+    }
+
+    private async Task<HashSet<string>> FindNeededAsync(CancellationToken cancellation)
+    {
+        HashSet<string> needed = [];
+        IndexWalk walk = new(_archive);
+        foreach (int number in _points.Numbers.Where(number => number > _lastRemoved).Reverse())
+        {
+            BackupPoint point = await _archive.ReadPointAsync(number, cancellation);
+            if (!_points.Keys.Contains(BackupKeys.Summary(number)))
+            {
+                _missingSummaries.Add(point.Summary);
+            }
+
+            walk.Add(point);
+            await TakeAsync(number);
+        }
+
+        await TakeAsync(0);
+        return needed;
+
+        async Task TakeAsync(int minNumber)
+        {
+            while (await walk.NextAsync(minNumber, cancellation) is { } view)
+            {
+                needed.UnionWith(view.Index.Files.Select(view.KeyOf).Append(view.Key));
+            }
+        }
+    }
+
+    private async Task<bool> IsDeadAsync(IGrouping<string, ObjectEntry> run, CancellationToken cancellation) =>
+        await _archive.TryReadAllAsync(BackupKeys.Started(run.Key), cancellation) is not { } process
+        || _archive.Services.HasEnded(Encoding.UTF8.GetString(process).TrimEnd())
+        || run.All(file => file.WrittenAt < _archive.Services.Time.GetUtcNow() - MaxSilence);
+}

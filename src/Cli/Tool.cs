@@ -1,4 +1,5 @@
 using System.CommandLine;
+using KRaftSharp.Cli.Backups;
 using KRaftSharp.Cli.Cluster;
 using KRaftSharp.Cli.Configs;
 using KRaftSharp.Cli.DeadLetters;
@@ -43,6 +44,8 @@ internal static class Tool
             GroupsCommand.Create(options),
             SchemasCommand.Create(options),
             DeadLettersCommand.Create(options),
+            BackupCommand.Create(options),
+            RestoreCommand.Create(options),
             PartitionsCommand.Create(options),
             MirrorCommands.Create(options),
             ClusterCommand.Create(options),

@@ -1,0 +1,123 @@
+using System.CommandLine;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Server.Backup.Archive;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Upkeep;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Cli.Backups;
+
+/// <summary><c>backup</c>: creates, lists, verifies and prunes the points of a backup.</summary>
+internal static class BackupCommand
+{
+    public static Command Create(ClusterOptions options) =>
+        options.AddTo(new("backup", "Save a running cluster to a folder, S3 or Azure, and look after the backup")
+        {
+            BackupCreateCommand.Create(options), List(options), Verify(options), Prune(options),
+        });
+
+    public static Report Table(IEnumerable<PointSummary> points, string empty = "the backup has no point") =>
+        new Report("time", "topics", "bytes", "lost") { Empty = empty }.AddRange(points.Select(Cell[] (point) =>
+        [
+            BackupSession.TimeOf(point.Time), point.Topics, Cell.Bytes(point.Bytes),
+            ((Cell)point.Lost).As(point.Lost > 0 ? Tone.Bad : Tone.Plain),
+        ]));
+
+    private static Command List(ClusterOptions options)
+    {
+        Argument<string> url = BackupSession.UrlArgument();
+        Option<FileInfo?> metrics = MetricsFile.Option();
+        Command command = new("list", "List the points, oldest first, with the bytes that each added") { url, metrics };
+        return command.Run(options, (context, cancellation) =>
+            BackupSession.RunAsync(context, context.Required(url), createsFolder: false, async session =>
+            {
+                PointList points = await session.Archive.ListPointsAsync(cancellation);
+                List<PointSummary> summaries = await points.ReadSummariesAsync(session.Archive, cancellation);
+                context.Screen.Show(Table(summaries));
+                MetricsFile.Write(context.Value(metrics), session.Archive.Name, summaries.LastOrDefault());
+                return summaries.Count == points.Numbers.Count ? 0 : CommandErrors.Failed;
+            }));
+    }
+
+    private static Command Verify(ClusterOptions options)
+    {
+        Argument<string> url = BackupSession.UrlArgument();
+        Command command = new("verify", "Read every file of every point; name damaged and missing ones") { url };
+        return command.Run(options, (context, cancellation) =>
+            BackupSession.RunAsync(context, context.Required(url), createsFolder: false, async session =>
+            {
+                VerificationResult result =
+                    await session.Display.DuringAsync(() => Verification.RunAsync(session.Archive, cancellation));
+                if (result.Damage.Count > 0 || context.Screen.IsJson || context.Screen.IsTsv)
+                {
+                    context.Screen.Show(new Report("file", "state").AddRange(result.Damage.Select(
+                        Cell[] (file) => [file.Key, ((Cell)file.Damage).As(Tone.Bad)])));
+                }
+
+                if (result.Damage.Count > 0)
+                {
+                    throw new ToolException(
+                        $"{session.Archive.Name} has {Amounts.Of(result.Damage.Count, "damaged or missing file")}",
+                        "take them from a copy, or begin a new backup at another URL: new points can need these files");
+                }
+
+                session.Note($"all is whole: {Amounts.Of(result.Points, "point")}, {Amounts.Of(result.Files, "file")}, "
+                    + $"{Amounts.Bytes(result.Bytes)} {session.Display.Speed(result.Bytes)}");
+                return 0;
+            }));
+    }
+
+    private static Command Prune(ClusterOptions options)
+    {
+        Argument<string> url = BackupSession.UrlArgument();
+        Option<string?> before = new("--before")
+        {
+            Description = "Remove the points before this time: a date, or Unix milliseconds",
+            HelpName = "time",
+        };
+        Option<string?> age = new("--older-than")
+        {
+            Description = "Remove the points that are older than this, such as 30d",
+            HelpName = "duration",
+        };
+        Option<bool> execute = new("--execute") { Description = "Apply changes (default: dry run)" };
+        Command command = new("prune", "Remove old points, but never the newest, and the data that only they need")
+        {
+            url, before, age, execute,
+        };
+        return command.Run(options, (context, cancellation) =>
+        {
+            long beforeMs = LimitOf(context.Value(before), context.Value(age));
+            return BackupSession.RunAsync(context, context.Required(url), createsFolder: false, async session =>
+            {
+                Pruning plan = await Pruning.PlanAsync(session.Archive, beforeMs, cancellation);
+                context.Screen.Show(Table(plan.Removed, "no point is removed"));
+                string amount = $"{Amounts.Of(plan.Removed.Count, "point")} and {Amounts.Bytes(plan.Bytes)} of data";
+                if (context.Value(execute))
+                {
+                    await plan.ApplyAsync(cancellation);
+                    session.Note($"removed {amount}; the backup has {Amounts.Of(plan.Kept, "point")}");
+                }
+                else
+                {
+                    context.Warn($"nothing was changed: add --execute to remove {amount}");
+                }
+
+                return 0;
+            });
+        });
+    }
+
+    private static long LimitOf(string? time, string? age)
+    {
+        Usage.RejectIf(time is null == age is null, "give either --before or --older-than");
+        if (time is not null)
+        {
+            return Quantities.ParseTime(time).ToUnixTimeMilliseconds();
+        }
+
+        TimeSpan duration = Quantities.ParseDuration(age!);
+        Usage.RejectIf(duration < TimeSpan.Zero, "--older-than must not be negative");
+        return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)duration.TotalMilliseconds;
+    }
+}

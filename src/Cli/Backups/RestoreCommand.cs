@@ -1,0 +1,139 @@
+using System.CommandLine;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Server.Backup.Clusters;
+using KRaftSharp.Server.Backup.Restoring;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Cli.Backups;
+
+/// <summary><c>restore</c>: prints the plan of a restore, and carries it out.</summary>
+internal sealed class RestoreCommand
+{
+    private readonly Argument<string> _url = BackupSession.UrlArgument();
+
+    private readonly Option<string?> _until = new("--until")
+    {
+        Description = "The time to restore: a date, or Unix milliseconds (default: the newest point)",
+        HelpName = "time",
+    };
+
+    private readonly Option<string?> _topics = new("--topics")
+    {
+        Description = "Only the topics whose whole old name matches this regular expression",
+        HelpName = "regex",
+    };
+
+    private readonly Option<string[]> _renames = new("--rename")
+    {
+        Description = "Give a topic a new name; repeatable",
+        HelpName = "old=new",
+    };
+
+    private readonly Option<bool> _newOffsets = new("--new-offsets")
+    {
+        Description = "Produce the committed records with new offsets; works with Apache Kafka too",
+    };
+
+    private readonly Option<bool> _acls = new("--acls") { Description = "Also add the saved ACLs and quotas" };
+    private readonly Option<bool> _execute = new("--execute") { Description = "Apply changes (default: dry run)" };
+
+    public static Command Create(ClusterOptions options)
+    {
+        RestoreCommand restore = new();
+        Command command = new("restore", "Create topics from a backup, as they were at a time; a dry run by default")
+        {
+            restore._url, restore._until, restore._topics, restore._renames, restore._newOffsets, restore._acls,
+            restore._execute,
+        };
+        return options.AddTo(command).Run(options, restore.RunAsync);
+    }
+
+    private Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
+    {
+        RestoreOptions options = ReadOptions(context);
+        return BackupSession.RunAsync(context, context.Required(_url), createsFolder: false, async session =>
+        {
+            await using ClusterLink link = session.Connect();
+            ClusterTarget target =
+                context.Value(_newOffsets) ? new NewOffsetsTarget(link) : new SameOffsetsTarget(link);
+            RestorePlan plan = await new RestorePlanner(session.Archive, target, options).PlanAsync(cancellation);
+            Print(context, session, options, plan);
+            if (!context.Value(_execute))
+            {
+                context.Warn("nothing was changed: add --execute to restore");
+                return 0;
+            }
+
+            int groups;
+            try
+            {
+                groups = await session.Display.DuringAsync(
+                    () => RestoreRun.RunAsync(plan, target, link.Services, cancellation));
+            }
+            catch
+            {
+                context.Warn("the restore is not finished: the same command continues it. To give it up, delete the "
+                    + "topics that it has created");
+                throw;
+            }
+
+            long bytes = session.Display.Progress.Bytes;
+            string rights = $", {Amounts.Of(plan.Acls.Length, "ACL")} and {Amounts.Of(plan.Quotas.Length, "quota")}";
+            session.Note($"restored {Amounts.Of(plan.Topics.Length, "topic")}, the offsets of "
+                + $"{Amounts.Of(groups, "group")}{(options.RestoresAcls ? rights : "")}: {Amounts.Bytes(bytes)} "
+                + session.Display.Speed(bytes));
+            return 0;
+        });
+    }
+
+    private RestoreOptions ReadOptions(ToolContext context)
+    {
+        Dictionary<string, string> renames = [];
+        foreach ((string old, string name) in KeyValueOption.Parse(context.Value(_renames)))
+        {
+            Usage.RejectIf(name.Length == 0, $"--rename gives {old} no new name");
+            Usage.RejectIf(!renames.TryAdd(old, name), $"--rename names {old} twice");
+        }
+
+        return new RestoreOptions(new TopicPattern(context.Value(_topics)))
+        {
+            Until = context.Value(_until) is { } time ? Quantities.ParseTime(time).ToUnixTimeMilliseconds() : null,
+            Renames = renames,
+            RestoresAcls = context.Value(_acls),
+        };
+    }
+
+    private static void Print(ToolContext context, BackupSession session, RestoreOptions options, RestorePlan plan)
+    {
+        var groups = plan.Groups.SelectMany(group => group.Offsets.Select(offset => offset.Topic).Distinct())
+            .ToLookup(topic => topic);
+        context.Screen.Show(new Report("topic", "from", "partitions", "offsets", "bytes", "groups").AddRange(
+            plan.Topics.Select(Cell[] (topic) =>
+            [
+                topic.Creation.Name, topic.SavedName, topic.Partitions.Length,
+                topic.Partitions.Sum(partition => partition.End - partition.Saved.Start),
+                Cell.Bytes(topic.Partitions.Sum(partition => partition.Bytes)), groups[topic.SavedName].Count(),
+            ])));
+        string point = PointChoice.TextOf(plan.Point.Time);
+        session.Note(plan.UsesNext
+            ? $"records until {PointChoice.TextOf(options.Until!.Value)}; topics and group offsets of the point {point}"
+            : $"records, topics and group offsets of the point {point}");
+        if (plan.IsResumed)
+        {
+            session.Note("this continues a restore that was stopped");
+        }
+
+        foreach (RestoredTopic topic in plan.Topics.Where(topic => topic.LiftedRetentionMs is not null))
+        {
+            string name = topic.Creation.Name;
+            session.Note($"topic {name} gets retention.ms=-1, because its retention would delete restored records. "
+                + $"To set it back: kraftsharp topics alter {name} --config retention.ms={topic.LiftedRetentionMs}");
+        }
+
+        if (options.RestoresAcls)
+        {
+            session.Note($"{Amounts.Of(plan.Acls.Length, "ACL")} and {Amounts.Of(plan.Quotas.Length, "quota")} are "
+                + "added. Passwords cannot be read, so no backup has them: create the users again");
+        }
+    }
+}

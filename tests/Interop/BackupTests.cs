@@ -1,0 +1,114 @@
+using System.Text;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Testing;
+using KRaftSharp.Tests.Interop.Clients;
+using KRaftSharp.Tests.Interop.Cluster;
+using KRaftSharp.Tests.Interop.Groups;
+
+namespace KRaftSharp.Tests.Interop;
+
+/// <summary>A fact that is skipped without Apache Kafka, kcat or SeaweedFS.</summary>
+public sealed class KafkaAndS3FactAttribute : FactAttribute
+{
+    public KafkaAndS3FactAttribute() => Skip = Installed.Java ?? Installed.Kcat ?? StoreServer.MissingS3;
+}
+
+/// <summary>A backup of Apache Kafka in S3, and its restore into KRaftSharp and into Kafka.</summary>
+public sealed class BackupTests(ApacheKafka kafka, ThreeNodes nodes)
+    : IClassFixture<ApacheKafka>, IClassFixture<ThreeNodes>
+{
+    private const string Topic = "orders";
+    private const int Partitions = 3;
+
+    [KafkaAndS3Fact]
+    public async Task Backup_OfKafkaUnderLoad_LetsAJavaGroupContinueOnThreeNewNodes()
+    {
+        await using StoreServer s3 = await StoreServer.StartS3Async();
+        string url = $"{s3.Url}/prod";
+        await kafka.ToolAsync("topics", "create", Topic, "--partitions", $"{Partitions}", "--timeout-ms", "60s");
+        using CancellationTokenSource stop = new();
+        Task load = LoadAsync(stop.Token);
+        using MemberProcess before = await JavaMemberAsync(kafka);
+        await Wait.UntilAsync(() => before.Printed > 30 || load.IsCompleted, before.ToString);
+        using (MemberProcess every = new(
+            "dotnet", [BuiltTool.Assembly, "backup", "create", url, "--every", "300ms", "-b", kafka.Bootstrap],
+            s3.Variables))
+        {
+            await Wait.UntilAsync(
+                async () => (await ToolAsync(s3, kafka, "backup", "list", url)).Count(c => c == '\n') >= 3,
+                every.ToString);
+            await every.StopAsync();
+            Assert.Equal(0, every.ExitCode);
+        }
+
+        await before.StopAsync();
+        await ToolAsync(s3, kafka, "backup", "create", url);
+        await stop.CancelAsync();
+        await load;
+        string[] original = await ReadAsync(kafka, Topic, "read_uncommitted");
+        string[] copy = ["restore", url, "--rename", $"{Topic}=copy", "--execute"];
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => ToolAsync(s3, kafka, copy));
+        Assert.Contains("add --new-offsets", refusal.Message);
+        await ToolAsync(s3, kafka, [.. copy, "--new-offsets"]);
+        string[] renumbered = await ReadAsync(kafka, "copy", "read_uncommitted");
+        await kafka.KillAsync();
+
+        await ToolAsync(s3, nodes, "backup", "verify", url);
+        await ToolAsync(s3, nodes, "restore", url, "--execute");
+
+        string[] restored = await ReadAsync(nodes, Topic, "read_uncommitted");
+        string[] committed = await ReadAsync(nodes, Topic, "read_committed");
+        Assert.Empty(restored.Except(original));
+        Assert.Equal(committed.Select(WithoutOffset), renumbered.Select(WithoutOffset));
+        Assert.All(committed.GroupBy(line => line.Split(' ')[^1]), parts => Assert.Equal(Partitions, parts.Count()));
+        Assert.DoesNotContain(committed, line => line.Contains("aborted", StringComparison.Ordinal));
+        await nodes.ProduceAsync(Topic, ["new\trecord"]);
+        using MemberProcess after = await JavaMemberAsync(nodes);
+        await Wait.UntilAsync(() => before.Printed + after.Printed > restored.Length, after.ToString);
+        await after.StopAsync();
+        Assert.Empty(before.Records.Keys.Intersect(after.Records.Keys));
+        Assert.Equal(restored.Length + 1, before.Printed + after.Printed);
+    }
+
+    private static string WithoutOffset(string line) => string.Join(' ', line.Split(' ').Where((_, i) => i != 1));
+
+    private static Task<MemberProcess> JavaMemberAsync(LocalNodes cluster) =>
+        MemberPrograms.StartAsync(GroupClient.Java, cluster.Bootstrap, Topic, "classic");
+
+    private static Task<string> ToolAsync(StoreServer s3, LocalNodes cluster, params string[] arguments) =>
+        Shell.RunAsync(
+            "dotnet", [BuiltTool.Assembly, .. arguments, "-b", cluster.Bootstrap], null, TimeSpan.FromMinutes(3),
+            s3.Variables);
+
+    /// <summary>Returns partition, offset, timestamp and value of each record, by partition and offset.</summary>
+    private static async Task<string[]> ReadAsync(LocalNodes cluster, string topic, string isolation)
+    {
+        string lines = await Shell.RunAsync("kcat", [
+            "-C", "-q", "-e", "-b", cluster.Bootstrap, "-t", topic, "-X", $"isolation.level={isolation}",
+            "-f", "%p %o %T %s\\n"]);
+        return [.. lines.Split('\n', StringSplitOptions.RemoveEmptyEntries).OrderBy(line => line[0])];
+    }
+
+    /// <summary>Writes transactions to all partitions, and aborts every fifth.</summary>
+    private async Task LoadAsync(CancellationToken stop)
+    {
+        await using KafkaProducer producer =
+            KafkaProducer.Create(new() { BootstrapServers = kafka.Bootstrap, TransactionalId = "load" });
+        await producer.InitTransactionsAsync(CancellationToken.None);
+        for (int number = 1; !stop.IsCancellationRequested; number++)
+        {
+            bool isAborted = number % 5 == 0;
+            byte[] value = Encoding.UTF8.GetBytes($"{(isAborted ? "aborted" : "order")}-{number}");
+            producer.BeginTransaction();
+            for (int partition = 0; partition < Partitions; partition++)
+            {
+                await producer.SendAsync(
+                    new ProducerRecord { Topic = Topic, Partition = partition, Value = value }, CancellationToken.None);
+            }
+
+            await (isAborted
+                ? producer.AbortTransactionAsync(CancellationToken.None)
+                : producer.CommitTransactionAsync(CancellationToken.None));
+        }
+    }
+}

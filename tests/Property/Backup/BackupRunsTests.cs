@@ -1,0 +1,159 @@
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Server.Backup.Creating;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Upkeep;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Tests.Property.Backup;
+
+/// <summary>Commands that meet each other or a failing store, at each call of a run in turn.</summary>
+public sealed class BackupRunsTests
+{
+    [Theory]
+    [InlineData("create")]
+    [InlineData("prune that sees the run")]
+    [InlineData("prune that takes the run for dead")]
+    public void Create_AnotherCommandAtEachCall_NeverLeavesDamage(string other)
+    {
+        int overtaken = 0;
+        for (int call = 0; call < 60; call++)
+        {
+            BackupWorld world = Started();
+            world.IsOtherRunDead = other.EndsWith("dead", StringComparison.Ordinal);
+            int left = call;
+            world.Faults.Before = async (_, _) =>
+            {
+                if (left-- == 0)
+                {
+                    await (other == "create" ? CreateAsync(world) : PruneAsync(world));
+                }
+            };
+
+            overtaken += Record.Exception(() => world.Run(() => CreateAsync(world))) switch
+            {
+                null => 0,
+                OvertakenException => 1,
+                var error => throw error,
+            };
+
+            world.Faults.Before = null;
+            Assert.Empty(world.Verify().Damage);
+        }
+
+        Assert.Equal(other != "prune that sees the run", overtaken > 0);
+    }
+
+    [Fact]
+    public void Create_StoreFullAtEachWrite_RemovesItsFiles()
+    {
+        for (int call = 0; ; call++)
+        {
+            BackupWorld world = Started();
+            (int left, int files) = (call, world.Store.Entries.Count);
+            world.Faults.Before = (kind, key) => kind == StoreCall.Write && key.StartsWith('d') && left-- <= 0
+                ? throw StoreErrors.Of(ObjectStoreError.Full, world.Store, "write", key)
+                : Task.CompletedTask;
+
+            if (Record.Exception(() => world.Create()) is not ObjectStoreException { Error: ObjectStoreError.Full })
+            {
+                Assert.True(call > 2 && world.Points.Count == 3);
+                break;
+            }
+
+            Assert.Equal(files, world.Store.Entries.Count);
+        }
+    }
+
+    [Fact]
+    public void Prune_AfterAKilledRun_RemovesItsFilesOnlyIfItIsDead()
+    {
+        BackupWorld world = Started();
+        int files = world.Store.Entries.Count;
+        world.Create(killAfter: 12);
+
+        world.IsOtherRunDead = false;
+        world.Prune(0);
+        Assert.True(world.Store.Entries.Count > files + 1);
+
+        world.Time.Advance((long)TimeSpan.FromHours(25).TotalMilliseconds);
+        world.Prune(0);
+        Assert.Equal(files, world.Store.Entries.Count);
+    }
+
+    [Fact]
+    public void Create_ResponseToEachCallIsLostOnce_AddsOnePoint()
+    {
+        for (int call = 0; call < 40; call++)
+        {
+            BackupWorld world = Started();
+            int left = call;
+            world.Faults.After = (_, key) => left-- == 0
+                ? throw StoreErrors.Of(ObjectStoreError.Unavailable, world.Store, "write", key)
+                : Task.CompletedTask;
+
+            world.Create();
+
+            Assert.Equal((3, 0), (world.Verify().Points, world.Verify().Damage.Count));
+        }
+    }
+
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(true, long.MaxValue / 1_000_000)]
+    [InlineData(false, null)]
+    public void Restore_KilledAndANewPointIsAdded_FinishesTheOldOne(bool keepsOffsets, long? until)
+    {
+        BackupWorld world = Started();
+        (TargetCluster whole, TargetCluster killed) = (new(keepsOffsets), new(keepsOffsets));
+        world.Restore(whole, until);
+        for (int calls = 0; killed.Logs.Values.All(log => log.Records.Count == 0); calls++)
+        {
+            Assert.False(world.Restore(killed, until, calls));
+        }
+
+        world.Create();
+
+        Assert.True(world.Restore(killed, until));
+        Assert.Equal(whole.ToString(), killed.ToString());
+        Assert.Contains("already", Assert.Throws<BackupException>(() => world.Restore(killed, until)).Message);
+    }
+
+    [Fact]
+    public void Create_NewestPointIsDamaged_ContinuesTheOneBefore()
+    {
+        BackupWorld world = Started();
+        world.Store[BackupKeys.Point(2)] = [1];
+
+        world.Create();
+
+        TargetCluster target = new(keepsOffsets: true);
+        Assert.True(world.Restore(target, null));
+        new RestoreOracle(world.Source.Load, world.Points[^1], null, 0, target).Check();
+        Assert.Equal(BackupKeys.Point(2), Assert.Single(world.Verify().Damage).Key);
+        Assert.Throws<DamagedFileException>(() => world.Prune(0));
+        Assert.True(world.Restore(new(keepsOffsets: true), world.Points[0].Point.Time));
+    }
+
+    /// <summary>Returns a backup with two points, and new records for a third.</summary>
+    private static BackupWorld Started()
+    {
+        BackupWorld world = new(seed: 3);
+        for (int i = 0; i < 3; i++)
+        {
+            world.Source.Load.Run(60);
+            if (i < 2)
+            {
+                world.Create();
+            }
+        }
+
+        return world;
+    }
+
+    private static Task<PointSummary> CreateAsync(BackupWorld world) =>
+        new PointCreation(world.Archive, world.Source).RunAsync(new TopicPattern(null), default);
+
+    private static async Task PruneAsync(BackupWorld world) =>
+        await (await Pruning.PlanAsync(world.Archive, long.MaxValue, default)).ApplyAsync(default);
+}

@@ -1,0 +1,51 @@
+# Backups of the cluster in kraftsharp.yaml; docs/backup.md describes the commands. They need this Secret:
+#   kubectl create secret generic kraftsharp-backup --from-literal=BACKUP_URL=s3://backups/prod \
+#     --from-literal=AWS_REGION=... --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
+# A job has no place for --metrics-file. With kube-state-metrics, the rule KafkaBackupOld watches the CronJob instead.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: kraftsharp-backup
+spec:
+  schedule: "*/5 * * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 0 # the next point has the records of a failed one
+      template:
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+          containers:
+            - name: create
+              image: kraftsharp:latest
+              imagePullPolicy: IfNotPresent
+              command: [kraftsharp, backup, create, $(BACKUP_URL), --bootstrap-server, "kraftsharp:9092"]
+              envFrom: [{secretRef: {name: kraftsharp-backup}}]
+              resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 512Mi}}
+              securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: kraftsharp-backup-prune
+spec:
+  schedule: "32 3 * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 1
+      template:
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+          containers:
+            - name: prune
+              image: kraftsharp:latest
+              imagePullPolicy: IfNotPresent
+              command: [kraftsharp, backup, prune, $(BACKUP_URL), --older-than, 14d, --execute]
+              envFrom: [{secretRef: {name: kraftsharp-backup}}]
+              resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 512Mi}}
+              securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

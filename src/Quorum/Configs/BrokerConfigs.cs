@@ -60,6 +60,12 @@ public static class BrokerConfigs
             return $"Cannot update these configs dynamically: [{string.Join(", ", fixedNames)}]";
         }
 
+        if (!isForAll && names.FirstOrDefault(name => name.StartsWith(BalanceConfigs.Prefix, StringComparison.Ordinal))
+            is { } ofCluster)
+        {
+            return $"Cannot update {ofCluster} for one broker. Set it for all: 'configs alter broker default'.";
+        }
+
         List<string> perBroker =
         [
             .. names.Where(name => WithoutListener(name) is { } bare

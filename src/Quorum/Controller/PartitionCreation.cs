@@ -1,6 +1,7 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 
@@ -90,7 +91,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
             return MutationQuota.Exceeded;
         }
 
-        int factor = topic.Partitions.Values.First().Replicas.Length;
+        int factor = FactorOf(topic.Partitions.Values.First());
         List<PartitionRegistration> partitions = [];
         ApiError error = wanted.Assignments is { } assigned
             ? assignments.Manual(assigned.Select(one => one.BrokerIds), existing, factor, partitions)
@@ -104,4 +105,11 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
 
         return error;
     }
+
+    /// <summary>Kafka also counts the replicas that a move is about to remove. That is left out while the balancer
+    /// runs, because a user cannot know of its moves.</summary>
+    private int FactorOf(PartitionRegistration first) =>
+        state.Image.Configs.Written(ConfigResource.DefaultBroker).Keys.Any(BalanceConfigs.IsRunKey)
+            ? first.Replicas.Length - first.RemovingReplicas.Length
+            : first.Replicas.Length;
 }

@@ -54,6 +54,10 @@ public sealed record PartitionRegistration
         return index >= 0 && index < Directories.Length ? Directories[index] : DirectoryIds.Unassigned;
     }
 
+    /// <summary>Returns the replicas on a fenced or unregistered broker, or in a failed log directory.</summary>
+    public int[] OfflineReplicas(ClusterImage cluster) => Array.FindAll(
+        Replicas, id => cluster.Broker(id) is not { IsFenced: false } broker || !broker.IsOnline(DirectoryOf(id)));
+
     public static PartitionRegistration From(PartitionRecord record) => new()
     {
         Replicas = [.. record.Replicas],

@@ -21,14 +21,35 @@ internal sealed class Leveler(IReadOnlyList<int> brokers)
 
         while (brokers.OrderByDescending(id => _counts[id]).Select(FindChain).FirstOrDefault(IsGain) is { } chain)
         {
-            for (; chain is { Before: { } before, Choice: { } choice }; chain = before)
+            // A search costs as much as many swaps, and a chain stays the cheapest while its cost stays.
+            int left = Math.Max(1, (_counts[chain.Start] - _counts[chain.End]) / 4);
+            for (Chain? next = chain; left > 0 && next?.Cost == chain.Cost; left--, next = Again(chain))
             {
-                choice.Chosen[choice.Chosen.IndexOf(before.End)] = chain.End;
-                _counts[before.End]--;
-                _counts[chain.End]++;
-                Offer(choice);
+                Apply(next);
             }
         }
+    }
+
+    private void Apply(Chain chain)
+    {
+        for (; chain is { Before: { } before, Choice: { } choice }; chain = before)
+        {
+            choice.Chosen[choice.Chosen.IndexOf(before.End)] = chain.End;
+            _counts[before.End]--;
+            _counts[chain.End]++;
+            Offer(choice);
+        }
+    }
+
+    /// <summary>Returns the cheapest chain through the same brokers, or null if there is none any more.</summary>
+    private Chain? Again(Chain chain)
+    {
+        if (chain.Before is null)
+        {
+            return chain;
+        }
+
+        return Again(chain.Before) is { } before ? Extend(before, chain.End) : null;
     }
 
     /// <summary>Lists the swaps that a choice allows now. Its earlier entries become outdated.</summary>
@@ -86,7 +107,7 @@ internal sealed class Leveler(IReadOnlyList<int> brokers)
 
     /// <summary>The brokers of one partition. At first, it must keep as many current ones as its rules allow.</summary>
     /// <param name="CanSwap">True if the choice may give up the first broker for the second.</param>
-    internal sealed record Choice(IReadOnlyList<int> Current, List<int> Chosen, Func<int, int, bool> CanSwap)
+    internal sealed record Choice(List<int> Current, List<int> Chosen, Func<int, int, bool> CanSwap)
     {
         public int Version { get; set; }
 

@@ -2,7 +2,7 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>Chooses the brokers of replicas: for new partitions, for a reassignment and for a drain.</summary>
+/// <summary>Chooses the brokers of replicas: for new partitions, a reassignment and a balanced cluster.</summary>
 public static class Planner
 {
     /// <summary>Returns the replicas of <paramref name="count"/> new partitions, or an error message.</summary>
@@ -36,57 +36,96 @@ public static class Planner
         IReadOnlyList<PlacementBroker> brokers, IReadOnlyDictionary<TKey, IReadOnlyList<int>> current, Goal goal)
         where TKey : notnull
     {
-        Dictionary<int, PlacementBroker> byId = brokers.ToDictionary(broker => broker.Id);
-        int[] targets = [.. byId.Keys.Where(id => CanStay(id) && !byId[id].IsFenced).Order()];
+        PlacementRules rules = new(
+            brokers.Select(broker => broker.Id == goal.Drained ? broker with { IsCordoned = true } : broker),
+            current.Values.SelectMany(ids => ids));
         Dictionary<TKey, Leveler.Choice> choices = [];
         // A fixed shuffle takes the moves from all topics, not only from the first ones.
         Prng prng = new(0);
-        foreach ((TKey partition, IReadOnlyList<int> now) in current.OrderBy(_ => prng.NextBits()))
+        foreach ((TKey partition, IReadOnlyList<int> ids) in current.OrderBy(_ => prng.NextBits()))
         {
-            List<int> chosen = [.. now.Where(id => IsPinned(now, id))];
-            int factor = goal.Factor ?? now.Count;
-            while (chosen.Count < factor && targets.Except(chosen).Any())
-            {
-                chosen.Add(targets.Except(chosen).MinBy(id => (SharesRack(chosen, id), !now.Contains(id))));
-            }
-
-            if (chosen.Count >= factor)
+            List<int> now = rules.PositionsOf(ids), pinned = now.FindAll(at => IsPinned(ids, at)), chosen = [.. pinned];
+            if (rules.Complete(chosen, now, goal.Factor ?? now.Count, static _ => 0))
             {
                 choices[partition] = new(
-                    now, chosen, (from, to) => !IsPinned(now, from) && KeepsRacks(chosen, from, to));
+                    now, chosen, (from, to) => !pinned.Contains(from) && rules.KeepsRacks(chosen, from, to));
             }
         }
 
-        new Leveler(targets).Level(choices.Values);
-        var plan = choices.ToDictionary(pair => pair.Key, pair => InPlace(pair.Value.Current, pair.Value.Chosen));
-        if (goal.Drained is not null)
+        new Leveler(rules.Targets).Level(choices.Values);
+        Order[] orders = [.. choices.Values.Select(choice => new Order(choice.Current, choice.Chosen, false))];
+        if (goal.Drained is null)
         {
-            return plan;
+            LevelLeaders(rules, orders);
         }
 
-        var leaders = plan.ToDictionary(pair => pair.Key, pair => new Leveler.Choice(
-            [.. current[pair.Key].Take(1)], [pair.Value[0]], (_, to) => pair.Value.Contains(to)));
-        new Leveler(targets).Level(leaders.Values);
-        return plan.ToDictionary(
-            pair => pair.Key, IReadOnlyList<int> (pair) => [.. leaders[pair.Key].Chosen.Union(pair.Value)]);
+        return choices.Keys.Zip(orders).ToDictionary(pair => pair.First, pair => rules.IdsOf(pair.Second.Replicas));
 
         // The controller rejects an assignment that names a cordoned broker, even one that has the replica already.
-        bool CanStay(int id) => id != goal.Drained && byId.GetValueOrDefault(id) is { IsCordoned: false };
-
-        bool IsPinned(IReadOnlyList<int> now, int id) =>
-            goal.Drained is { } drained && now.Contains(id) && (CanStay(id) || !now.Contains(drained));
-
-        bool SharesRack(IEnumerable<int> others, int id) => others.Any(other => byId[other].Rack == byId[id].Rack);
-
-        bool KeepsRacks(List<int> chosen, int from, int to) =>
-            chosen.FindAll(id => id != from) is var others && (SharesRack(others, from) || !SharesRack(others, to));
+        bool IsPinned(IReadOnlyList<int> ids, int at) =>
+            goal.Drained is { } drained && (!rules.Brokers[at].IsCordoned || !ids.Contains(drained));
     }
 
-    /// <summary>Gives each new broker the position of one that leaves.</summary>
-    private static IReadOnlyList<int> InPlace(IReadOnlyList<int> current, List<int> chosen)
+    /// <summary>Plans with the sizes of the partitions. It changes only what is unsafe or clearly uneven.</summary>
+    /// <remarks>In this order: cordoned brokers are emptied, and a partition uses as many racks as it can; bytes,
+    /// replicas and preferred leaders are within a <see cref="Band"/>; each topic is spread evenly; few bytes are
+    /// copied. A partition with a replica on a fenced broker that is not cordoned stays as it is.</remarks>
+    public static BalancePlan Balance(IEnumerable<PlacementBroker> brokers, IReadOnlyList<PlacementPartition> current)
     {
-        Queue<int> added = new(chosen.Except(current));
-        return [.. current.Select(id => !chosen.Contains(id) && added.TryDequeue(out int next) ? next : id)
-            .Intersect(chosen).Union(chosen)];
+        PlacementRules rules = new(brokers, current.SelectMany(partition => partition.Replicas));
+        Draft draft = new(rules, current);
+        IReadOnlyList<BrokerLoad> before = LoadsOf(draft, draft.Partitions.Select(partition => partition.Current[0]));
+        BalanceCause cause = BalanceCause.None;
+        for (BalanceCause found; (found = LoadPass.Run(draft)) != BalanceCause.None;)
+        {
+            cause = found > cause ? found : cause;
+        }
+
+        Order[] orders = [.. draft.Partitions.Select(one => new Order(one.Current, one.Chosen, one.IsPinned))];
+        if (!Measure.Leaders.IsEven(Loads()) && LevelLeaders(rules, orders) && !Measure.Leaders.IsEven(before))
+        {
+            cause = cause > BalanceCause.Leaders ? cause : BalanceCause.Leaders;
+        }
+
+        PlannedMove[] moves = [.. draft.Partitions.Zip(orders)
+            .Where(pair => !pair.Second.Replicas.SequenceEqual(pair.First.Current))
+            .Select(pair => new PlannedMove(
+                pair.First.Source.Id, pair.First.Source.Replicas, rules.IdsOf(pair.Second.Replicas), pair.First.Size))
+            .OrderBy(move => move.Partition)];
+        return new BalancePlan(moves.Length == 0 ? BalanceCause.None : cause, moves, before, Loads());
+
+        IReadOnlyList<BrokerLoad> Loads() => LoadsOf(draft, orders.Select(order => order.Replicas[0]));
+    }
+
+    private static IReadOnlyList<BrokerLoad> LoadsOf(Draft draft, IEnumerable<int> leaders)
+    {
+        Dictionary<int, int> led = leaders.CountBy(at => at).ToDictionary();
+        return [.. draft.Rules.Brokers.Select(
+            (broker, at) => new BrokerLoad(broker, draft.Bytes[at], draft.Held[at].Count, led.GetValueOrDefault(at)))];
+    }
+
+    /// <summary>Evens out the preferred leaders with the fewest changes. Returns true if it has changed one.</summary>
+    private static bool LevelLeaders(PlacementRules rules, Order[] orders)
+    {
+        Leveler.Choice[] leaders = Array.ConvertAll(orders, order => new Leveler.Choice(
+            [.. order.Current.Take(1)], [order.Replicas[0]],
+            (_, to) => !order.IsPinned && order.Replicas.Contains(to)));
+        new Leveler(rules.Targets).Level(leaders);
+        bool hasChanged = false;
+        foreach ((Order order, Leveler.Choice leader) in orders.Zip(leaders))
+        {
+            if (order.Replicas[0] != leader.Chosen[0])
+            {
+                (order.Replicas, hasChanged) = ([.. leader.Chosen.Union(order.Replicas)], true);
+            }
+        }
+
+        return hasChanged;
+    }
+
+    /// <summary>The chosen brokers of a partition, with the preferred leader first.</summary>
+    private sealed record Order(List<int> Current, List<int> Chosen, bool IsPinned)
+    {
+        public List<int> Replicas { get; set; } = PlacementRules.InPlace(Current, Chosen);
     }
 }

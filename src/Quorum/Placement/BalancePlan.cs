@@ -1,0 +1,39 @@
+using KRaftSharp.Protocol.Topics;
+
+namespace KRaftSharp.Quorum.Placement;
+
+/// <summary>The changes that balance a cluster, with the load of each broker before and after them.</summary>
+/// <param name="Moves">The partitions that change, in the order of their names.</param>
+public sealed record BalancePlan(
+    BalanceCause Cause, IReadOnlyList<PlannedMove> Moves, IReadOnlyList<BrokerLoad> Before,
+    IReadOnlyList<BrokerLoad> After)
+{
+    public long CopiedBytes => Moves.Sum(move => move.CopiedBytes);
+}
+
+/// <summary>The most important goal that a plan serves, in ascending order.</summary>
+public enum BalanceCause
+{
+    None,
+    Topics,
+    Leaders,
+
+    /// <summary>The bytes or the numbers of replicas are uneven.</summary>
+    Load,
+    Racks,
+
+    /// <summary>A broker must be emptied.</summary>
+    Drain,
+}
+
+/// <summary>The new replicas of one partition. A move that only changes their order copies nothing.</summary>
+public sealed record PlannedMove(
+    TopicPartition Partition, IReadOnlyList<int> Current, IReadOnlyList<int> Replicas, long SizeBytes)
+{
+    public IReadOnlyList<int> Adding { get; } = [.. Replicas.Except(Current)];
+
+    public long CopiedBytes => SizeBytes * Adding.Count;
+}
+
+/// <param name="Leaders">The partitions whose preferred leader the broker is.</param>
+public sealed record BrokerLoad(PlacementBroker Broker, long Bytes, int Replicas, int Leaders);

@@ -1,0 +1,146 @@
+namespace KRaftSharp.Quorum.Placement;
+
+/// <summary>An assignment while the planner changes it, with the load of each broker. The planner works in passes,
+/// and can undo the moves of the current one.</summary>
+internal sealed class Draft
+{
+    private const int Sample = 16;
+
+    private readonly double[] _maxBytes;
+    private readonly List<Step> _moves = [];
+
+    public Draft(PlacementRules rules, IReadOnlyList<PlacementPartition> partitions)
+    {
+        Rules = rules;
+        int brokers = rules.Brokers.Length;
+        Bytes = new long[brokers];
+        Held = Array.ConvertAll(rules.Brokers, _ => new List<DraftPartition>());
+        Dictionary<string, int[]?> spreads = partitions.CountBy(one => one.Id.Topic)
+            .ToDictionary(topic => topic.Key, topic => topic.Value > 1 ? new int[brokers] : null);
+
+        // Equal sizes alternate between the topics, so that the neighbours of a size offer a choice of topics.
+        Partitions = [.. partitions.OrderBy(one => one.SizeBytes).ThenBy(one => one.Id.Partition)
+            .ThenBy(one => one.Id.Topic, StringComparer.Ordinal)
+            .Select((one, at) => new DraftPartition(one, at, rules.PositionsOf(one.Replicas), spreads[one.Id.Topic]))];
+        foreach (DraftPartition partition in Partitions)
+        {
+            foreach (int broker in partition.Chosen)
+            {
+                Held[broker].Add(partition);
+                Count(partition, broker, 1);
+            }
+        }
+
+        _maxBytes = [.. rules.Brokers.Select((broker, at) => Bytes[at] + broker.RoomBytes)];
+        Topics = [.. Partitions.Reverse().Where(one => one.Spread is not null)
+            .GroupBy(one => one.Source.Id.Topic, DraftPartition[] (_, topic) => [.. topic.Reverse()])];
+    }
+
+    public PlacementRules Rules { get; }
+
+    /// <summary>All partitions, the smallest first. Every other list of partitions has this order too.</summary>
+    public IReadOnlyList<DraftPartition> Partitions { get; }
+
+    /// <summary>The topics with several partitions, the one with the largest partition first.</summary>
+    public IReadOnlyList<DraftPartition[]> Topics { get; }
+
+    public List<DraftPartition>[] Held { get; }
+
+    public long[] Bytes { get; }
+
+    /// <summary>The number of moves in this pass.</summary>
+    public int Moves => _moves.Count;
+
+    /// <summary>The bytes that the moves of this pass copy.</summary>
+    public long CopiedBytes { get; private set; }
+
+    /// <summary>Returns partitions that fit: some whose size is nearest to a wanted one, and some of all sizes.
+    /// </summary>
+    /// <param name="reach">The number of neighbours after which the search gives up.</param>
+    public static List<DraftPartition> Candidates(
+        List<DraftPartition> held, double size, Func<DraftPartition, bool> fits, int reach = int.MaxValue)
+    {
+        int up = 0;
+        for (int end = held.Count; up < end;)
+        {
+            int middle = (up + end) / 2;
+            (up, end) = held[middle].Size < size ? (middle + 1, end) : (up, middle);
+        }
+
+        List<DraftPartition> found = [];
+        int down = up - 1;
+        while (found.Count < Sample && up - down <= Math.Min(reach, held.Count))
+        {
+            bool goesUp = down < 0 || (up < held.Count && held[up].Size - size < size - held[down].Size);
+            Offer(goesUp ? up++ : down--);
+        }
+
+        for (int at = held.Count - 1; at >= 0; at -= Math.Max(1, held.Count / Sample))
+        {
+            if (at >= up || at <= down)
+            {
+                Offer(at);
+            }
+        }
+
+        return found;
+
+        void Offer(int at)
+        {
+            if (fits(held[at]))
+            {
+                found.Add(held[at]);
+            }
+        }
+    }
+
+    public bool HasRoom(int broker, long size) => Bytes[broker] + size <= _maxBytes[broker];
+
+    public bool CanMove(DraftPartition partition, int from, int to) => !partition.IsPinned
+        && Rules.KeepsRacks(partition.Chosen, from, to) && !partition.Chosen.Contains(to)
+        && HasRoom(to, partition.Size);
+
+    public void Move(DraftPartition partition, int from, int to)
+    {
+        _moves.Add(new Step(partition, from, to));
+        Apply(partition, from, to);
+    }
+
+    /// <summary>Takes back the moves of this pass after the first <paramref name="kept"/>.</summary>
+    public void Undo(int kept)
+    {
+        for (; _moves.Count > kept; _moves.RemoveAt(_moves.Count - 1))
+        {
+            Apply(_moves[^1].Partition, _moves[^1].To, _moves[^1].From);
+        }
+    }
+
+    /// <summary>Continues as if the moves so far had been executed.</summary>
+    public void BeginPass()
+    {
+        _moves.ForEach(move => move.Partition.Start = [.. move.Partition.Chosen]);
+        _moves.Clear();
+        CopiedBytes = 0;
+    }
+
+    private void Apply(DraftPartition partition, int from, int to)
+    {
+        CopiedBytes += partition.CostOf(from, to);
+        partition.Chosen[partition.Chosen.IndexOf(from)] = to;
+        Held[from].RemoveAt(Held[from].BinarySearch(partition, DraftPartition.BySize));
+        Held[to].Insert(~Held[to].BinarySearch(partition, DraftPartition.BySize), partition);
+        Count(partition, from, -1);
+        Count(partition, to, 1);
+    }
+
+    private void Count(DraftPartition partition, int broker, int change)
+    {
+        Bytes[broker] += change * partition.Size;
+        if (partition.Spread is { } spread)
+        {
+            spread[broker] += change;
+        }
+    }
+
+    private sealed record Step(DraftPartition Partition, int From, int To);
+}

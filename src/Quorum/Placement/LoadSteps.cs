@@ -1,0 +1,129 @@
+namespace KRaftSharp.Quorum.Placement;
+
+/// <summary>Chooses the replica that one broker gives to another, and the one that it takes in return. Each method
+/// returns false if no step helps.</summary>
+internal sealed class LoadSteps(Draft draft, double meanBytes)
+{
+    /// <summary>A step must narrow the gap by this share of its bytes. A small drift of sizes then reverses none.
+    /// </summary>
+    private const double MinYield = 0.1;
+
+    /// <summary>The price of a step, as a share of the wanted bytes. It favours few large steps.</summary>
+    private const double StepPrice = 0.1;
+
+    private const int SwapReach = 256;
+
+    /// <summary>Moves the replica that best spreads its topic and evens out the bytes of the list.</summary>
+    /// <param name="wanted">The size that would do so.</param>
+    public DraftPartition? Give(List<DraftPartition> held, int high, int low, double wanted)
+    {
+        DraftPartition? best = Draft.Candidates(held, wanted, one => draft.CanMove(one, high, low))
+            .MaxBy(one => one.SpreadGain(high, low) + (1 / (2 + Math.Abs(one.Size - wanted))));
+        if (best is not null)
+        {
+            draft.Move(best, high, low);
+        }
+
+        return best;
+    }
+
+    /// <summary>Narrows the gap in bytes by the move or swap that gains the most for each copied byte.</summary>
+    /// <param name="counts">The numbers of replicas to stay within.</param>
+    /// <param name="keepsTopics">True to spread no topic less evenly.</param>
+    public bool ShiftBytes(int high, int low, Band bytes, Band counts, bool keepsTopics)
+    {
+        double gap = draft.Bytes[high] - draft.Bytes[low];
+        double toMean = Math.Min(draft.Bytes[high] - meanBytes, meanBytes - draft.Bytes[low]);
+        double wanted = Math.Min(gap / 2, Math.Max(toMean, bytes.High - meanBytes));
+        double minUse = wanted * MinYield / draft.Held[high].Count;
+        List<DraftPartition> gives = Draft.Candidates(draft.Held[high], wanted, one => draft.CanMove(one, high, low));
+        if (gives.Count == 0)
+        {
+            return false;
+        }
+
+        List<DraftPartition?> takes = [.. Draft.Candidates(draft.Held[low], 0, one => draft.CanMove(one, low, high))];
+        takes.AddRange(KeepsCounts(high, low, counts) ? [null] : []);
+        (double Score, DraftPartition? Given, DraftPartition? Taken) best = default;
+        foreach (DraftPartition? taken in takes)
+        {
+            long takenSize = taken?.Size ?? 0, takenCost = taken?.CostOf(low, high) ?? 0;
+            foreach (DraftPartition given in gives)
+            {
+                double narrowed = Math.Min(given.Size - takenSize, gap - given.Size + takenSize);
+                if (narrowed < minUse || 2 * narrowed < MinYield * (given.Size + takenSize))
+                {
+                    continue;
+                }
+
+                int gain = SpreadGain(given, taken, high, low);
+                double cost = Math.Max(0, given.CostOf(high, low) + takenCost) + (StepPrice * wanted);
+                double score = Math.Min(narrowed, wanted) / cost * (3 + gain);
+                best = score > best.Score && (gain >= 0 || !keepsTopics) ? (score, given, taken) : best;
+            }
+        }
+
+        return Exchange(best.Given, best.Taken, high, low);
+    }
+
+    /// <summary>Moves a replica of a topic, or swaps it for one of another topic, without leaving the bands.</summary>
+    /// <param name="held">The topic's replicas on the broker that has too many.</param>
+    /// <param name="maxCopiedBytes">The limit for the whole pass.</param>
+    public DraftPartition? Spread(
+        List<DraftPartition> held, int high, int low, double wanted, (Band Bytes, Band Counts) bands,
+        double maxCopiedBytes)
+    {
+        foreach (DraftPartition given in Draft.Candidates(held, wanted, one => draft.CanMove(one, high, low)))
+        {
+            DraftPartition? taken = null;
+            if (!KeepsCounts(high, low, bands.Counts) || !IsAllowed(given, null))
+            {
+                taken = Draft.Candidates(
+                    draft.Held[low], given.Size,
+                    one => one.SpreadGain(low, high) >= 0 && IsAllowed(given, one) && draft.CanMove(one, low, high),
+                    SwapReach).MaxBy(one => one.SpreadGain(low, high) + (0.5 / (1 + one.Size + one.CostOf(low, high))));
+                if (taken is null)
+                {
+                    continue;
+                }
+            }
+
+            Exchange(given, taken, high, low);
+            return given;
+        }
+
+        return null;
+
+        bool IsAllowed(DraftPartition given, DraftPartition? taken)
+        {
+            long shift = given.Size - (taken?.Size ?? 0);
+            return draft.CopiedBytes + given.CostOf(high, low) + (taken?.CostOf(low, high) ?? 0) <= maxCopiedBytes
+                && bands.Bytes.Excess(draft.Bytes[high] - shift) <= bands.Bytes.Excess(draft.Bytes[high])
+                && bands.Bytes.Excess(draft.Bytes[low] + shift) <= bands.Bytes.Excess(draft.Bytes[low]);
+        }
+    }
+
+    private static int SpreadGain(DraftPartition given, DraftPartition? taken, int high, int low) =>
+        given.Spread == taken?.Spread ? 0 : given.SpreadGain(high, low) + (taken?.SpreadGain(low, high) ?? 0);
+
+    private bool KeepsCounts(int from, int to, Band counts)
+    {
+        (int giver, int taker) = (draft.Held[from].Count, draft.Held[to].Count);
+        return giver > taker || (giver > counts.Low && taker < counts.High);
+    }
+
+    private bool Exchange(DraftPartition? given, DraftPartition? taken, int high, int low)
+    {
+        if (given is not null)
+        {
+            draft.Move(given, high, low);
+        }
+
+        if (taken is not null)
+        {
+            draft.Move(taken, low, high);
+        }
+
+        return given is not null;
+    }
+}

@@ -1,0 +1,80 @@
+namespace KRaftSharp.Quorum.Placement;
+
+/// <summary>The safety rules of all plans. It numbers the brokers from 0 in the order of their ids, and its methods
+/// take these positions.</summary>
+internal sealed class PlacementRules
+{
+    private readonly Dictionary<int, int> _positions;
+    private readonly int[] _racks;
+    private readonly int _targetRacks;
+
+    /// <param name="holders">The ids in the current assignments. An unknown one is a broker that is gone.</param>
+    public PlacementRules(IEnumerable<PlacementBroker> brokers, IEnumerable<int> holders)
+    {
+        IEnumerable<PlacementBroker> gone =
+            holders.Distinct().Select(id => new PlacementBroker(id, null, IsFenced: true, IsCordoned: true));
+        Brokers = [.. brokers.UnionBy(gone, broker => broker.Id).OrderBy(broker => broker.Id)];
+        _positions = Enumerable.Range(0, Brokers.Length).ToDictionary(at => Brokers[at].Id);
+        _racks = Array.ConvertAll(Brokers, broker => Array.FindIndex(Brokers, first => first.Rack == broker.Rack));
+        Targets = [.. Enumerable.Range(0, Brokers.Length).Where(at => Brokers[at].IsTarget)];
+        _targetRacks = Targets.DistinctBy(at => _racks[at]).Count();
+    }
+
+    public PlacementBroker[] Brokers { get; }
+
+    /// <summary>The brokers that can get new replicas.</summary>
+    public int[] Targets { get; }
+
+    public List<int> PositionsOf(IEnumerable<int> ids) => [.. ids.Select(id => _positions[id])];
+
+    public IReadOnlyList<int> IdsOf(IEnumerable<int> positions) => [.. positions.Select(at => Brokers[at].Id)];
+
+    /// <summary>Gives each new broker the place of one that leaves.</summary>
+    public static List<int> InPlace(List<int> current, List<int> chosen)
+    {
+        if (current.SequenceEqual(chosen))
+        {
+            return current;
+        }
+
+        Queue<int> added = new(chosen.Except(current));
+        return [.. current.Select(at => !chosen.Contains(at) && added.TryDequeue(out int next) ? next : at)
+            .Intersect(chosen).Union(chosen)];
+    }
+
+    /// <summary>Adds brokers to a choice: of further racks first, then the current ones, then the emptiest. Returns
+    /// false if there are too few.</summary>
+    /// <param name="loadOf">Returns infinity for a broker without room for a new replica.</param>
+    public bool Complete(List<int> chosen, List<int> current, int factor, Func<int, double> loadOf)
+    {
+        List<int> open = [.. Targets.Except(chosen).Where(at => current.Contains(at) || double.IsFinite(loadOf(at)))];
+        while (chosen.Count < factor && open.Count > 0)
+        {
+            chosen.Add(open.MinBy(at => (SharesRack(chosen, at), !current.Contains(at), loadOf(at))));
+            open.Remove(chosen[^1]);
+        }
+
+        return chosen.Count >= factor;
+    }
+
+    /// <summary>True if other targets could give the replicas more racks.</summary>
+    public bool LacksRacks(List<int> chosen) =>
+        _targetRacks > 1 && chosen.DistinctBy(at => _racks[at]).Count() < Math.Min(chosen.Count, _targetRacks);
+
+    /// <summary>True if the replicas use no fewer racks after one has moved.</summary>
+    public bool KeepsRacks(List<int> chosen, int from, int to) =>
+        _racks[from] == _racks[to] || !SharesRack(chosen, to) || SharesRack(chosen, from);
+
+    private bool SharesRack(List<int> chosen, int broker)
+    {
+        foreach (int other in chosen)
+        {
+            if (other != broker && _racks[other] == _racks[broker])
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

@@ -26,11 +26,11 @@ internal static class ControllerApis
         ApiKey.AlterPartition, ApiKey.CreateTopics, ApiKey.DeleteTopics, ApiKey.CreatePartitions,
         ApiKey.AlterConfigs, ApiKey.AlterPartitionReassignments, ApiKey.ListPartitionReassignments,
         ApiKey.ElectLeaders, ApiKey.AllocateProducerIds, ApiKey.AlterClientQuotas, ApiKey.AlterUserScramCredentials,
-        ApiKey.UpdateFeatures, ApiKey.AssignReplicasToDirs, ApiKey.UnregisterController,
+        ApiKey.UpdateFeatures, ApiKey.UnregisterController,
     ];
 
     public static HandlerTable NewTable(
-        NodeApiServices node, QuorumController controller, SilenceDetector? silence, ILogger logger)
+        NodeApiServices node, QuorumController controller, SilenceDetector? silence, DirReports reports, ILogger logger)
     {
         HandlerTable table = CommonApis.NewTable(ListenerKind.Controller, node);
         ControllerHandler decided = new(controller);
@@ -38,6 +38,7 @@ internal static class ControllerApis
         return table
             .Add(QuorumApis, silence?.Before(quorum) ?? quorum)
             .Add(DecidedApis, decided)
+            .Add(ApiKey.AssignReplicasToDirs, reports.Before(decided))
             .Add(CommonApis.AclChanges, new AclsHandler(node.Access.Authorizer.IsEnabled ? decided : null))
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(decided))
             .Add(ApiKey.Envelope, new EnvelopeHandler(table, controller, logger))

@@ -11,7 +11,9 @@ internal static class ConfigWarnings
     {
         foreach (string key in config.UnknownKeys)
         {
-            yield return $"configuration {key} is not known: ignored";
+            yield return key.StartsWith(BalanceConfigs.Prefix, StringComparison.Ordinal)
+                ? $"configuration {key} has no effect in this file: set it with 'configs alter broker default'"
+                : $"configuration {key} is not known: ignored";
         }
 
         foreach ((string key, string value) in config.Properties)

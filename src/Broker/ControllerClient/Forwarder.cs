@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
@@ -49,7 +50,7 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
 
         // The decoded message refers to these bytes and outlives the receive buffer.
         byte[] copy = data.ToArray();
-        if (!IsRead(request.Key) && CommittedOffsetTag.Read(response.UnknownTags) is { } endOffset)
+        if (!IsRead(request.Key) && NumberTag.CommittedOffset.Read(response.UnknownTags) is { } endOffset)
         {
             await WaitForChangeAsync(endOffset);
         }

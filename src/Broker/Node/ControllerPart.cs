@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Handlers.Controller;
 using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Quorum.Controller;
@@ -21,7 +22,8 @@ internal sealed class ControllerPart
         _channel = core.NewControllerChannel("controller-registration");
         _registrar = new ControllerRegistrar(
             config, core.Environment.Random.NextUuid(), _channel, core.Logger, core.Environment.OnFatalError);
-        HandlerTable table = ControllerApis.NewTable(core.NewApiServices(), controller, silence, core.RequestLogger);
+        HandlerTable table = ControllerApis.NewTable(
+            core.NewApiServices(), controller, silence, DirReports, core.RequestLogger);
         Processor = new RequestProcessor(table, core.Environment.Time, core.RequestLogger)
         {
             ConnectionClosed = connection =>
@@ -36,6 +38,8 @@ internal sealed class ControllerPart
     public QuorumController Controller { get; }
 
     public RequestProcessor Processor { get; }
+
+    public DirReports DirReports { get; } = new();
 
     public void Start(MetadataLoader loader)
     {

@@ -109,6 +109,13 @@ public sealed class KafkaNode
 
     internal MirrorOperations Mirrors { get; }
 
+    internal NodeEnvironment Environment => _core.Environment;
+
+    /// <summary>Null on a node that is only a broker.</summary>
+    internal ControllerPart? Controller => _controller;
+
+    internal ControllerChannel ToController => _userChannel;
+
     internal HealthSource Health => _core.Health;
 
     internal MirrorCommandSource MirrorCommands => _core.MirrorCommands;

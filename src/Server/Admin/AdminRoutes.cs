@@ -49,6 +49,7 @@ internal static class AdminRoutes
             .. new ConnectionRoutes(services).Routes,
             .. new FenceRoutes(services).Routes,
             .. new DrainRoutes(services).Routes,
+            .. new BalanceRoutes(services).Routes,
             .. new DeadLetterRoutes(services).Routes,
             .. new MirrorRoutes(services).Routes,
             .. new ThrottleRoutes(services).Routes,

@@ -15,6 +15,7 @@ using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Live;
 using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Balancing.Automatic;
 using KRaftSharp.Server.Mirroring;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Server.Stores;
@@ -32,6 +33,7 @@ internal sealed class AdminPart(
     private readonly MirrorService _mirrors =
         new(node, LoginsOf(node.Config), TimeProvider.System, loggers.CreateLogger("kraftsharp.mirror"));
 
+    private readonly NodeBalancer _balancer = new(node);
     private LocalRegistry? _registry;
     private RegistryServer? _registryServer;
     private Lazy<AdminServices>? _services;
@@ -62,6 +64,7 @@ internal sealed class AdminPart(
             Registry = _registry,
             Store = Store,
             Mirrors = _mirrors,
+            Balancer = _balancer,
         });
         _watch.Start();
         Store?.Start();
@@ -114,6 +117,7 @@ internal sealed class AdminPart(
     {
         _watch.Dispose();
         _mirrors.Dispose();
+        _balancer.Dispose();
         await (Interlocked.Exchange(ref _registryServer, null)?.DisposeAsync() ?? default);
         if (_server is not null)
         {

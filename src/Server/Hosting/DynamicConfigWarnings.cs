@@ -18,7 +18,7 @@ internal sealed class DynamicConfigWarnings(NodeConfig config, ILogger logger) :
             foreach ((string key, string value) in image.Configs.Written(resource))
             {
                 if (delta.Before.Configs.Written(resource).GetValueOrDefault(key) == value
-                    || ConfigVariables.IsProviderKey(key))
+                    || BalanceConfigs.IsRunKey(key) || ConfigVariables.IsProviderKey(key))
                 {
                     continue;
                 }

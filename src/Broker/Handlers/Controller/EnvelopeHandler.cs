@@ -2,6 +2,7 @@ using System.Net;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller;
@@ -78,7 +79,7 @@ internal sealed class EnvelopeHandler(HandlerTable table, QuorumController contr
             return new EnvelopeResponse
             {
                 ResponseData = encoded.Frame.ToArray().AsMemory(sizeof(int)),
-                UnknownTags = CommittedOffsetTag.ToFields(controller.CommittedEndOffset),
+                UnknownTags = NumberTag.CommittedOffset.ToFields(controller.CommittedEndOffset),
             };
         }
         catch (UnsupportedFieldException error)

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
@@ -20,10 +21,11 @@ internal sealed class DescribeLogDirsHandler(
             ? [.. topics.SelectMany(static topic => topic.Partitions.Select(
                 index => new TopicPartition(topic.Topic, index)))]
             : null;
+        bool wantsStrays = NumberTag.StrayBytes.Read(((DescribeLogDirsRequest)request).UnknownTags) is not null;
         var response = new DescribeLogDirsResponse();
         foreach (LogDirectory directory in logs.Directories)
         {
-            response.Results.Add(Describe(directory, wanted));
+            response.Results.Add(Describe(directory, wanted, wantsStrays));
         }
 
         if (tiers is not null && TierTag.TopicsOf((DescribeLogDirsRequest)request) is { } isWanted)
@@ -40,7 +42,7 @@ internal sealed class DescribeLogDirsHandler(
         tier.TotalBytes, tier.CopyLagBytes, tier.Error ?? tiers!.Blocked);
 
     private DescribeLogDirsResponse.DescribeLogDirsResult Describe(
-        LogDirectory directory, HashSet<TopicPartition>? wanted)
+        LogDirectory directory, HashSet<TopicPartition>? wanted, bool wantsStrays)
     {
         var result = new DescribeLogDirsResponse.DescribeLogDirsResult
         {
@@ -63,6 +65,7 @@ internal sealed class DescribeLogDirsHandler(
             return result;
         }
 
+        result.UnknownTags = wantsStrays ? NumberTag.StrayBytes.ToFields(StrayBytesOf(directory)) : null;
         IEnumerable<(PartitionLog Log, bool IsFuture)> here = logs.LogsOf(directory).Select(log => (log, false))
             .Concat(logs.FuturesOf(directory).Select(log => (log, true)))
             .Where(entry => wanted is null || wanted.Contains(entry.log.TopicPartition));
@@ -76,6 +79,18 @@ internal sealed class DescribeLogDirsHandler(
         }
 
         return result;
+    }
+
+    private long StrayBytesOf(LogDirectory directory)
+    {
+        try
+        {
+            return StrayLog.List(storage, directory.Path).Sum(static stray => stray.SizeBytes);
+        }
+        catch (StorageException)
+        {
+            return 0; // An operator may be deleting them.
+        }
     }
 
     private DescribeLogDirsResponse.DescribeLogDirsPartition Describe(PartitionLog log, bool isFuture) => new()

@@ -18,9 +18,4 @@ internal static class PartitionHealth
     /// <summary>Compares the ISR with the replicas, without those that a reassignment is still adding.</summary>
     public static bool IsUnderReplicated(this PartitionRegistration partition) =>
         partition.Isr.Length < partition.Replicas.Length - partition.AddingReplicas.Length;
-
-    /// <summary>Returns the replicas on a fenced or unregistered broker, or in a failed log directory.</summary>
-    public static int[] OfflineReplicas(this PartitionRegistration partition, ClusterImage cluster) => Array.FindAll(
-        partition.Replicas,
-        id => cluster.Broker(id) is not { IsFenced: false } broker || !broker.IsOnline(partition.DirectoryOf(id)));
 }

@@ -25,6 +25,9 @@ internal sealed class Right(params (AclOperation Operation, AclResourceType Type
 
     public static Right AlterClusterConfigs { get; } = new((AlterConfigs, Cluster));
 
+    /// <summary>Balancing changes both assignments and throttles.</summary>
+    public static Right BalanceCluster { get; } = new((Alter, Cluster), (AlterConfigs, Cluster));
+
     /// <summary>The state of replicas has no Kafka request, but it includes a topic's leaders and offsets.</summary>
     public static Right DescribeReplicas { get; } = new((Describe, Cluster), (Describe, Topic));
 

@@ -65,22 +65,9 @@ internal sealed class ConfigCalls(KafkaGateway kafka)
     public async Task AlterAsync(
         ConfigResourceType type, string name, IEnumerable<ConfigValueUpdate> changes, bool validateOnly)
     {
-        IncrementalAlterConfigsRequest.AlterConfigsResource resource = new()
-        {
-            ResourceType = (sbyte)type,
-            ResourceName = name,
-        };
-        foreach (ConfigValueUpdate change in changes)
-        {
-            resource.Configs.Add(new IncrementalAlterConfigsRequest.AlterableConfig
-            {
-                Name = change.Name,
-                ConfigOperation = (sbyte)(change.Value is null ? ConfigValueUpdate.Delete : ConfigValueUpdate.Set),
-                Value = change.Value,
-            });
-        }
-
-        IncrementalAlterConfigsRequest request = new() { Resources = [resource], ValidateOnly = validateOnly };
+        IncrementalAlterConfigsRequest request =
+            AdminMessages.AlterConfigs(new(type, name), changes.Select(change => (change.Name, change.Value)));
+        request.ValidateOnly = validateOnly;
         await kafka.CallAsync(TargetOf(type, name), request, (IncrementalAlterConfigsResponse response) =>
         {
             AdminHttpException.ThrowIf(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
@@ -96,11 +83,7 @@ internal sealed class ConfigCalls(KafkaGateway kafka)
 }
 
 /// <param name="Value">The new value, or null to restore the default.</param>
-internal readonly record struct ConfigValueUpdate(string Name, string? Value)
-{
-    public const int Set = 0;
-    public const int Delete = 1;
-}
+internal readonly record struct ConfigValueUpdate(string Name, string? Value);
 
 /// <summary>One config as a broker describes it.</summary>
 internal sealed record DescribedConfig(

@@ -3,6 +3,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 
@@ -10,12 +11,6 @@ namespace KRaftSharp.Server.Admin.Kafka;
 internal sealed class TopicCalls(KafkaGateway kafka)
 {
     private const int TimeoutMs = 30_000;
-
-    /// <summary>Election type that elects the preferred replica.</summary>
-    public const sbyte Preferred = 0;
-
-    /// <summary>Election type that elects any live replica if no in-sync replica is alive.</summary>
-    public const sbyte Unclean = 1;
 
     /// <exception cref="AdminHttpException">The controller rejects the topic.</exception>
     public async Task CreateAsync(CreateTopicsRequest.CreatableTopic topic, bool validateOnly)
@@ -57,18 +52,7 @@ internal sealed class TopicCalls(KafkaGateway kafka)
     public Task<IReadOnlyList<PartitionOpResult>> ElectAsync(
         sbyte type, IEnumerable<(string Topic, int Partition)>? partitions, bool isDryRun)
     {
-        ElectLeadersRequest request = new()
-        {
-            ElectionType = type,
-            TopicPartitions = partitions is null ? null : [.. partitions
-                .GroupBy(partition => partition.Topic, partition => partition.Partition)
-                .Select(topic => new ElectLeadersRequest.TopicPartitionsValue
-                {
-                    Topic = topic.Key,
-                    Partitions = [.. topic],
-                })],
-            TimeoutMs = TimeoutMs,
-        };
+        ElectLeadersRequest request = AdminMessages.Elect(type, partitions, TimeoutMs);
         return kafka.CallAnyAsync<ElectLeadersResponse, IReadOnlyList<PartitionOpResult>>(request, response =>
         {
             AdminHttpException.ThrowIf(response.ErrorCode);
@@ -83,20 +67,7 @@ internal sealed class TopicCalls(KafkaGateway kafka)
     public Task<IReadOnlyList<PartitionOpResult>> ReassignAsync(
         IEnumerable<(string Topic, int Partition, IReadOnlyList<int>? Replicas)> moves, bool isDryRun)
     {
-        AlterPartitionReassignmentsRequest request = new() { TimeoutMs = TimeoutMs };
-        foreach (var topic in moves.GroupBy(move => move.Topic))
-        {
-            request.Topics.Add(new AlterPartitionReassignmentsRequest.ReassignableTopic
-            {
-                Name = topic.Key,
-                Partitions = [.. topic.Select(move => new AlterPartitionReassignmentsRequest.ReassignablePartition
-                {
-                    PartitionIndex = move.Partition,
-                    Replicas = move.Replicas is null ? null : [.. move.Replicas],
-                })],
-            });
-        }
-
+        AlterPartitionReassignmentsRequest request = AdminMessages.Reassign(moves, TimeoutMs);
         return kafka.CallAnyAsync<AlterPartitionReassignmentsResponse, IReadOnlyList<PartitionOpResult>>(
             request, response =>
             {

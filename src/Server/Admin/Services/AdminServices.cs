@@ -11,6 +11,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Peers;
+using KRaftSharp.Server.Balancing.Automatic;
 using KRaftSharp.Server.Mirroring;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Server.Stores;
@@ -96,6 +97,8 @@ internal sealed class AdminServices : IDisposable
     public StoreMonitor? Store { get; init; }
 
     public required MirrorService Mirrors { get; init; }
+
+    public required NodeBalancer Balancer { get; init; }
 
     public ShareOffsetCalls Shares { get; }
 

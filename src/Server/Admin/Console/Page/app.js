@@ -31,6 +31,8 @@ const PAGES = new Map(Object.entries({
   transactions: ['Transactions', 'M2 5h12l-3-3M14 11H2l3 3', transactionsPage],
   mirrors: ['Mirrors', 'M8 1v14M5 4v8l-4-4zM11 4v8l4-4z', mirrorsPage],
   security: ['Security', 'M3 7h10v7H3zM5 7V5a3 3 0 016 0v2', securityPage],
+  balance: ['Balance', 'M3 14V6M8 14V3M13 14V8M1 14h14',
+    view => [heading('Balance'), view.lazy(async () => (await import('./pages/balance.js')).balancePage(view))]],
   operations: ['Operations', 'M2 5h12M2 11h12M6 3v4M10 9v4', operationsPage],
   metadata: ['Metadata log', 'M3 2h10v12H3zM6 6h4M6 10h4', metadataPage],
 }));
@@ -61,7 +63,7 @@ function show() {
   view = new View(location.hash);
   if (redirect(view)) return location.replace(redirect(view));
   const offered = [...PAGES].filter(([name]) =>
-    isLoggedIn() && (allows('DESCRIBE') || !['cluster', 'mirrors', 'metadata'].includes(name)));
+    isLoggedIn() && (allows('DESCRIBE') || !['cluster', 'balance', 'mirrors', 'metadata'].includes(name)));
   const [current = offered[0]?.[0], ...rest] = segments(view.path);
   const [, , page = notFound, itemPage = page] = PAGES.get(current) ?? [];
   $('main').replaceChildren(h('div', isLoggedIn() ? (rest.length ? itemPage : page)(view, ...rest) : loginPage(start)));

@@ -2,8 +2,8 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Placement;
 
@@ -38,8 +38,8 @@ internal sealed class PlacementRoutes(AdminServices services)
         ElectBody body = await call.ReadAsync(AdminJson.Default.ElectBody);
         sbyte type = body.Type switch
         {
-            null or "preferred" => TopicCalls.Preferred,
-            "unclean" => TopicCalls.Unclean,
+            null or "preferred" => AdminMessages.Preferred,
+            "unclean" => AdminMessages.Unclean,
             var other => throw AdminHttpException.BadRequest($"The type must be preferred or unclean, not {other}"),
         };
         MetadataImage image = services.Image;
@@ -47,7 +47,7 @@ internal sealed class PlacementRoutes(AdminServices services)
             ? named.Select(partition => (partition.Topic, partition.Partition))
             : from topic in image.Topics.InNameOrder
               from partition in topic.Partitions
-              where type == TopicCalls.Preferred ? !partition.Value.HasPreferredLeader : !partition.Value.HasLeader
+              where type == AdminMessages.Preferred ? !partition.Value.HasPreferredLeader : !partition.Value.HasLeader
               select (topic.Name, partition.Key)];
         return Respond(await services.Topics.ElectAsync(type, partitions, call.IsDryRun));
     }

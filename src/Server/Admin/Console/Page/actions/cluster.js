@@ -3,7 +3,7 @@ import { h } from '../lib/dom.js';
 import { url } from '../lib/api.js';
 import { firstOf, partitionName, plural } from '../lib/format.js';
 import { field, integer, list } from '../ui/forms.js';
-import { note, soft, table } from '../ui/widgets.js';
+import { note, soft } from '../ui/widgets.js';
 
 const accepted = () => note('good', 'The dry run succeeded.');
 const failures = rows => [...Map.groupBy(rows.filter(row => row.error), row => row.message ?? row.error)]
@@ -84,17 +84,6 @@ export const unfence = id => ({
   request: () => ['POST', url`/v1/brokers/${id}:unfence`],
   preview: accepted,
   done: () => `Unfenced broker ${id}.`,
-});
-
-export const drain = id => ({
-  title: `Drain broker ${id}`,
-  about: 'Moves all its replicas to other brokers, balanced across racks.',
-  danger: true,
-  request: () => ['POST', url`/v1/brokers/${id}:drain`],
-  preview: moves => [previewPartitions(moves), table('The first moves', [
-    ['Partition', partitionName], ['From', move => move.from.join(', ')], ['To', move => move.to?.join(', ') ?? '–'],
-  ], moves.slice(0, 200))],
-  done: partitionsDone,
 });
 
 export const unregister = id => ({

@@ -3,10 +3,10 @@ import { get, url } from '../lib/api.js';
 import { bytes, duration, exact } from '../lib/format.js';
 import { overview } from '../lib/live.js';
 import { historySection } from '../ui/charts.js';
-import { actionButton } from '../ui/dialogs.js';
+import { actionButton, changeButton } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
 import { heading, link, section, toolbar } from '../ui/widgets.js';
-import { drain, fence, restartSafety, unfence, unregister } from '../actions/cluster.js';
+import { fence, restartSafety, unfence, unregister } from '../actions/cluster.js';
 import { brokerTable, nodeHistory } from './cluster.js';
 import { configsTab } from './configs.js';
 
@@ -16,7 +16,9 @@ export function brokerPage(view, id, tab) {
   return [
     heading(`Broker ${id}`, link('#/cluster', 'Cluster'), sampled(now => h('div.row',
       own(now.nodes)[0]?.is_held ? actionButton('Unfence', unfence(id)) : actionButton('Fence', fence(id)),
-      actionButton('Drain', drain(id)), actionButton('Unregister', unregister(id))))),
+      changeButton('Add', async () => (await import('./balance.js')).openAdd(id)),
+      changeButton('Retire', async () => (await import('./balance.js')).openRetire(id), 'danger'),
+      actionButton('Unregister', unregister(id))))),
     sampled(now => brokerTable(now, own(now.brokers))),
     view.tabs(url`#/cluster/${id}`, tab, {
       Status: () => [

@@ -1,0 +1,57 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Quorum.Placement;
+using KRaftSharp.Server.Balancing.Automatic;
+using KRaftSharp.Server.Balancing.Execution;
+
+namespace KRaftSharp.Server.Admin.Metrics;
+
+/// <summary>The balancer's plans, moves and findings. Only the active controller reports them.</summary>
+internal sealed class BalanceMetrics(KafkaNode node, NodeBalancer balancer) : IMetricsSource
+{
+    private static readonly string[] Causes = ["", "topics", "leaders", "load", "racks", "drain"];
+
+    public void Write(MetricsSink sink)
+    {
+        if (!node.Quorum.Leader.IsLeader(node.Config.NodeId))
+        {
+            return;
+        }
+
+        RunRecord record = balancer.Board.Record;
+        sink.Gauge("kraftsharp_balance_running_moves", "Moves that are copying.", record.Moves.Count);
+        sink.Gauge("kraftsharp_balance_stalled_moves", "Moves whose lag does not fall.", record.StalledMoves.Count);
+        sink.Gauge("kraftsharp_balance_remaining_moves", "Running and pending moves.", record.Head?.MovesLeft ?? 0);
+        sink.Gauge("kraftsharp_balance_remaining_bytes", "The bytes of these moves.", record.Head?.BytesLeft ?? 0);
+        ByCause(sink, "kraftsharp_balance_plans_total", "Plans that were started.", balancer.PlansOf);
+        ByCause(sink, "kraftsharp_balance_planned_bytes_total", "The bytes of these plans.", balancer.PlannedBytesOf);
+
+        AutoBalancer? active = balancer.Active;
+        const string Resting = "kraftsharp_balance_resting";
+        sink.Metric(Resting, "gauge", "1 while this cause keeps the automatic mode from starting moves.");
+        foreach (string cause in (string[])[Rest.Reassignment, Rest.Fenced, Rest.TooManyDead])
+        {
+            sink.Sample(Resting, active?.Rest?.Cause == cause ? 1 : 0, "cause", cause);
+        }
+
+        if (active?.Newest is { } found)
+        {
+            const string Deviation = "kraftsharp_balance_deviation_ratio";
+            sink.Metric(Deviation, "gauge", "The distance of the farthest broker from the mean at the last check.");
+            foreach (Measure measure in Measure.All)
+            {
+                sink.Sample(Deviation, Math.Abs(measure.Deviation(found.Loads)), "measure", measure.Name);
+            }
+
+            sink.Gauge("kraftsharp_balance_stray_bytes", "The stray logs of all brokers.", found.StrayBytes);
+        }
+    }
+
+    private static void ByCause(MetricsSink sink, string name, string help, Func<BalanceCause, long> totalOf)
+    {
+        sink.Metric(name, "counter", help);
+        for (BalanceCause cause = BalanceCause.Topics; cause <= BalanceCause.Drain; cause++)
+        {
+            sink.Sample(name, totalOf(cause), "cause", Causes[(int)cause]);
+        }
+    }
+}

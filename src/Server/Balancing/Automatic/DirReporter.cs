@@ -1,0 +1,39 @@
+using KRaftSharp.Broker.Handlers.Controller;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Server.Balancing.Automatic;
+
+/// <summary>Sends this broker's sizes to a dedicated controller; see <see cref="DirReports"/>. Thread-safe.</summary>
+internal sealed class DirReporter : IDisposable
+{
+    public const long MaxPeriodMs = 5000;
+
+    private readonly KafkaNode _node;
+    private readonly ITimer _timer;
+
+    public DirReporter(KafkaNode node, long periodMs)
+    {
+        _node = node;
+        _timer = node.Environment.Time.CreateTimer(
+            _ => Send(), null, TimeSpan.Zero, TimeSpan.FromMilliseconds(periodMs));
+    }
+
+    public void Dispose() => _timer.Dispose();
+
+    private void Send()
+    {
+        int id = _node.Config.NodeId;
+        long epoch = _node.Image.Cluster.Broker(id)?.Epoch ?? -1;
+        NodeCluster.AskDirs(_node, id, partitions: null, dirs =>
+        {
+            // The next report makes up for a failure.
+            if (dirs is not null)
+            {
+                _node.ToController.Send(
+                    DirReports.RequestOf(id, epoch, dirs), AssignReplicasToDirsRequest.HighestVersion,
+                    TimeSpan.FromMilliseconds(MaxPeriodMs), static result => result.Dispose());
+            }
+        });
+    }
+}

@@ -1,0 +1,113 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Client;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Placement;
+using KRaftSharp.Server.Balancing.Planning;
+using TopicPartition = KRaftSharp.Protocol.Topics.TopicPartition;
+
+namespace KRaftSharp.Server.Balancing.Automatic;
+
+/// <summary>The cluster as a node sees it. It reads the node's metadata, and hands changes directly to the node's
+/// controller, so that none can arrive after another node has become the active one.</summary>
+/// <param name="mayChange">Returns false once the caller must make no further change.</param>
+internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool> mayChange) : IBalanceCluster
+{
+    private const long ReportPollMs = 100;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Calls back on any thread with a broker's response, or null. It is valid only during the call.
+    /// </summary>
+    public static void AskDirs(
+        KafkaNode node, int broker, IEnumerable<TopicPartition>? partitions, Action<DescribeLogDirsResponse?> done) =>
+        new BrokerRequests(node.Peers, "balance", Timeout).Send(
+            broker, BrokerDisks.Request(partitions), DescribeLogDirsRequest.HighestVersion, done);
+
+    public Task<ClusterState> DescribeAsync(IReadOnlyCollection<string>? topics)
+    {
+        MetadataImage image = node.Image;
+        ClusterState state = new(
+            [.. image.Cluster.Brokers.Values.Select(broker => new PlacementBroker(
+                broker.Id, broker.Rack, !broker.IsActive,
+                !broker.TakesReplicas || image.Configs.Written(ConfigResource.Broker(broker.Id))
+                    .GetValueOrDefault(Survey.CordonKey) == Survey.AllDirs))],
+            [], []);
+        HashSet<string>? wanted = topics?.ToHashSet(StringComparer.Ordinal);
+        foreach (TopicImage topic in image.Topics.InNameOrder)
+        {
+            bool isWanted = wanted?.Contains(topic.Name) ?? true;
+            foreach ((int index, PartitionRegistration one) in topic.Partitions)
+            {
+                TopicPartition id = new(topic.Name, index);
+                if (isWanted)
+                {
+                    int[] offline = one.OfflineReplicas(image.Cluster);
+                    state.Partitions[id] = new(id, one.Replicas, one.Isr, one.Leader, offline);
+                }
+
+                if (one.IsReassigning)
+                {
+                    state.Reassignments[id] = new(id, one.Replicas, one.AddingReplicas, one.RemovingReplicas);
+                }
+            }
+        }
+
+        return Task.FromResult(state);
+    }
+
+    public async Task<BrokerDisks> DescribeDirsAsync(int broker, IReadOnlyCollection<TopicPartition>? partitions)
+    {
+        // A report from before the end of a move would hide its bytes from a plan.
+        BrokerDisks? earlier = partitions is null ? board.ReportOf(broker) : null;
+        while (earlier is not null && ReferenceEquals(board.ReportOf(broker), earlier))
+        {
+            await node.Environment.Time.DelayAsync(ReportPollMs);
+        }
+
+        if (board.ReportOf(broker) is { } report)
+        {
+            return report;
+        }
+
+        TaskCompletionSource<BrokerDisks?> done = new();
+        AskDirs(node, broker, partitions, dirs => done.SetResult(dirs is null ? null : BrokerDisks.Of(dirs)));
+        await LeaveAsync(done.Task);
+        return await done.Task ?? throw new KafkaException(
+            ErrorCode.NetworkException, $"broker {broker} has not reported the sizes of its replicas");
+    }
+
+    public Task<IReadOnlyDictionary<string, string?>?> DescribeConfigsAsync(ConfigResource resource) =>
+        Task.FromResult<IReadOnlyDictionary<string, string?>?>(node.Image.Configs.Written(resource)!);
+
+    public async Task<IApiMessage> ChangeAsync(IApiMessage request, int? broker = null)
+    {
+        if (!mayChange() || node.Controller?.Controller is not { } controller)
+        {
+            throw new OperationCanceledException();
+        }
+
+        Task<IApiMessage> response = controller.HandleAsync(new(request.HighestVersion, -1), request).AsTask();
+        await LeaveAsync(response);
+
+        // The next step must see this change.
+        long end = controller.CommittedEndOffset;
+        await LeaveAsync(node.WaitForOffsetAsync(end, Timeout));
+        return node.Image.Provenance.EndOffset >= end
+            ? await response
+            : throw new KafkaException(ErrorCode.RequestTimedOut, "the metadata of this node lags");
+    }
+
+    /// <summary>Waits for a task, and leaves the strand or the socket's thread that has completed it.</summary>
+    private async Task LeaveAsync(Task task)
+    {
+        await task;
+        if (node.Environment.Offload is not null)
+        {
+            await Task.Yield();
+        }
+    }
+}

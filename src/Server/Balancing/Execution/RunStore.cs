@@ -1,0 +1,75 @@
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Balancing.Planning;
+
+namespace KRaftSharp.Server.Balancing.Execution;
+
+/// <summary>One owner's copy of the <see cref="RunRecord"/>. It allows for reads that miss the newest writes, and for
+/// writes whose result is unknown.</summary>
+internal sealed class RunStore(IBalanceCluster cluster, RunHead head)
+{
+    private readonly HashSet<string> _known = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _possible = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _certain = new(StringComparer.Ordinal);
+
+    public RunRecord Record { get; } = new() { Head = head };
+
+    /// <summary>True if the cluster has keys of the record.</summary>
+    public bool IsStored => _possible.Count > 0;
+
+    /// <summary>True once the cluster has shown this owner's head, and no higher one.</summary>
+    public bool IsClaimed { get; private set; }
+
+    public static async Task<string[]> KeysAsync(IBalanceCluster cluster) =>
+        [.. (await cluster.DescribeConfigsAsync(ConfigResource.DefaultBroker))!.Keys.Where(BalanceConfigs.IsRunKey)];
+
+    /// <summary>Adopts the facts that others have stored. Returns false if one of them has taken over.</summary>
+    public async Task<bool> ReadAsync()
+    {
+        string[] keys = await KeysAsync(cluster);
+        RunHead? stored = RunRecord.Of(keys).Head;
+        bool isOwn = stored is not null && !head.Replaces(stored);
+        if (stored?.Replaces(head) == true || (IsClaimed && !isOwn))
+        {
+            return false;
+        }
+
+        string[] found = [.. keys.Where(_known.Add)];
+        IsClaimed = isOwn;
+        _possible.UnionWith(found);
+        _certain.UnionWith(found);
+        Record.Merge(found);
+        return true;
+    }
+
+    /// <summary>Makes the stored keys equal to the record, in one atomic change.</summary>
+    public Task SaveAsync() => SaveAsync(Record.Keys());
+
+    /// <summary>Deletes the record, or leaves its remaining work to a successor.</summary>
+    public Task ReleaseAsync()
+    {
+        RunRecord left = RunRecord.Of(Record.HasWork ? Record.Keys() : []);
+        left.Head = left.Head is { } own ? RunHead.After(own, RunHead.Released, own.Rate) : null;
+        left.StoppedTerm = 0;
+        return SaveAsync(left.Keys());
+    }
+
+    private async Task SaveAsync(IEnumerable<string> keys)
+    {
+        HashSet<string> wanted = new(keys, StringComparer.Ordinal);
+        string[] added = [.. wanted.Except(_certain)], removed = [.. _possible.Except(wanted)];
+        if (added.Length + removed.Length == 0)
+        {
+            return;
+        }
+
+        _known.UnionWith(added);
+        _possible.UnionWith(added);
+        _certain.ExceptWith(removed);
+        await cluster.AlterAsync(
+            ConfigResource.DefaultBroker,
+            [.. added.Select(key => (key, (string?)"")), .. removed.Select(key => (key, (string?)null))]);
+        _possible.ExceptWith(removed);
+        _certain.UnionWith(added);
+    }
+}

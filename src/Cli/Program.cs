@@ -20,6 +20,12 @@ else
     AppContext.SetSwitch("System.IO.Compression.UseStrictValidation", true);
 }
 
+if (args is ["balance", ..])
+{
+    // After Ctrl-C it cancels its moves and restores the throttles.
+    invocation.ProcessTerminationTimeout = TimeSpan.FromSeconds(30);
+}
+
 return await Usage.RunAsync(
     args is ["server", ..] ? Tool.CreateServerRoot() : Tool.CreateRoot(Environment.GetEnvironmentVariable), args,
     invocation);

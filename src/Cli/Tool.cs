@@ -1,5 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Backups;
+using KRaftSharp.Cli.Balance;
 using KRaftSharp.Cli.Cluster;
 using KRaftSharp.Cli.Configs;
 using KRaftSharp.Cli.DeadLetters;
@@ -48,6 +49,7 @@ internal static class Tool
             RestoreCommand.Create(options),
             PartitionsCommand.Create(options),
             MirrorCommands.Create(options),
+            BalanceCommand.Create(options),
             ClusterCommand.Create(options),
             QuorumCommand.Create(options),
             FeaturesCommand.Create(options),

@@ -50,10 +50,7 @@ internal sealed class ProgressLine(ToolConfiguration configuration) : IDisposabl
         }
 
         double part = Math.Clamp(done / total, 0, 1);
-        string rest = part is > 0.01 and < 1
-            ? $"  {Quantities.Duration(elapsed / part * (1 - part))} left"
-            : "";
-        return $"{Bar(part)}  {words}{rest}";
+        return $"{Bar(part)}  {words}{TimeLeft(done, total, elapsed)}";
     }
 
     /// <param name="part">From 0 to 1.</param>
@@ -64,6 +61,10 @@ internal sealed class ProgressLine(ToolConfiguration configuration) : IDisposabl
             CultureInfo.InvariantCulture,
             $"{new string('█', full)}{new string('░', BarCells - full)} {part * 100,3:0}%");
     }
+
+    /// <summary>Returns the end of a line with the time left, or nothing while it is unknown.</summary>
+    internal static string TimeLeft(double done, double total, TimeSpan elapsed) =>
+        done / total is > 0.01 and < 1 and var part ? $"  {Quantities.Duration(elapsed / part * (1 - part))} left" : "";
 
     // A line that wraps could not be redrawn.
     private string Fit(string line) => line.Length < configuration.Width ? line : line[..(configuration.Width - 1)];

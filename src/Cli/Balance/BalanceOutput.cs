@@ -1,0 +1,116 @@
+using System.Diagnostics;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Cli.Partitions;
+using KRaftSharp.Client;
+using KRaftSharp.Quorum.Placement;
+using KRaftSharp.Server.Balancing.Execution;
+using KRaftSharp.Server.Balancing.Planning;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Cli.Balance;
+
+/// <summary>Prints a plan to standard output, and the progress of its run to standard error.</summary>
+internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDisposable
+{
+    /// <summary>The time between two lines of progress where no terminal can redraw one.</summary>
+    private static readonly TimeSpan LinePause = TimeSpan.FromSeconds(5);
+
+    private ProgressLine _progress = new(context.Configuration);
+    private long _plannedAt = Stopwatch.GetTimestamp();
+    private long _printedAt = Stopwatch.GetTimestamp();
+
+    public static void Show(ToolContext context, PlanReport report, long rate)
+    {
+        BalancePlan plan = report.Plan;
+        Report brokers = new(
+            "broker", "state", "bytes before", "bytes after", "replicas before", "replicas after", "leaders before",
+            "leaders after");
+        foreach ((BrokerLoad before, BrokerLoad after) in plan.Before.Zip(plan.After))
+        {
+            brokers.Add(
+                before.Broker.Id, StateOf(before.Broker), Cell.Bytes(before.Bytes), Cell.Bytes(after.Bytes),
+                before.Replicas, after.Replicas, before.Leaders, after.Leaders);
+        }
+
+        context.Screen.Show(ReassignmentPlan.Show(
+            plan.Moves.ToDictionary(KeyOf, move => move.Replicas), plan.Moves.ToDictionary(KeyOf, move => move.Current))
+            .Add("brokers", brokers));
+        long busiest = plan.After.Select(load => plan.Moves.Where(move => move.Adding.Contains(load.Broker.Id))
+            .Sum(move => move.SizeBytes)).DefaultIfEmpty().Max();
+        string time = Quantities.Duration(TimeSpan.FromSeconds(Math.Min((double)busiest / rate, int.MaxValue)));
+        context.Warn(report.Summary + (busiest == 0 ? "" : $", which takes about {time} at {Amounts.Bytes(rate)}/s"));
+        foreach ((_, string text) in report.Notes())
+        {
+            context.Warn(text);
+        }
+
+        int unseen = report.Survey.Disks.Values.Sum(
+            disks => disks.Sizes.Keys.Count(id => !report.Survey.State.Partitions.ContainsKey(id)));
+        if (unseen > 0)
+        {
+            context.Warn($"the plan leaves out {Amounts.Of(unseen, "replica")} of topics that have just been created "
+                + "or deleted, or that this user may not describe");
+        }
+    }
+
+    public void Warn(string text)
+    {
+        _progress.Dispose();
+        context.Warn(text);
+    }
+
+    public void Planned(PlanReport report)
+    {
+        if (report.Plan.Moves.Count > 0)
+        {
+            Warn($"new plan: {report.Summary}");
+            (_progress, _plannedAt) = (new(context.Configuration), Stopwatch.GetTimestamp());
+        }
+    }
+
+    public void Progressed(RunHead head, long copiedBytes)
+    {
+        // Adopted moves are not part of the plan.
+        long moves = Math.Max(head.Plan.Moves, head.MovesLeft), bytes = Math.Max(head.Plan.Bytes, head.BytesLeft);
+        long done = bytes - head.BytesLeft + copiedBytes;
+        string words = $"{moves - head.MovesLeft} of {Amounts.Of(moves, "partition")}, {Amounts.Bytes(done)} of "
+            + Amounts.Bytes(bytes);
+        _progress.Update(done, bytes, words);
+        if (!context.Configuration.IsErrorTerminal && Stopwatch.GetElapsedTime(_printedAt) >= LinePause)
+        {
+            _printedAt = Stopwatch.GetTimestamp();
+            context.Warn(words + ProgressLine.TimeLeft(done, bytes, Stopwatch.GetElapsedTime(_plannedAt)));
+        }
+    }
+
+    /// <summary>Prints the result, with the findings that the first plan did not have.</summary>
+    public void Finish(PlanReport result, int moves)
+    {
+        HashSet<string> said = [.. first.Notes().Select(note => note.Subject)];
+        foreach ((_, string text) in result.Notes().Where(note => !said.Contains(note.Subject)))
+        {
+            Warn(text);
+        }
+
+        if (moves > 0)
+        {
+            Warn($"changed {Amounts.Of(moves, "partition")}, and elected the preferred leaders");
+        }
+
+        if (result.Plan.Moves.Count > 0)
+        {
+            Warn($"run it again, because {result.Summary}");
+        }
+    }
+
+    public void Dispose() => _progress.Dispose();
+
+    private static TopicPartition KeyOf(PlannedMove move) => new(move.Partition.Topic, move.Partition.Partition);
+
+    private static Cell StateOf(PlacementBroker broker) => broker switch
+    {
+        { IsFenced: true } => ((Cell)"fenced").As(Tone.Bad),
+        { IsCordoned: true } => ((Cell)"cordoned").As(Tone.Warning),
+        _ => ((Cell)"active").As(Tone.Good),
+    };
+}

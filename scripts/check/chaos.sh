@@ -3,6 +3,7 @@
 #   --rate N        records per second for each of the three producers (default: 300)
 #   --faults LIST   inject only these, such as DiskStall,Isolation (default: all; the summary lists them)
 #   --rolling       only restart the nodes in turn; any client error is then a violation
+#   --balance       only switch the balancer on, add a broker, and kill a node for good; the cluster must become even
 #   --plant-loss    truncate one partition on every node to test the checker; the run must fail
 #   --loopback      run without network namespaces
 #   --port-base P   with --loopback, nodes listen at P + 10, P + 20 and P + 30 (default: 43000)

@@ -18,6 +18,9 @@ internal sealed record ChaosOptions
     /// <summary>True for rolling restarts only, without other faults.</summary>
     public bool IsRolling { get; private init; }
 
+    /// <summary>True to add a broker and lose another, without other faults.</summary>
+    public bool IsBalancing { get; private init; }
+
     /// <summary>The faults to inject; null for all.</summary>
     public IReadOnlyList<FaultKind>? Faults { get; private init; }
 
@@ -47,6 +50,7 @@ internal sealed record ChaosOptions
             ChaosOptions? next = name switch
             {
                 "--rolling" => options with { IsRolling = true },
+                "--balance" => options with { IsBalancing = true, IsLoopback = true },
                 "--loopback" => options with { IsLoopback = true },
                 "--plant-loss" => options with { PlantsLoss = true },
                 _ => options.With(name, value),
@@ -57,7 +61,7 @@ internal sealed record ChaosOptions
                 return null;
             }
 
-            i += name is "--rolling" or "--loopback" or "--plant-loss" ? 0 : 1;
+            i += name is "--rolling" or "--balance" or "--loopback" or "--plant-loss" ? 0 : 1;
             options = next;
         }
 

@@ -14,7 +14,6 @@ namespace KRaftSharp.Chaos;
 internal sealed class ChaosRun(ChaosOptions options)
 {
     private const string Topic = "chaos";
-    private const int Partitions = 6;
     private const string OwnGroup = "chaos-own";
     private const string LibrdkafkaGroup = "chaos-librdkafka";
     private const int MaxShown = 20;
@@ -24,6 +23,9 @@ internal sealed class ChaosRun(ChaosOptions options)
     private readonly LoadStats _stats = new();
     private readonly List<string> _story = [];
     private int _lostCount;
+
+    /// <summary>Three replicas of each must divide evenly among the brokers.</summary>
+    private int Partitions => options.IsBalancing ? 24 : 6;
 
     /// <returns>0 on success, 1 when a guarantee was violated.</returns>
     public async Task<int> RunAsync(CancellationToken cancellation)
@@ -39,7 +41,7 @@ internal sealed class ChaosRun(ChaosOptions options)
                 cancellation: cancellation);
         }
 
-        ChaosInjector disturber = new(cluster, options, what => Say($"{cluster.NowMs / 1000.0,7:F1} s  {what}"));
+        ChaosInjector disturber = new(cluster, options, what => Say(cluster, what));
         Disruptions disruptions = new(() => cluster.NowMs);
         _stats.Written = disruptions.OnAcknowledged;
         Sampler sampler = new(cluster, Topic, _stats, disruptions);
@@ -49,9 +51,7 @@ internal sealed class ChaosRun(ChaosOptions options)
         Task[] producers = Producers(cluster.Bootstrap, noMoreSends.Token);
         Task[] consumers = Consumers(cluster.Bootstrap, noMoreReads.Token);
         await Task.Delay(WarmUp, cancellation);
-        TimeSpan time = TimeSpan.FromMinutes(options.Minutes);
-        await (options.IsRolling ? disturber.RollAsync(time, cancellation) : disturber.RunAsync(time, cancellation));
-        await cluster.WaitUntilHealthyAsync(cancellation);
+        await DisturbAsync(cluster, disturber, cancellation);
         await Task.Delay(WarmUp, cancellation);
         await noMoreSends.CancelAsync();
         await Task.WhenAll(producers);
@@ -76,6 +76,19 @@ internal sealed class ChaosRun(ChaosOptions options)
                 + $"{disturber.Struck.Count} faults, {_stats.Acknowledged} records, {broken.Count} violations"));
         Console.WriteLine(summary);
         return broken.Count == 0 ? 0 : 1;
+    }
+
+    private async Task DisturbAsync(ChaosCluster cluster, ChaosInjector disturber, CancellationToken cancellation)
+    {
+        if (options.IsBalancing)
+        {
+            await new Growth(cluster, options, what => Say(cluster, what)).RunAsync(cancellation);
+            return;
+        }
+
+        TimeSpan time = TimeSpan.FromMinutes(options.Minutes);
+        await (options.IsRolling ? disturber.RollAsync(time, cancellation) : disturber.RunAsync(time, cancellation));
+        await cluster.WaitUntilHealthyAsync(cancellation);
     }
 
     private Task[] Producers(string bootstrap, CancellationToken stop) =>
@@ -171,6 +184,8 @@ internal sealed class ChaosRun(ChaosOptions options)
 
         return text.ToString();
     }
+
+    private void Say(ChaosCluster cluster, string what) => Say($"{cluster.NowMs / 1000.0,7:F1} s  {what}");
 
     private void Say(string what)
     {

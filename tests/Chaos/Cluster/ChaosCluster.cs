@@ -4,7 +4,7 @@ using KRaftSharp.Chaos.Report;
 
 namespace KRaftSharp.Chaos.Cluster;
 
-/// <summary>A cluster of three node processes.</summary>
+/// <summary>A cluster of three node processes, which a broker can join.</summary>
 internal sealed class ChaosCluster : IAsyncDisposable
 {
     private const int Count = 3;
@@ -12,6 +12,8 @@ internal sealed class ChaosCluster : IAsyncDisposable
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromSeconds(60);
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly ChaosOptions _options;
+    private readonly string _clusterId =
+        Convert.ToBase64String(Guid.NewGuid().ToByteArray())[..22].Replace('+', 'a').Replace('/', 'b');
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(2) };
 
     public ChaosCluster(ChaosOptions options)
@@ -28,7 +30,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
 
     public INodeNetwork Place { get; }
 
-    public IReadOnlyList<ChaosNode> Nodes { get; }
+    public IReadOnlyList<ChaosNode> Nodes { get; private set; }
 
     public bool HasTimeNamespaces { get; }
 
@@ -49,11 +51,9 @@ internal sealed class ChaosCluster : IAsyncDisposable
         }
 
         Directory.CreateDirectory(_options.Data);
-        string clusterId = Convert.ToBase64String(Guid.NewGuid().ToByteArray())[..22]
-            .Replace('+', 'a').Replace('/', 'b');
         foreach (ChaosNode node in Nodes)
         {
-            node.Prepare(Count, clusterId, Token);
+            node.Prepare(Count, _clusterId, Token);
         }
 
         foreach (ChaosNode node in Nodes)
@@ -65,6 +65,14 @@ internal sealed class ChaosCluster : IAsyncDisposable
         {
             throw new InvalidOperationException($"the cluster did not start: see {Nodes[0].LogFile}");
         }
+    }
+
+    /// <summary>Starts a node that is no voter.</summary>
+    public void AddBroker()
+    {
+        Nodes = [.. Nodes, new ChaosNode(Nodes.Count + 1, Place, _options)];
+        Nodes[^1].Prepare(Count, _clusterId, Token);
+        Nodes[^1].Start();
     }
 
     /// <summary>Waits until all brokers are alive and all replicas are in sync. Restarts stopped nodes.</summary>
@@ -110,7 +118,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
     /// <summary>Returns the invariants that the nodes report as violated.</summary>
     public async Task<IReadOnlyList<string>> BrokenInvariantsAsync(CancellationToken cancellation)
     {
-        Uri address = new(Nodes[0].AdminUrl + "/v1/invariants");
+        Uri address = new(Nodes.First(node => node.IsRunning).AdminUrl + "/v1/invariants");
         await using Stream body = await _http.GetStreamAsync(address, cancellation);
         using JsonDocument document = await JsonDocument.ParseAsync(body, cancellationToken: cancellation);
         return

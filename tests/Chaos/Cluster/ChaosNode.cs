@@ -34,12 +34,13 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
         string voters = string.Join(',', Enumerable.Range(1, count).Select(
             voter => $"{voter}@{place.AddressOf(voter)}:{place.ControllerPortOf(voter)}"));
         string host = place.AddressOf(id);
+        string asVoter = id <= count ? $",CONTROLLER://{host}:{place.ControllerPortOf(id)}" : "";
         File.WriteAllLines(ConfigFile,
         [
-            "process.roles=broker,controller",
+            id <= count ? "process.roles=broker,controller" : "process.roles=broker",
             $"node.id={id}",
             $"controller.quorum.voters={voters}",
-            $"listeners=PLAINTEXT://{host}:{place.BrokerPortOf(id)},CONTROLLER://{host}:{place.ControllerPortOf(id)}",
+            $"listeners=PLAINTEXT://{host}:{place.BrokerPortOf(id)}{asVoter}",
             "controller.listener.names=CONTROLLER",
             $"log.dirs={Directory}/log",
             "default.replication.factor=3",

@@ -49,6 +49,8 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         ["post /v1/brokers/{broker_id}:fence"] = (null, 200, "force=true"),
         ["post /v1/brokers/{broker_id}:unfence"] = (null, 409, ""),
         ["post /v1/brokers/{broker_id}:drain"] = (null, 200, ""),
+        ["post /v1/balance"] = ("{}", 200, ""),
+        ["delete /v1/balance"] = (null, 404, ""),
         ["put /v1/brokers/{broker_id}/loggers/{name}"] = ("""{"level":"DEBUG"}""", 204, ""),
         ["delete /v1/groups/{group_id}"] = (null, 204, ""),
         ["post /v1/groups/{group_id}/offsets:reset"] = ("""{"to":"latest"}""", 200, ""),
@@ -139,7 +141,7 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         string[] paths =
         [
             $"{admin.Cluster}/topics/changed", "/v1/topics/changed/partitions", "/v1/groups/changed",
-            "/v1/reassignments/throttle", "/v1/users", "/v1/quotas",
+            "/v1/reassignments/throttle", "/v1/balance", "/v1/users", "/v1/quotas",
             $"{admin.Cluster}/topics/changed/configs/retention.ms", "/v1/quorum",
         ];
         List<string> states = [];

@@ -38,7 +38,7 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
             kraftsharp topics create orders --partitions 4
             seq 1000 | kraftsharp produce orders
             kraftsharp consume orders --group readers --from-beginning --max-messages 1
-            {{steps[2]}}
+            kraftsharp partitions reassign --internal --brokers 1,2,3 --execute
             [ "$(replicas 4)" = 0 ]
 
             {{steps[1]}}

@@ -37,7 +37,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
     }
 
     [ChromiumTheory]
-    [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups operations")]
+    [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups balance operations")]
     [InlineData(ColorScheme.Light, 1024, "cluster/1/connections groups")]
     [InlineData(ColorScheme.Dark, 360, "cluster topics?layout=map ~?record=0-0 ~/configs?show=set groups/@ metadata")]
     public async Task Pages_EachThemeAndWidth_AreAccessibleAndFit(ColorScheme scheme, int width, string addresses)

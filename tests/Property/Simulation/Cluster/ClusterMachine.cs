@@ -41,6 +41,9 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
     /// <summary>Receives each image in which a login is looked up.</summary>
     public Action<MetadataImage>? OnLogin { get; set; }
 
+    /// <summary>Receives each new node before it starts.</summary>
+    public Action<KafkaNode>? Launched { get; set; }
+
     /// <summary>Creates the outgoing connections of each process.</summary>
     public Func<SimProcess, ITransport> NewTransport { get; set; } = static process => process.Transport;
 
@@ -73,6 +76,7 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
         }
 
         Node = node;
+        Launched?.Invoke(node);
         _ = Guard(StartAsync(node));
 
         MetadataImage LoginImage()

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using KRaftSharp.Tests.Property.Simulation.Access;
+using KRaftSharp.Tests.Property.Simulation.Balancing;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Consumers;
 using KRaftSharp.Tests.Property.Simulation.Coordinators;
@@ -55,6 +56,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new StallSimulation(),
         new TieringSimulation(),
         new MirrorSimulation(),
+        new BalanceSimulation(),
     ];
 
     /// <summary>Returns 0 on success, 1 after a violation, and 2 for invalid arguments.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using BenchmarkDotNet.Running;
+using KRaftSharp.Benchmarks.Balance;
 using KRaftSharp.Benchmarks.Clients;
 using KRaftSharp.Benchmarks.Greedy;
 using KRaftSharp.Benchmarks.Http;
@@ -27,6 +28,12 @@ if (args is ["acls", var aclServer])
 {
     AclLoad.Run(aclServer);
     return 0;
+}
+
+// "balance TOOL [PART...] [OPTION VALUE...]": plans and throttled moves, for scripts/bench.sh balance.
+if (args is ["balance", ..])
+{
+    return await BalanceBench.RunAsync(args[1..]);
 }
 
 // "silence SERVERS DATA ROUNDS SECONDS": stops nodes with SIGSTOP, for scripts/bench.sh silence.

@@ -1,0 +1,75 @@
+using System.Diagnostics;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Placement;
+
+namespace KRaftSharp.Benchmarks.Balance;
+
+/// <summary>Times the planner on 30 brokers, with a number of partitions and with a tenth of it.</summary>
+internal static class PlanTimes
+{
+    private const int Brokers = 30;
+    private const int PartitionsPerTopic = 100;
+    private const double MaxSeconds = 5;
+    private const double MaxGrowth = 15;
+
+    private static readonly Case[] Cases =
+    [
+        new("3 brokers join", Old: 27), new("15 join, in 3 racks", Old: 15, RackOf: id => $"{id % 3}"),
+        new("3 are drained", Drained: 3), new("sizes have drifted", Skew: 3),
+        new("racks of unequal size", Old: 27, RackOf: id => $"{Math.Min(id % 6, 2)}"),
+    ];
+
+    /// <summary>Prints the medians, and returns false if one is too slow.</summary>
+    public static bool Run(int partitions, int rounds)
+    {
+        Console.WriteLine($"{"case",-24}{partitions / 10,9:N0}{partitions,9:N0}  times  changes  copied / excess");
+        bool hasPassed = true;
+        foreach (Case one in Cases)
+        {
+            (double large, BalancePlan plan) = Time(one, partitions, rounds);
+            (double small, _) = Time(one, partitions / 10, 3 * rounds);
+            double mean = Measure.Bytes.MeanOf(plan.After);
+            double above = plan.Before.Sum(load => Math.Max(0, load.Bytes - (load.Broker.IsTarget ? mean : 0)));
+            bool isFast = large < MaxSeconds && large <= MaxGrowth * small;
+            Console.WriteLine($"{one.Name,-24}{small,7:F2} s{large,7:F2} s{large / small,7:F1}{plan.Moves.Count,9:N0}"
+                + $"{plan.CopiedBytes / above,8:F2}{(isFast ? "" : "  MISSED")}");
+            hasPassed &= isFast;
+        }
+
+        return hasPassed;
+    }
+
+    private static (double Seconds, BalancePlan Plan) Time(Case one, int count, int rounds)
+    {
+        Prng random = new(1);
+        PlacementBroker[] brokers = [.. Enumerable.Range(0, Brokers).Select(
+            id => new PlacementBroker(id, one.RackOf?.Invoke(id)))];
+        List<PlacementPartition> partitions = [];
+        for (int topic = 0; partitions.Count < count; topic++)
+        {
+            // The sizes of topics span three powers of ten.
+            double size = 1e6 * Math.Pow(1000, random.NextDouble());
+            partitions.AddRange(Planner.Place(brokers[..one.Old], PartitionsPerTopic, 3, random).Replicas.Select(
+                (replicas, index) => new PlacementPartition(
+                    new($"topic-{topic}", index), replicas,
+                    (long)(size * (0.5 + random.NextDouble()) * (replicas[0] < 5 ? one.Skew : 1)))));
+        }
+
+        brokers = [.. brokers.Select(broker => broker with { IsCordoned = broker.Id < one.Drained })];
+        (List<double> seconds, BalancePlan? plan) = ([], null);
+        while (seconds.Count < rounds)
+        {
+            GC.Collect();
+            long start = Stopwatch.GetTimestamp();
+            plan = Planner.Balance(brokers, partitions);
+            seconds.Add(Stopwatch.GetElapsedTime(start).TotalSeconds);
+        }
+
+        return (seconds.Median(), plan!);
+    }
+
+    /// <param name="Old">The number of brokers on which the topics were created.</param>
+    /// <param name="Skew">The growth of the partitions that the first five brokers lead.</param>
+    private sealed record Case(
+        string Name, int Old = Brokers, int Drained = 0, int Skew = 1, Func<int, string>? RackOf = null);
+}

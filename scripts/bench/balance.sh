@@ -1,0 +1,21 @@
+#!/usr/bin/env bash
+# Measures the balancer: bench.sh balance [PART...] [OPTION VALUE...]. The default is both parts.
+#   plan       the time of a plan for 30 brokers, with many partitions and with a tenth of them
+#   latency    a producer's p99 during moves with the default throttle, by turns with a calm cluster
+# Options:
+#   --partitions N   the size of the larger plan (default 100000)
+#   --mb N           the data on the first of three nodes (default 2000)
+#   --seconds N      the length of each turn of latency (default 3)
+#   --rounds N       the number of plans and of turns (default 3)
+#   --port N         the first of the nodes' ports (default: free ones)
+# Fails if a plan takes 5 s, or 15 times as long as the smaller one, or if the p99 more than doubles.
+set -euo pipefail
+# shellcheck source=scripts/lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+
+case ${1:-} in
+  -h | --help) usage; exit 0 ;;
+esac
+KRAFTSHARP_PRECOMPILE="wait" build_tool
+build_benchmarks
+exec dotnet "$benchmarks" balance "${tool_command[*]}" "$@"

@@ -54,6 +54,8 @@ internal sealed class MemberProcess : IDisposable
     /// <summary>The number of printed records, with repeated ones.</summary>
     public int Printed { get; private set; }
 
+    public int ExitCode => _process.ExitCode;
+
     /// <summary>Sends SIGKILL.</summary>
     public void Kill() => _process.Kill();
 

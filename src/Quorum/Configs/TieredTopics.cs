@@ -34,7 +34,7 @@ public static class TieredTopics
                 + "Topic cannot be configured with remote log storage.";
         }
 
-        if (IsCompacted(value))
+        if (ConfigValue.ParseList(value("cleanup.policy") ?? "").Contains("compact"))
         {
             return "Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an "
                 + "empty list.";
@@ -46,9 +46,11 @@ public static class TieredTopics
     }
 
     /// <summary>Returns null for a topic that is not tiered.</summary>
+    /// <remarks>Only a later change of the cluster's default can ask to compact a tiered topic. It stays tiered,
+    /// because it would lose its remote records.</remarks>
     internal static TopicTieringOptions? OptionsOf(Func<string, string?> value)
     {
-        if (value(EnableKey) != "true" || IsCompacted(value))
+        if (value(EnableKey) != "true")
         {
             return null;
         }
@@ -63,7 +65,4 @@ public static class TieredTopics
             IsCopyDisabled = value(CopyDisableKey) == "true",
         };
     }
-
-    private static bool IsCompacted(Func<string, string?> value) =>
-        ConfigValue.ParseList(value("cleanup.policy") ?? "").Contains("compact");
 }

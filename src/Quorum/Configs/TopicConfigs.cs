@@ -55,6 +55,7 @@ public static class TopicConfigs
             "zstd" => CompressionCodec.Zstd,
             _ => null,
         };
+        TopicTieringOptions? tiering = TieredTopics.OptionsOf(value);
         return new LogOptions
         {
             SegmentBytes = Int(value("internal.segment.bytes") ?? value("segment.bytes")),
@@ -81,7 +82,7 @@ public static class TopicConfigs
                 _ => null,
             },
             IsDeleted = cleanup.Contains("delete"),
-            IsCompacted = cleanup.Contains("compact"),
+            IsCompacted = cleanup.Contains("compact") && tiering is null,
             MinCleanableDirtyRatio = double.Parse(value("min.cleanable.dirty.ratio")!, CultureInfo.InvariantCulture),
             MinCompactionLagMs = Long(value("min.compaction.lag.ms")),
             MaxCompactionLagMs = Long(value("max.compaction.lag.ms")),
@@ -89,7 +90,7 @@ public static class TopicConfigs
             FlushMessages = Long(value("flush.messages")),
             FlushMs = Long(value("flush.ms")),
             IsPreallocated = bool.TryParse(value("preallocate"), out bool isPreallocated) && isPreallocated,
-            Tiering = TieredTopics.OptionsOf(value),
+            Tiering = tiering,
         };
     }
 

@@ -59,8 +59,11 @@ public sealed class TieringConfigTests
         Assert.Equal(
             new TopicTieringOptions { LocalRetentionMs = 9, CopyLagMs = 9, LocalRetentionBytes = 5, CopyLagBytes = 5 },
             OptionsOf(Tiered + "retention.ms=9~remote.copy.lag.ms=-1", "log.local.retention.bytes=5").Tiering);
-        Assert.Null(OptionsOf(Tiered, "log.cleanup.policy=compact").Tiering);
     }
+
+    [Fact]
+    public void LogOptions_TheDefaultBecomesCompaction_KeepTheTopicTiered() => Assert.True(
+        OptionsOf(Tiered, "log.cleanup.policy=compact") is { IsTiered: true, IsCompacted: false, IsDeleted: false });
 
     [Fact]
     public void Track_ADynamicValueChanges_ReturnsIt()

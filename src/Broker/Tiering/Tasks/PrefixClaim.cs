@@ -11,7 +11,8 @@ namespace KRaftSharp.Broker.Tiering.Tasks;
 /// </summary>
 /// <remarks>Kafka writes no such object, and two clusters can have the same id, such as the default of a container
 /// image. So a second object has the id of the catalog's topic. If the first is missing or the second differs, a prefix
-/// with segments must have a topic of this cluster.</remarks>
+/// with segments must have a topic of this cluster. One without segments can change its catalog only on a node that
+/// has seen the earlier one.</remarks>
 internal sealed class PrefixClaim(TierServices services)
 {
     private const int MaxBytes = 128;
@@ -20,6 +21,7 @@ internal sealed class PrefixClaim(TierServices services)
     private readonly string _catalogKey = services.KeyPrefix + "kraftsharp/catalog-id";
     private Task? _verification;
     private bool _hasForeignTopics;
+    private string? _provenCatalog;
     private volatile string? _error;
 
     /// <summary>The reason why the last check found the prefix to be another cluster's, or null.</summary>
@@ -104,6 +106,12 @@ internal sealed class PrefixClaim(TierServices services)
             }
         }
 
+        if ((stored ?? own) != own && stored != _provenCatalog && !await HasTopicAsync(IsOwn))
+        {
+            return $"{Place} belongs to another cluster with the id {services.ClusterId}. Give each cluster a folder "
+                + $"or prefix of its own. If no other uses it, delete the object {_catalogKey}.";
+        }
+
         owner ??= await ClaimAsync();
         if (owner == services.ClusterId && stored != own)
         {
@@ -111,6 +119,7 @@ internal sealed class PrefixClaim(TierServices services)
                 _catalogKey, new BytesContent(Encoding.UTF8.GetBytes(own)), services.Stopping);
         }
 
+        _provenCatalog = own;
         return owner == services.ClusterId ? null : ClaimedBy(owner);
     }
 

@@ -43,6 +43,17 @@ public sealed class PrefixClaimTests : TieredCase
     }
 
     [Fact]
+    public void Store_IsEmptyAndOfAClusterWithTheSameId_IsLeftAlone()
+    {
+        Create();
+
+        ChangeStore(() => Cluster.Store[CatalogId] = "BBBB"u8.ToArray());
+
+        Assert.Contains("another cluster with the id", Cluster.Nodes[1].TierStats!.Blocked, StringComparison.Ordinal);
+        Assert.Empty(Objects);
+    }
+
+    [Fact]
     public void Store_WasFilledByKafkaInThisCluster_IsClaimed()
     {
         Create();

@@ -14,7 +14,7 @@ internal static class NewReplica
     public static async Task<bool> RunAsync(TieredOptions options)
     {
         int megabytes = options.Number("--replica-mb", 10_000);
-        string segments = $"segment.bytes={options.Number("--segment-mb", 256) * 1024L * 1024}";
+        string segments = options.SegmentConfig;
         using TieredCluster cluster = new(options, nodes: 2);
         await Task.WhenAll(cluster.StartAsync(1), cluster.StartAsync(2));
         TieredTopic tiered = new TieredTopic(cluster, "tiered")
@@ -31,7 +31,7 @@ internal static class NewReplica
             ratios.Add(await MeasureAsync(cluster, admin, "local") / await MeasureAsync(cluster, admin, tiered.Name));
         }
 
-        double ratio = ratios.Order().ElementAt(ratios.Count / 2);
+        double ratio = ratios.Median();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"replica: in sync {ratio:F1} times sooner"));
         return ratio >= MinRatio;
     }

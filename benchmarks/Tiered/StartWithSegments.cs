@@ -133,7 +133,7 @@ internal static class StartWithSegments
             return new(Of(one => one.ServesMs), Of(one => one.KnowsMs), Of(one => one.Megabytes),
                 Of(one => one.PeakMegabytes));
 
-            double Of(Func<Start, double> figure) => all.Select(figure).Order().ElementAt(all.Count / 2);
+            double Of(Func<Start, double> figure) => all.Select(figure).Median();
         }
 
         public override string ToString() =>

@@ -99,11 +99,6 @@ internal sealed class TieredTopic(TieredCluster cluster, string name)
             ],
         }).Responses[0].ErrorCode);
 
-    /// <summary>Deletes the topic, and with it its objects.</summary>
-    public void Delete() => LoadConnection.Check(
-        Call<DeleteTopicsResponse>(new DeleteTopicsRequest { TimeoutMs = 30_000, TopicNames = [name] })
-            .Responses[0].ErrorCode);
-
     private T Call<T>(IApiMessage request)
     {
         using LoadConnection connection = new(BrokerAddress.Parse(cluster.AddressOf(1)));

@@ -13,8 +13,8 @@
 #   --seconds N      the length of each turn of latency (default 5)
 #   --rounds N       the number of turns (default 3)
 #   --port N         the first of the nodes' ports (default: free ones)
-# Fails if a consumer stays below 80 % of the download, if the p99 more than doubles, or if a new replica is not
-# ten times quicker.
+# Fails if a consumer stays below 80 % of the download, if the p99 more than doubles, if a new replica is not ten
+# times quicker, or if the segments cost a second or 100 MB at the start.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

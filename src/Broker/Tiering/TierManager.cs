@@ -25,7 +25,9 @@ internal sealed class TierManager : IDisposable
     private readonly PrefixClaim _claim;
     private readonly SegmentRemover _remover;
     private readonly SegmentCopier _copier;
+    private readonly SeenCopies _seen;
     private readonly TierJob _claiming;
+    private readonly TierJob _seeing;
     private readonly TierJob _deletedTopics;
     private readonly TierJob _sweep;
     private readonly ConcurrentDictionary<Partition, LeaderJobs> _led = new();
@@ -38,7 +40,9 @@ internal sealed class TierManager : IDisposable
         (_services, _replicas, _claim) = (services, replicas, claim);
         _remover = new SegmentRemover(services, claim);
         _copier = new SegmentCopier(services, claim, _remover);
+        _seen = new SeenCopies(services);
         _claiming = NewJob("the check of the store's owner", claim.VerifyAsync);
+        _seeing = NewJob("the check of other brokers' copies", _seen.SearchAsync);
         _deletedTopics = NewJob("the cleanup after deleted topics", new DeletedTopics(services, _remover).RunAsync);
         _sweep = NewJob("the search for orphans in the store", new OrphanSweep(services, claim, _remover).RunAsync);
         _strand = new Strand { OnFatalError = services.OnFatalError, Dispatcher = services.Offload };
@@ -78,7 +82,8 @@ internal sealed class TierManager : IDisposable
         }
 
         _claiming.Start();
-        _services.Stats.Blocked = _claim.Error ?? _services.Catalog.Error;
+        _seeing.Start();
+        _services.Stats.Blocked = _claim.Error ?? _services.Catalog.Error ?? _seen.Error;
         EndJobs(static partition => !partition.View.IsLeader);
         foreach (Partition partition in _replicas.Partitions.Where(UsesStore))
         {
@@ -119,8 +124,8 @@ internal sealed class TierManager : IDisposable
             // A segment that is partly of a lost branch holds its records too, but the leader copies them again.
             RemoteHistory history = listed.In(log.Epochs.Entries, log.LogEndOffset);
             long start = log.LocalStartOffset;
-            log.SetTiered(
-                history.HighestOffset, partition.View.IsLeader ? history.CopiedEnd(start) : history.ReadableEnd(start));
+            long end = partition.View.IsLeader ? history.CopiedEnd(start) : history.ReadableEnd(start);
+            log.SetTiered(history.HighestOffset, _seen.EndOf(history, start, end));
         }
     });
 

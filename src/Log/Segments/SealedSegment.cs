@@ -57,11 +57,7 @@ public sealed class SealedSegment : IDisposable
 
         using LogSegment segment = _segment;
         int count = segment.File.Read(buffer, position);
-        if (_wasTruncated() || segment.SizeBytes < SizeBytes)
-        {
-            throw new OperationCanceledException("The log was truncated during the copy of a segment.");
-        }
-
+        ThrowIfTruncated();
         if (count < buffer.Length)
         {
             throw new StorageException(
@@ -74,6 +70,17 @@ public sealed class SealedSegment : IDisposable
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
         {
             _segment.Dispose();
+        }
+    }
+
+    /// <summary>Starts a walk through the batches that compares their checksums.</summary>
+    internal BatchScanner Scan() => new(_segment.File, 0, SizeBytes, checksCrc: true);
+
+    internal void ThrowIfTruncated()
+    {
+        if (_wasTruncated() || _segment.SizeBytes < SizeBytes)
+        {
+            throw new OperationCanceledException("The log was truncated during the copy of a segment.");
         }
     }
 }

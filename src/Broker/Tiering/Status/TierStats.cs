@@ -25,7 +25,7 @@ internal sealed class TierStats
     /// <summary>Returns the number of remote reads that wait for their turn.</summary>
     public Func<int> QueuedReads { get; set; } = static () => 0;
 
-    /// <summary>The cause for which this node copies and deletes nothing, such as another cluster's prefix; or null.
+    /// <summary>The cause for which segments cannot leave this node, such as another cluster's prefix; or null.
     /// </summary>
     public string? Blocked { get; set; }
 

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Tiering.Rules;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Reading;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Protocol.Scheduling;
 
@@ -92,7 +93,26 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
         }
 
         services.Stats.Add(partition.TopicPartition.Topic, TierCounter.CopyRequests);
-        return await TryCopyAsync(Describe(partition, source), source, cancellation);
+        RemoteSegment segment = Describe(partition, source);
+        if (await CopyCheck.FindDamageAsync(source, segment, cancellation) is { } position)
+        {
+            OnDamage(partition, $"Segment {source.BaseOffset} of {segment.Partition} is damaged at position {position} "
+                + $"on broker {services.BrokerId}");
+        }
+
+        return await TryCopyAsync(segment, source, cancellation);
+    }
+
+    /// <summary>Ends the copy if other replicas would drop their sound segments for it.</summary>
+    private void OnDamage(Partition partition, string damage)
+    {
+        if (partition.View.Replicas.Count > 1)
+        {
+            throw new ObjectStoreException(
+                ObjectStoreError.Damaged, $"{damage}, so it is not copied. Let another replica lead the partition.");
+        }
+
+        TierLogMessages.CopiesDamage(services.Logger, damage);
     }
 
     private RemoteSegment Describe(Partition partition, SealedSegment source) => new()
@@ -105,8 +125,8 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
         SizeBytes = source.SizeBytes,
         Epochs = source.Epochs.Count > 0 ? source.Epochs : throw new ObjectStoreException(
             ObjectStoreError.Damaged,
-            $"The offsets {source.BaseOffset} to {source.EndOffset} have no leader epoch, so no replica could find "
-            + "their copy. Elect another leader, or delete these records."),
+            $"The offsets {source.BaseOffset} to {source.EndOffset} of {partition.TopicPartition} have no leader "
+            + "epoch, so no replica could find their copy. Elect another leader, or delete these records."),
         IsTxnIndexEmpty = source.TransactionIndex.Length == 0,
         State = RemoteSegmentState.CopyStarted,
     };

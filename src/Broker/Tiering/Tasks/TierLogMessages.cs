@@ -30,4 +30,7 @@ internal static partial class TierLogMessages
         "the store has {Count} objects that __remote_log_metadata does not list, such as {Key}. They may be the only "
         + "copy of their records, so they stay. Delete them if you do not need them")]
     public static partial void UnknownObjects(ILogger logger, int count, string key);
+
+    [LoggerMessage(4857, LogLevel.Error, "{Damage}. No other replica has it, so it is copied as it is")]
+    public static partial void CopiesDamage(ILogger logger, string damage);
 }

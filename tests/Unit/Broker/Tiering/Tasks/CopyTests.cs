@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering.Tasks;
@@ -93,6 +94,57 @@ public sealed class CopyTests : TieredCase
     }
 
     [Fact]
+    public void Store_IsNotShared_TheFollowersKeepTheirSegmentsAndSayWhy()
+    {
+        Create();
+        Faults.Before = (call, key) => call == StoreCall.Read && ObjectNames.TryParse(key, "", out _)
+            ? throw StoreErrors.Of(ObjectStoreError.Missing, Cluster.Store, "read", key)
+            : Task.CompletedTask;
+        Write((2 * PerSegment) + 1);
+        Cluster.Advance(10 * RoundMs);
+
+        Assert.Equal([2 * PerSegment, 0, 0], Enumerable.Range(1, 3).Select(id => Cluster.Log(id).LocalStartOffset));
+        Assert.Contains("Broker 1 has written it", Cluster.Nodes[2].TierStats!.Blocked, StringComparison.Ordinal);
+
+        Faults.Before = null;
+        AwaitTiered();
+        Cluster.AdvanceUntil(() => Cluster.Nodes[2].TierStats!.Blocked is null);
+    }
+
+    [Theory]
+    [InlineData(7)] // the base offset
+    [InlineData(12)] // the leader epoch
+    [InlineData(500)]
+    public void Segment_IsDamagedOnTheLeader_IsCopiedFromAnotherReplica(int position)
+    {
+        Create();
+        Write(PerSegment);
+        Damage(TieredOrders.BatchBytes + position);
+        Write(1);
+        Cluster.Advance(5 * RoundMs);
+
+        Assert.Empty(Objects);
+        Assert.Contains("Segment 0 of orders-0 is damaged at position 1070", Status.Error, StringComparison.Ordinal);
+
+        Move(2, 1, 3);
+        AwaitTiered();
+        AssertReadsBack();
+    }
+
+    [Fact]
+    public void Segment_IsDamagedOnItsOnlyReplica_DoesNotStopTheCopies()
+    {
+        Create(replicas: 1);
+        Write(PerSegment);
+        Damage(500);
+        Write(PerSegment + 1);
+
+        AwaitTiered();
+
+        Assert.Equal(6, Objects.Count);
+    }
+
+    [Fact]
     public void Quota_LimitsTheCopiesOfTheNode()
     {
         StartNodes(
@@ -132,5 +184,11 @@ public sealed class CopyTests : TieredCase
         Configure("remote.log.copy.disable=false", "local.retention.bytes=1");
         AwaitTiered();
         AssertReadsBack();
+    }
+
+    private void Damage(int position)
+    {
+        using IStorageFile file = Cluster.Disks[1].Open(LeaderLog.Segments[0].File.Path, StorageOpenMode.Existing);
+        file.Write([0x7f], position);
     }
 }

@@ -1,0 +1,40 @@
+using KRaftSharp.Log.Segments;
+
+namespace KRaftSharp.Log.Remote.Reading;
+
+/// <summary>Checks a local segment before its copy replaces the segments of all replicas.</summary>
+public static class CopyCheck
+{
+    // The thread also serves producers.
+    private const int BytesPerTurn = 512 * 1024;
+
+    /// <summary>Returns the position of the first batch that a remote read would reject, or null.</summary>
+    /// <param name="copy">The description that the copy gets.</param>
+    /// <exception cref="OperationCanceledException">The log was truncated.</exception>
+    public static async Task<long?> FindDamageAsync(
+        SealedSegment source, RemoteSegment copy, CancellationToken cancellation)
+    {
+        using BatchScanner scanner = source.Scan();
+        (long nextOffset, long turnEnd) = (0, BytesPerTurn);
+        while (scanner.MoveNext())
+        {
+            if (BatchHeader.Parse(scanner.Header, (int)scanner.BatchPosition, copy) is not { } batch
+                || batch.BaseOffset < nextOffset)
+            {
+                scanner.RejectCurrent();
+                break;
+            }
+
+            nextOffset = batch.LastOffset + 1;
+            if (scanner.Position >= turnEnd)
+            {
+                turnEnd = scanner.Position + BytesPerTurn;
+                await Task.Yield();
+                cancellation.ThrowIfCancellationRequested();
+            }
+        }
+
+        source.ThrowIfTruncated();
+        return scanner.IsTorn ? scanner.Position : null;
+    }
+}

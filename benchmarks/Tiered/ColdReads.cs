@@ -1,40 +1,54 @@
 using System.Diagnostics;
+using KRaftSharp.Benchmarks.Report;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Tests;
 
 namespace KRaftSharp.Benchmarks.Tiered;
 
 /// <summary>Measures one consumer on a partition's history, by turns with a plain download of the same objects.
 /// </summary>
 /// <remarks>The history must be several times larger than the node's cache, which then holds only its end.</remarks>
-internal sealed class ColdReads(TieredOptions options, TieredCluster cluster, TieredTopic topic, long endOffset)
+internal sealed class ColdReads(
+    TieredOptions options, TieredCluster cluster, TieredTopic topic, long endOffset, TextWriter output)
 {
     private const double MinShare = 0.8;
     private const string Endpoint = "AWS_ENDPOINT_URL";
 
     public static async Task<bool> RunAsync(TieredOptions options) =>
-        (await MeasureAsync(options)).TrueForAll(static read => read.Share >= MinShare);
+        Array.TrueForAll(await MeasureAsync(options, Console.Out), static rate => ShareOf(rate) >= MinShare);
 
-    /// <summary>Returns the medians without a delay, and for a server also those with one.</summary>
-    public static async Task<List<ColdRead>> MeasureAsync(TieredOptions options)
+    /// <summary>Measures the rows of the speed report: on SeaweedFS, or on a folder if that is not installed.</summary>
+    public static async Task<CopyRate[]> RatesAsync(string[] tool, int rounds, bool isQuick)
+    {
+        await using StoreServer? server = StoreServer.MissingS3 is null ? await StoreServer.StartS3Async() : null;
+        (string Name, int Value)[] values = [("--rounds", rounds), ("--mb", isQuick ? 400 : 1200)];
+        TieredOptions options = new(tool, values.ToLookup(static one => one.Name, static one => $"{one.Value}"));
+        return await MeasureAsync(options with { Server = server }, Console.Error);
+    }
+
+    private static async Task<CopyRate[]> MeasureAsync(TieredOptions options, TextWriter output)
     {
         using TieredCluster cluster = new(options);
         await cluster.StartAsync();
         TieredTopic topic = new(cluster, "history");
-        ColdReads reads = new(options, cluster, topic, await topic.CreateHistoryAsync(options));
-        Console.WriteLine("delay ms  round  download MB/s  consumer MB/s  share  node CPU s/GB  node MB");
-        List<ColdRead> medians = [await reads.CompareAsync(0)];
-        if (options.Server is not null && options.Number("--delay-ms", 100) is > 0 and int delayMs)
+        ColdReads reads = new(options, cluster, topic, await topic.CreateHistoryAsync(options), output);
+        await output.WriteLineAsync("delay ms  round  download MB/s  consumer MB/s  share  node CPU s/GB  node MB");
+        CopyRate direct = await reads.CompareAsync(
+            $"Read tiered history from {(options.Server is null ? "a folder" : "S3")}, beside `curl`", delayMs: 0);
+        if (options.Server is null || options.Number("--delay-ms", 100) is not (> 0 and int delayMs))
         {
-            using DelayProxy proxy = new(cluster.Variables[Endpoint], delayMs);
-            await cluster.StopAsync();
-            cluster.Variables[Endpoint] = proxy.Url;
-            await cluster.StartAsync();
-            medians.Add(await reads.CompareAsync(delayMs));
+            return [direct];
         }
 
-        return medians;
+        using DelayProxy proxy = new(cluster.Variables[Endpoint], delayMs);
+        await cluster.StopAsync();
+        cluster.Variables[Endpoint] = proxy.Url;
+        await cluster.StartAsync();
+        return [direct, await reads.CompareAsync($"The same, when each request takes {delayMs} ms", delayMs)];
     }
+
+    private static double ShareOf(CopyRate rate) => rate.Ours / rate.Plain;
 
     private static async Task<double> SecondsAsync(Func<Task> run)
     {
@@ -43,12 +57,12 @@ internal sealed class ColdReads(TieredOptions options, TieredCluster cluster, Ti
         return clock.Elapsed.TotalSeconds;
     }
 
-    private async Task<ColdRead> CompareAsync(int delayMs)
+    private async Task<CopyRate> CompareAsync(string row, int delayMs)
     {
         PlainDownload download = new(cluster);
         (string[] urls, long bytes) = await download.ListAsync();
         await ConsumeAsync();
-        List<ColdRead> rounds = [];
+        List<CopyRate> rounds = [];
         for (int round = 1; round <= options.Rounds; round++)
         {
             await download.CoolAsync(urls);
@@ -58,17 +72,18 @@ internal sealed class ColdReads(TieredOptions options, TieredCluster cluster, Ti
             double consumed = bytes / 1e6 / await SecondsAsync(ConsumeAsync);
             Process node = cluster.ProcessOf(1);
             double cost = (node.TotalProcessorTime - cpuBefore).TotalSeconds / (bytes / 1e9);
-            rounds.Add(new ColdRead(delayMs, plain, consumed));
-            Console.WriteLine($"{delayMs,8}{round,7}{plain,15:F0}{consumed,15:F0}{rounds[^1].Share,7:P0}"
-                + $"{cost,15:F2}{node.WorkingSet64 >> 20,9}");
+            rounds.Add(new CopyRate(row, consumed, plain));
+            await output.WriteLineAsync(
+                $"{delayMs,8}{round,7}{Cells(rounds[^1])}{cost,15:F2}{node.WorkingSet64 >> 20,9}");
         }
 
-        ColdRead median = new(
-            delayMs, rounds.Select(static one => one.Download).Median(),
-            rounds.Select(static one => one.Consumer).Median());
-        Console.WriteLine($"{delayMs,8} median{median.Download,15:F0}{median.Consumer,15:F0}{median.Share,7:P0}"
-            + (median.Share < MinShare ? "  MISSED" : ""));
+        CopyRate median = new(
+            row, rounds.Select(static one => one.Ours).Median(), rounds.Select(static one => one.Plain).Median());
+        await output.WriteLineAsync(
+            $"{delayMs,8} median{Cells(median)}{(ShareOf(median) < MinShare ? "  MISSED" : "")}");
         return median;
+
+        static string Cells(CopyRate rate) => $"{rate.Plain,15:F0}{rate.Ours,15:F0}{ShareOf(rate),7:P0}";
     }
 
     private async Task ConsumeAsync()

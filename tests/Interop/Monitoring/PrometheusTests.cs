@@ -37,7 +37,7 @@ public sealed class PrometheusTests(MonitoredNodes cluster, ITestOutputHelper ou
         output.WriteLine($"{queries.Length} queries; {queries.Count(Dashboards.Foreign().IsMatch)} need a JVM or pods");
         await UntilAsync(
             "sum(kafka_controller_kafkacontroller_activecontrollercount) == 1", "count(kafka_broker_info) == 3",
-            "sum(kafka_topic_partitions) == 7", "sum(kafka_cluster_partition_replicascount) == 21",
+            "sum(kafka_topic_partitions) == 8", "sum(kafka_cluster_partition_replicascount) == 24",
             "sum(kafka_topic_partition_current_offset{topic='orders'}) == 60",
             "sum(kafka_consumergroup_current_offset) == 60", "count(kafka_server_raftmetrics_current_state) == 3",
             "sum(kafka_coordinator_group_groupmetadatamanager_numgroupsempty) == 1",
@@ -53,7 +53,7 @@ public sealed class PrometheusTests(MonitoredNodes cluster, ITestOutputHelper ou
 
         await UntilAsync(
             Firing("KafkaLogDirectoryOffline"), "kafka_server_replicamanager_offlinereplicacount > 0",
-            "sum(kafka_server_replicamanager_partitioncount) == 21", "ALERTS{alertname='KafkaUnderReplicated'}");
+            "sum(kafka_server_replicamanager_partitioncount) == 24", "ALERTS{alertname='KafkaUnderReplicated'}");
         if (Dashboards.Strimzi is not null)
         {
             await UntilAsync(Firing("OfflineLogDirectoryCount"), "ALERTS{alertname='UnderReplicatedPartition'}");

@@ -3,6 +3,7 @@ using System.Text.Json;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Cli.Dump;
 
@@ -17,7 +18,7 @@ internal static class RecordContents
             json.WriteString("type", decoded!.GetType().Name);
             json.WriteNumber("version", version);
             json.WritePropertyName("data");
-            decoded.WriteJson(json, version);
+            WithoutLogin(decoded).WriteJson(json, version);
         }
         else
         {
@@ -25,6 +26,12 @@ internal static class RecordContents
             json.WriteBase64String("valueBase64", record.Value);
         }
     }
+
+    /// <summary>Hides the login of a mirror, because people pass dumps on.</summary>
+    public static IMetadataRecord WithoutLogin(IMetadataRecord record) =>
+        record is ConfigRecord { Value: not null } config && MirrorKeys.IsLogin(config.Name)
+            ? MirrorKeys.Record(config.Name, "[hidden]")
+            : record;
 
     public static void WriteControl(Utf8JsonWriter json, in RecordView record)
     {

@@ -9,7 +9,7 @@ namespace KRaftSharp.Quorum.Metadata;
 /// </summary>
 /// <remarks>Apache Kafka keeps unknown keys of brokers and never shows their values. It drops those of topics.
 /// </remarks>
-internal static class MirrorKeys
+public static class MirrorKeys
 {
     public const string Prefix = "kraftsharp.mirror.state.";
     public const string Definition = Prefix + "definition.";
@@ -18,13 +18,17 @@ internal static class MirrorKeys
     /// <summary>The number of bytes whose text fits into a config value.</summary>
     public const int MaxValueBytes = 24_000;
 
+    private const string LoginPrefix = Prefix + "login.";
+
     public static bool Covers(ConfigResource resource, string key) =>
         resource == ConfigResource.DefaultBroker && key.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public static bool IsLogin(string key) => key.StartsWith(LoginPrefix, StringComparison.Ordinal);
 
     public static string Login(string mirror, int part) =>
         string.Create(CultureInfo.InvariantCulture, $"{Logins(mirror)}{part}");
 
-    public static string Logins(string mirror) => $"{Prefix}login.{mirror}/";
+    public static string Logins(string mirror) => $"{LoginPrefix}{mirror}/";
 
     public static string Notes(string mirror) => $"{Prefix}note.{mirror}/";
 

@@ -151,7 +151,7 @@ internal sealed class RecordDecoder(KafkaArguments args)
         if (MetadataRecordCodec.TryRead(record.Value.ToArray(), create, out var data, out short version, out var error))
         {
             return $" payload: {{\"type\":\"{KafkaText.Constant(data!.GetType().Name)}\",\"version\":{version},"
-                + $"\"data\":{WithJavaNumbers(data, version)}}}";
+                + $"\"data\":{WithJavaNumbers(RecordContents.WithoutLogin(data), version)}}}";
         }
 
         string cause = record.Value is [not 1 and < 128 and var frame, ..]

@@ -25,12 +25,11 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
     /// <exception cref="ArgumentException">The addresses, the login or the pattern are invalid.</exception>
     public async Task<ChangedMirror> RunAsync(string name, MirrorCommand command)
     {
-        string servers = command.Source?.Trim() ?? "";
         byte[] login = MirrorJson.Encode(command.Login ?? new SourceLogin([], []));
         Check(name, command, login);
         TopicPattern pattern = new(command.Topics);
         await using SourceReader source =
-            new(logins.Read(servers, login), TimeSpan.FromMilliseconds(command.TimeoutMs));
+            new(logins.Read(command.Source ?? "", login), TimeSpan.FromMilliseconds(command.TimeoutMs));
         MetadataResponse found = await source.DescribeRightsAsync(default);
         if (found.ClusterId == node.ClusterId)
         {
@@ -40,11 +39,16 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
 
         await CheckClusterRightAsync(source, command.CopiesAcls);
         (List<string> topics, List<string> warnings) = CheckTopics(found, pattern);
+        if (node.Image.Cluster.Brokers.Count > 1 && node.Config.GetInt("default.replication.factor") == 1)
+        {
+            warnings.Insert(0, "Each copy gets only one replica, because default.replication.factor is 1 here");
+        }
+
         if (!command.IsDryRun)
         {
             byte[] id = RandomNumberGenerator.GetBytes(2 * sizeof(long));
             MirrorDefinition mirror = new(
-                name, new Uuid(BitConverter.ToInt64(id, 0), BitConverter.ToInt64(id, sizeof(long))), servers,
+                name, new Uuid(BitConverter.ToInt64(id, 0), BitConverter.ToInt64(id, sizeof(long))), source.Servers,
                 found.ClusterId ?? "")
             {
                 TopicPattern = command.Topics,

@@ -60,6 +60,9 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
         await _tool.RefusesAsync("delete old", "not writable");
         await _tool.RefusesAsync("promote old --topics order", "whole name");
         await _tool.ShowsAsync("old", "taken", "stopped");
+        Assert.Contains(
+            "kraftsharp_mirror_errors{mirror=\"old\"} 1",
+            await _http.GetStringAsync($"{_ours.Nodes[0].Server!.AdminAddresses[0]}/metrics"));
         await Task.WhenAll(HasOffsetAsync("stays", 8), HasOffsetAsync("moves", 8), HasOffsetAsync("ahead", 10));
         Assert.Equal(
             ["cleanup.policy=delete", "message.timestamp.type=CreateTime", "retention.bytes=-1", "retention.ms=-1",

@@ -39,8 +39,12 @@ public sealed class OldSourceTests
         await source.CreateTopicAsync("orders");
         await source.ProduceAsync("orders", "k", "v");
 
-        await tool.DoAsync($"create old --source {source.BootstrapServers}");
+        await tool.DoAsync($"create old --source PLAINTEXT://{source.BootstrapServers}/");
         await tool.HasAsync("old", "orders", 1);
+        await ours.Nodes[0].StopAsync();
+        await source.ProduceAsync("orders", "k", "after a restart");
+        await ours.Nodes[0].StartAsync();
+        await tool.HasAsync("old", "orders", 2);
         Assert.Equal(["orders"], source.Nodes[0].Node!.Image.Topics.ByName.Keys);
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [new("orders", 0)] = new(1) };
         (await there.Groups.AlterOffsetsAsync("g", offsets)).ThrowIfAnyFailed();
@@ -48,8 +52,7 @@ public sealed class OldSourceTests
 
         Assert.Equal(offsets, await here.Groups.ListOffsetsAsync("g"));
         Assert.DoesNotContain(_requests, request => request is MetadataRequest { AllowAutoTopicCreation: true });
-        Assert.Contains(_requests, request => request is FetchRequest);
-        Assert.Empty(_requests.Select(request => request.Key).Except(Versions.Keys));
+        Assert.Equal(Versions.Keys.Order(), _requests.Select(request => request.Key).Distinct().Order());
     }
 
     private async ValueTask<IApiMessage?> AsOldKafkaAsync(

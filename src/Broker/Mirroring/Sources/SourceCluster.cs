@@ -10,8 +10,8 @@ internal sealed class SourceCluster(IMirrorSource source, MirrorDefinition mirro
 {
     private readonly List<PeerEndpoint> _servers =
     [
-        .. from server in mirror.Servers.Split(',', StringSplitOptions.TrimEntries)
-           let address = AddressText.TryParseHostPort(server.Split("://")[^1])
+        .. from server in mirror.Servers.Split(',')
+           let address = AddressText.TryParseHostPort(server)
            where address is not null
            select new PeerEndpoint(-1, address.Value.Host, address.Value.Port),
     ];

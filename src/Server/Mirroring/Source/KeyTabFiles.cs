@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Server.Mirroring.Source;
@@ -34,7 +35,7 @@ internal static class KeyTabFiles
         {
             string path = Path.GetTempFileName(); // only its owner may read it
             FileStream file = new(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
-            File.Delete(path);
+            HeldFiles.Delete(path);
             file.Write(keyTab);
             return file;
         }

@@ -20,6 +20,9 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
     private readonly KafkaAdmin _admin =
         KafkaAdmin.Create(options.Client with { ApiTimeout = timeout ?? options.Client.ApiTimeout });
 
+    /// <summary>The addresses without the schemes, slashes and spaces that the client allows.</summary>
+    public string Servers => string.Join(',', options.Client.ParseBootstrap());
+
     /// <summary>Returns the cluster id and the topics from one response.</summary>
     /// <param name="names">Null for all topics.</param>
     public Task<MetadataResponse> DescribeAsync(IEnumerable<string>? names, CancellationToken cancellation) =>

@@ -35,7 +35,8 @@ internal sealed class MirrorNotes(MirrorsImage image, string mirror)
 
     public bool HasEnded => _notes.ContainsKey(Ended);
 
-    public int ErrorCount => HasEnded ? 0 : Of(Blocked).Count + Of(Warning).Keys.Count(name => name != MovedGroups);
+    public int ErrorCount =>
+        HasEnded ? 0 : Of(Foreign).Count + Of(Blocked).Count + Of(Warning).Keys.Count(name => name != MovedGroups);
 
     /// <summary>Returns the notes of one kind by their names.</summary>
     public Dictionary<string, string> Of(string kind) => _notes

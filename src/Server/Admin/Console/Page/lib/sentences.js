@@ -62,7 +62,7 @@ const EVENTS = [
   ['PartitionChangeRecord', 'warn', data => data.leader >= 0, 'partitions have a new leader'],
   ['TopicRecord', '', Boolean, 'topics were created'],
   ['RemoveTopicRecord', '', Boolean, 'topics were deleted'],
-  ['ConfigRecord', '', data => !data.name.startsWith('kraftsharp.balance.run|'), 'configs changed'],
+  ['ConfigRecord', '', data => !/^kraftsharp\.(balance\.run\||mirror\.state\.)/.test(data.name), 'configs changed'],
 ];
 
 export async function loadEvents() {

@@ -17,6 +17,7 @@ import { facts, hint, link, note, pill, toolbar, topicLink } from '../ui/widgets
 
 /** @type {Record<string, string>} */
 const TONES = { mirroring: 'good', unreachable: 'warn', stopped: 'bad', writable: '' };
+/** @type {object} */
 const RELOAD = { every: 2000, watch: LIST_QUERY };
 const TOPICS = field('topics', 'Topics, as a regular expression', { optional: true, placeholder: 'All' });
 

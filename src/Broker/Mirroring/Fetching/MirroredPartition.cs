@@ -20,6 +20,7 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     // No tombstone expires this fast, because the cleaner must visit it twice.
     private const int MinTombstoneMs = 2000;
 
+    private long _failingSinceMs;
     private volatile bool _isEnded;
     private volatile bool _isOutdated;
 
@@ -81,8 +82,6 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
 
     public int Failures { get; private set; }
 
-    public long FailingSinceMs { get; private set; }
-
     public long RetryAtMs { get; private set; } = long.MinValue;
 
     /// <summary>The time since which the source's metadata has suggested that the topic is gone.</summary>
@@ -99,7 +98,7 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
 
     public void Fail(SourceError error, long nowMs)
     {
-        FailingSinceMs = Failures == 0 ? nowMs : FailingSinceMs;
+        _failingSinceMs = Failures == 0 ? nowMs : _failingSinceMs;
         Error = error;
         RetryAtMs = nowMs + (error.NeedsOperator ? 2000 : Math.Min(1000, 20 << Math.Min(Failures, 6)));
         Failures++;
@@ -109,7 +108,7 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
 
     /// <summary>Returns the error if it has lasted, or will last.</summary>
     public SourceError? LastingError(long nowMs) =>
-        Error is { } error && (error.NeedsOperator || nowMs - FailingSinceMs >= QuietMs) ? error : null;
+        Error is { } error && (error.NeedsOperator || nowMs - _failingSinceMs >= QuietMs) ? error : null;
 
     /// <summary>True if the source's cleaner has had the time to remove tombstones that the log does not have.
     /// </summary>

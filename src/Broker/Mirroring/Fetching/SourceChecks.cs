@@ -51,6 +51,15 @@ internal static class SourceChecks
             return Stop(partition, "The topic was created again at the source: its epoch or its size has fallen.");
         }
 
+        // The stop is not stored, because a broker that has lost its controller responds in the same way.
+        if (hasId && hasFallen && partition.LastingError(nowMs) is not null)
+        {
+            return new(
+                $"The source has an older state of {partition.Name} than the copy, so it may have been restored from a "
+                + $"backup and have lost records.{Remedy}",
+                NeedsOperator: true);
+        }
+
         return metadata.LeaderOf(partition.Name) is null
             ? new($"Partition {partition.Name} has no leader at the source.")
             : null;

@@ -23,8 +23,6 @@ internal sealed class SourceSession(short maxVersion)
 
     public bool IsEmpty => _partitions.Count == 0;
 
-    public IEnumerable<MirroredPartition> Partitions => _partitions.Values;
-
     /// <summary>Adds a partition. The caller has removed an earlier one of its name.</summary>
     public void Add(MirroredPartition partition)
     {
@@ -60,9 +58,6 @@ internal sealed class SourceSession(short maxVersion)
         (topic.TopicId.IsZero ? topic.Topic : _names.GetValueOrDefault(topic.TopicId)) is { } name
             ? _partitions.GetValueOrDefault(new TopicPartition(name, index))
             : null;
-
-    /// <summary>Makes the next request a full fetch, which replaces the session.</summary>
-    public void Restart() => _epoch = 0;
 
     public void Fill(FetchRequest request, int partitionMaxBytes)
     {
@@ -116,6 +111,9 @@ internal sealed class SourceSession(short maxVersion)
     /// <param name="sessionId">0 if the broker has granted no session, or has closed it.</param>
     public void Accepted(int sessionId) =>
         (_id, _epoch) = (sessionId, sessionId == 0 ? 0 : (_epoch % int.MaxValue) + 1);
+
+    /// <summary>Makes the next request a full fetch, which replaces the session.</summary>
+    private void Restart() => _epoch = 0;
 
     private bool Has(MirroredPartition partition) => _partitions.GetValueOrDefault(partition.Name) == partition;
 }

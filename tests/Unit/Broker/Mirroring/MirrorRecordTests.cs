@@ -158,6 +158,20 @@ public sealed class MirrorRecordTests
     }
 
     [Fact]
+    public void Source_HasAnOlderEpochOfTheSameTopic_StopsUntilItIsCurrentAgain()
+    {
+        Source.Add(5);
+        _mirror.Start().CatchUp();
+
+        Source.Epoch -= 2;
+
+        Assert.Contains("restored", _mirror.WaitFor(MirrorState.Stopped).Reason, StringComparison.Ordinal);
+        Source.Epoch += 2;
+        Source.Add();
+        _mirror.CatchUp();
+    }
+
+    [Fact]
     public void Address_LeadsToAnotherCluster_StopsUntilTheSourceIsBack()
     {
         _mirror.Start().Source.IsDown = true;

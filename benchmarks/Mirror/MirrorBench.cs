@@ -9,11 +9,18 @@ namespace KRaftSharp.Benchmarks.Mirror;
 /// </summary>
 internal sealed class MirrorBench(ILookup<string, string> options)
 {
-    private const int RecordBytes = 1000;
     private const int Partitions = 6;
     private const int RecordsPerMs = 10;
 
-    private static readonly byte[] Value = [.. Enumerable.Repeat((byte)'x', RecordBytes)];
+    /// <summary>Measures only the first copy and kcat, for the report.</summary>
+    public static async Task<CopyRate[]> RatesAsync(
+        string clusterScript, string data, int port, int rounds, bool isQuick)
+    {
+        await using MirrorPair pair = await MirrorPair.StartAsync(clusterScript, data, port, nodes: 1);
+        FirstCopy.Result[] ways = await new FirstCopy(pair, isQuick ? 20 : 500, rounds).CompareAsync(false);
+        const string Row = "A mirror's first copy, beside `kcat -C` piped into `kcat -P`";
+        return [new(Row, ways[0].MbPerSecond, ways[1].MbPerSecond)];
+    }
 
     public async Task RunAsync()
     {
@@ -36,31 +43,6 @@ internal sealed class MirrorBench(ILookup<string, string> options)
         }
     }
 
-    private static IProducer<Null, byte[]> ProducerFor(Side side, double lingerMs) => new ProducerBuilder<Null, byte[]>(
-        new ProducerConfig { BootstrapServers = side.Servers, EnableIdempotence = true, LingerMs = lingerMs }).Build();
-
-    private static void Fill(Side side, IEnumerable<TopicPartition> partitions)
-    {
-        using IProducer<Null, byte[]> producer = ProducerFor(side, lingerMs: 5);
-        foreach (TopicPartition[] some in partitions.Chunk(50_000))
-        {
-            Array.ForEach(some, partition => producer.Produce(partition, new() { Value = Value }));
-            producer.Flush(CancellationToken.None);
-        }
-    }
-
-    private static async Task PipeAsync(MirrorPair pair, string from, string to)
-    {
-        using Process pipe = Process.Start("bash", ["-o", "pipefail", "-c",
-            $"kcat -C -b {pair.Source.Servers} -t {from} -e -q -X fetch.wait.max.ms=10 -X fetch.queue.backoff.ms=10 "
-            + $"| kcat -P -b {pair.Ours.Servers} -t {to}"]);
-        await pipe.WaitForExitAsync();
-        if (pipe.ExitCode != 0)
-        {
-            throw new IOException($"kcat exited with {pipe.ExitCode}");
-        }
-    }
-
     private string Text(string name, string otherwise) => options[name].LastOrDefault(otherwise);
 
     private int Number(string name, int otherwise) =>
@@ -71,41 +53,12 @@ internal sealed class MirrorBench(ILookup<string, string> options)
 
     private async Task CopyAsync(MirrorPair pair)
     {
-        (int mb, int rounds) = (Number("--mb", 500), Number("--rounds", 3));
-        int records = mb * (1_000_000 / RecordBytes);
-        await MirrorPair.CreateAsync(pair.Source, ["big"], Partitions);
-        Fill(pair.Source, RecordsOf("big"));
-        (string Name, bool IsMirror, Func<Task> Copy)[] ways =
-        [
-            ("mirror", true, () => pair.MirrorAsync("big")),
-            ("`kcat -C \\| kcat -P`", false, () => PipeAsync(pair, "big", "big")),
-            ("a producer of the same records", false, () => Task.Run(() => Fill(pair.Ours, RecordsOf("big")))),
-        ];
-        List<(string Way, double Seconds, double Cpu)> runs = [];
-
-        // Round 0 warms the nodes up.
-        for (int round = 0; round <= rounds; round++)
+        FirstCopy copy = new(pair, Number("--mb", 500), Number("--rounds", 3));
+        Console.WriteLine("\n| first copy | MB/s | our CPU-seconds for each GB |\n|---|---|---|");
+        foreach (FirstCopy.Result way in await copy.CompareAsync(withProducer: true))
         {
-            foreach ((string name, bool isMirror, Func<Task> copy) in ways)
-            {
-                await (isMirror ? Task.CompletedTask : MirrorPair.CreateAsync(pair.Ours, ["big"], Partitions));
-                (double seconds, double cpu) = await pair.MeasureAsync(copy, ["big"], Partitions, records);
-                runs.AddRange(round > 0 ? [(name, seconds, cpu)] : []);
-                await (isMirror ? pair.EndMirrorAsync() : Task.CompletedTask);
-                await pair.Ours.DeleteTopicAsync("big");
-            }
+            Console.WriteLine($"| {way.Name} | {way.MbPerSecond:F0} | {way.CpuSecondsPerGb:F2} |");
         }
-
-        Console.WriteLine($"\n| first copy of {mb} MB, median of {rounds} | MB/s | our CPU-seconds for each GB |");
-        Console.WriteLine("|---|---|---|");
-        foreach (var way in runs.GroupBy(run => run.Way))
-        {
-            Console.WriteLine($"| {way.Key} | {mb / way.Select(run => run.Seconds).Median():F0} "
-                + $"| {way.Select(run => run.Cpu).Median() * 1000 / mb:F2} |");
-        }
-
-        IEnumerable<TopicPartition> RecordsOf(string topic) =>
-            Enumerable.Range(0, records).Select(i => new TopicPartition(topic, i % Partitions));
     }
 
     /// <summary>Times each record from the moment at which it is due at the source until a consumer here has it.
@@ -116,7 +69,7 @@ internal sealed class MirrorBench(ILookup<string, string> options)
         int records = WarmupRecords + (Number("--seconds", 10) * 1000 * RecordsPerMs);
         await MirrorPair.CreateAsync(pair.Source, ["live"], Partitions);
         await pair.MirrorAsync("live");
-        using IProducer<Null, byte[]> producer = ProducerFor(pair.Source, lingerMs: 1);
+        using IProducer<Null, byte[]> producer = Filler.ProducerFor(pair.Source, lingerMs: 1);
         using IConsumer<Ignore, byte[]> consumer = new ConsumerBuilder<Ignore, byte[]>(
             new ConsumerConfig { BootstrapServers = pair.Ours.Servers, GroupId = "unused", EnableAutoCommit = false })
             .Build();
@@ -149,7 +102,7 @@ internal sealed class MirrorBench(ILookup<string, string> options)
                     Thread.Sleep(1);
                 }
 
-                producer.Produce(new TopicPartition("live", i % Partitions), new() { Value = Value });
+                producer.Produce(new TopicPartition("live", i % Partitions), new() { Value = Filler.Value });
             }
         }
     }
@@ -159,8 +112,9 @@ internal sealed class MirrorBench(ILookup<string, string> options)
         const int PerTopic = 10;
         string[] topics = [.. Enumerable.Range(0, partitions / PerTopic).Select(i => $"many-{i}")];
         await MirrorPair.CreateAsync(pair.Source, topics, PerTopic);
-        Fill(
-            pair.Source, from topic in topics from i in Enumerable.Range(0, PerTopic) select new TopicPartition(topic, i));
+        Filler.Send(
+            pair.Source,
+            from topic in topics from i in Enumerable.Range(0, PerTopic) select new TopicPartition(topic, i));
 
         // The code of a mirror and of the admin endpoint is no cost of the partitions.
         await MirrorPair.CreateAsync(pair.Source, ["first"], 1);

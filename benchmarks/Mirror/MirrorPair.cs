@@ -18,6 +18,7 @@ internal sealed class MirrorPair(Side source, Side ours, string mirrors) : IAsyn
     public static async Task<MirrorPair> StartAsync(string script, string data, int port, int nodes)
     {
         const int FirstAdminPort = 12;
+        Directory.CreateDirectory(data);
         MirrorPair pair = new(
             new Side("source", script, Path.Combine(data, "other"), port + 200),
             new Side("ours", script, Path.Combine(data, "ours"), port),

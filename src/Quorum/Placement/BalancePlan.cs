@@ -18,12 +18,15 @@ public enum BalanceCause
     Topics,
     Leaders,
 
-    /// <summary>The bytes or the numbers of replicas are uneven.</summary>
+    /// <summary>The brokers are uneven, and only copies can change that.</summary>
     Load,
     Racks,
 
     /// <summary>A broker must be emptied.</summary>
     Drain,
+
+    /// <summary>The replicas of a dead broker must be replaced.</summary>
+    Heal,
 }
 
 /// <summary>The new replicas of one partition. A move that only changes their order copies nothing.</summary>

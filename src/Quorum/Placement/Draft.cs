@@ -6,14 +6,22 @@ internal sealed class Draft
 {
     private const int Sample = 16;
 
+    /// <summary>The copied bytes for each byte that a broker has above the mean.</summary>
+    private const double CopyBound = 1.5;
+
     private readonly double[] _maxBytes;
     private readonly List<Step> _moves = [];
+    private readonly Band _leaders;
+
+    /// <summary>The partitions of each broker that have no other replica.</summary>
+    private readonly int[] _sole;
 
     public Draft(PlacementRules rules, IReadOnlyList<PlacementPartition> partitions)
     {
         Rules = rules;
         int brokers = rules.Brokers.Length;
         Bytes = new long[brokers];
+        _sole = new int[brokers];
         Held = Array.ConvertAll(rules.Brokers, _ => new List<DraftPartition>());
         Dictionary<string, int[]?> spreads = partitions.CountBy(one => one.Id.Topic)
             .ToDictionary(topic => topic.Key, topic => topic.Value > 1 ? new int[brokers] : null);
@@ -31,6 +39,7 @@ internal sealed class Draft
             }
         }
 
+        _leaders = Band.OfCounts((double)Partitions.Count / Math.Max(1, rules.Targets.Length));
         _maxBytes = [.. rules.Brokers.Select((broker, at) => Bytes[at] + broker.RoomBytes)];
         Topics = [.. Partitions.Reverse().Where(one => one.Spread is not null)
             .GroupBy(one => one.Source.Id.Topic, DraftPartition[] (_, topic) => [.. topic.Reverse()])];
@@ -47,6 +56,10 @@ internal sealed class Draft
     public List<DraftPartition>[] Held { get; }
 
     public long[] Bytes { get; }
+
+    public double MeanBytes => Rules.Targets.Average(at => (double)Bytes[at]);
+
+    public double MeanCount => Rules.Targets.Average(at => (double)Held[at].Count);
 
     /// <summary>The number of moves in this pass.</summary>
     public int Moves => _moves.Count;
@@ -94,6 +107,49 @@ internal sealed class Draft
         }
     }
 
+    /// <summary>Returns the numbers of replicas with which a topic counts as evenly spread.</summary>
+    public Band BandOf(int[] spread)
+    {
+        double mean = Rules.Targets.Average(at => spread[at]), slack = Math.Max(1, mean * Band.Tolerance);
+        return new Band(mean, mean - slack, mean + slack, MinGap: 1);
+    }
+
+    /// <summary>Returns the bound for the copies that have led from these sizes of the brokers to even ones.</summary>
+    public double MaxCopiedBytes(long[] startBytes)
+    {
+        double mean = Rules.Targets.Length == 0 ? 0 : MeanBytes;
+        return CopyBound * startBytes.Select(
+            (bytes, at) => Math.Max(0, bytes - (Rules.Brokers[at].IsTarget ? mean : Bytes[at]))).Sum();
+    }
+
+    /// <summary>Counts the leaders that must stay uneven, because brokers have too many sole replicas.</summary>
+    public double LeaderExcess()
+    {
+        (double above, double needed) = (0, 0);
+        foreach (int at in Rules.Targets)
+        {
+            above += Math.Max(0, _sole[at] - _leaders.High);
+            needed += Math.Max(_sole[at], _leaders.Low);
+        }
+
+        return above + Math.Max(0, needed - Partitions.Count);
+    }
+
+    /// <summary>Returns the growth of the <see cref="LeaderExcess"/> by a move or a swap.</summary>
+    public double LeaderHarm(DraftPartition given, DraftPartition? taken, int from, int to)
+    {
+        int shift = given.Sole - (taken?.Sole ?? 0);
+        if (shift == 0)
+        {
+            return 0;
+        }
+
+        (_sole[from], _sole[to]) = (_sole[from] - shift, _sole[to] + shift);
+        double after = LeaderExcess();
+        (_sole[from], _sole[to]) = (_sole[from] + shift, _sole[to] - shift);
+        return after - LeaderExcess();
+    }
+
     public bool HasRoom(int broker, long size) => Bytes[broker] + size <= _maxBytes[broker];
 
     public bool CanMove(DraftPartition partition, int from, int to) => !partition.IsPinned
@@ -104,6 +160,16 @@ internal sealed class Draft
     {
         _moves.Add(new Step(partition, from, to));
         Apply(partition, from, to);
+    }
+
+    /// <summary>Moves a replica, and another one in return unless that is null.</summary>
+    public void Exchange(DraftPartition given, DraftPartition? taken, int from, int to)
+    {
+        Move(given, from, to);
+        if (taken is not null)
+        {
+            Move(taken, to, from);
+        }
     }
 
     /// <summary>Takes back the moves of this pass after the first <paramref name="kept"/>.</summary>
@@ -136,6 +202,7 @@ internal sealed class Draft
     private void Count(DraftPartition partition, int broker, int change)
     {
         Bytes[broker] += change * partition.Size;
+        _sole[broker] += change * partition.Sole;
         if (partition.Spread is { } spread)
         {
             spread[broker] += change;

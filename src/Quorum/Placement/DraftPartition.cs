@@ -24,7 +24,10 @@ internal sealed class DraftPartition(PlacementPartition source, int rank, List<i
 
     public int[]? Spread => spread;
 
-    private int Rank => rank;
+    public int Rank => rank;
+
+    /// <summary>1 if it has a single replica, whose broker must then lead it; else 0.</summary>
+    public int Sole => Current.Count == 1 ? 1 : 0;
 
     /// <summary>Returns the bytes that a move adds to the copies of the pass. Negative if it undoes one.</summary>
     public long CostOf(int from, int to) => (Start.Contains(to) ? 0 : Size) - (Start.Contains(from) ? 0 : Size);

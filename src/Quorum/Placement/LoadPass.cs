@@ -12,8 +12,6 @@ internal sealed class LoadPass
     /// <summary>The spreading of topics may take the bytes of a broker this far from the mean.</summary>
     private const double SpreadLimit = 0.08;
 
-    private const double CopyBound = 1.5;
-
     private readonly Draft _draft;
     private readonly int[] _targets;
     private readonly double _meanBytes;
@@ -28,10 +26,8 @@ internal sealed class LoadPass
     private LoadPass(Draft draft, long[] startBytes)
     {
         (_draft, _targets) = (draft, draft.Rules.Targets);
-        _meanBytes = _targets.Average(at => (double)draft.Bytes[at]);
-        _meanCount = _targets.Average(at => (double)draft.Held[at].Count);
-        _maxCopiedBytes = CopyBound * startBytes.Select((bytes, at) =>
-            Math.Max(0, bytes - (draft.Rules.Brokers[at].IsTarget ? _meanBytes : draft.Bytes[at]))).Sum();
+        (_meanBytes, _meanCount) = (draft.MeanBytes, draft.MeanCount);
+        _maxCopiedBytes = draft.MaxCopiedBytes(startBytes);
         _steps = new LoadSteps(draft, _meanBytes);
         _failedIn = new int[startBytes.Length, startBytes.Length];
     }
@@ -81,7 +77,7 @@ internal sealed class LoadPass
             for (int i = 0; i < arriving.Length; i++)
             {
                 draft.Move(partition, leaving[i], arriving[i]);
-                cause = mustLeave || cause == BalanceCause.Drain ? BalanceCause.Drain : BalanceCause.Racks;
+                cause = CauseOfLeaving(brokers[leaving[i]]) is var own && own > cause ? own : cause;
             }
         }
 
@@ -92,6 +88,13 @@ internal sealed class LoadPass
             ? (partition.Spread?[at] ?? 0) - (1 / (2 + draft.Held[at].Count + (draft.Bytes[at] / meanSize)))
             : double.PositiveInfinity;
     }
+
+    private static BalanceCause CauseOfLeaving(PlacementBroker broker) => broker switch
+    {
+        { IsFenced: true } => BalanceCause.Heal,
+        { IsCordoned: true } => BalanceCause.Drain,
+        _ => BalanceCause.Racks,
+    };
 
     /// <summary>Evens out the replicas and then the bytes, if one is uneven. Undoes it if the gain is small.</summary>
     private bool EvenOut()
@@ -147,8 +150,7 @@ internal sealed class LoadPass
         foreach (DraftPartition[] topic in _draft.Topics)
         {
             int[] spread = topic[0].Spread!;
-            double mean = _targets.Average(at => spread[at]);
-            bool isUneven = _targets.Any(at => Math.Abs(spread[at] - mean) > Math.Max(1, mean * Band.Tolerance));
+            bool isUneven = Excess(_draft.BandOf(spread), at => spread[at]) > 0;
             if (isUneven || moves > 0)
             {
                 double maxBytes = isUneven ? double.PositiveInfinity : _maxCopiedBytes;

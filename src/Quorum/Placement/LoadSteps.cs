@@ -29,7 +29,7 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
 
     /// <summary>Narrows the gap in bytes by the move or swap that gains the most for each copied byte.</summary>
     /// <param name="counts">The numbers of replicas to stay within.</param>
-    /// <param name="keepsTopics">True to spread no topic less evenly.</param>
+    /// <param name="keepsTopics">True to spread no topic less evenly, and to let the leaders stay even.</param>
     public bool ShiftBytes(int high, int low, Band bytes, Band counts, bool keepsTopics)
     {
         double gap = draft.Bytes[high] - draft.Bytes[low];
@@ -59,11 +59,20 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
                 int gain = SpreadGain(given, taken, high, low);
                 double cost = Math.Max(0, given.CostOf(high, low) + takenCost) + (StepPrice * wanted);
                 double score = Math.Min(narrowed, wanted) / cost * (3 + gain);
-                best = score > best.Score && (gain >= 0 || !keepsTopics) ? (score, given, taken) : best;
+                if (score > best.Score
+                    && (!keepsTopics || (gain >= 0 && draft.LeaderHarm(given, taken, high, low) <= 0)))
+                {
+                    best = (score, given, taken);
+                }
             }
         }
 
-        return Exchange(best.Given, best.Taken, high, low);
+        if (best.Given is not null)
+        {
+            draft.Exchange(best.Given, best.Taken, high, low);
+        }
+
+        return best.Given is not null;
     }
 
     /// <summary>Moves a replica of a topic, or swaps it for one of another topic, without leaving the bands.</summary>
@@ -88,7 +97,7 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
                 }
             }
 
-            Exchange(given, taken, high, low);
+            draft.Exchange(given, taken, high, low);
             return given;
         }
 
@@ -98,6 +107,7 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
         {
             long shift = given.Size - (taken?.Size ?? 0);
             return draft.CopiedBytes + given.CostOf(high, low) + (taken?.CostOf(low, high) ?? 0) <= maxCopiedBytes
+                && draft.LeaderHarm(given, taken, high, low) <= 0
                 && bands.Bytes.Excess(draft.Bytes[high] - shift) <= bands.Bytes.Excess(draft.Bytes[high])
                 && bands.Bytes.Excess(draft.Bytes[low] + shift) <= bands.Bytes.Excess(draft.Bytes[low]);
         }
@@ -110,20 +120,5 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
     {
         (int giver, int taker) = (draft.Held[from].Count, draft.Held[to].Count);
         return giver > taker || (giver > counts.Low && taker < counts.High);
-    }
-
-    private bool Exchange(DraftPartition? given, DraftPartition? taken, int high, int low)
-    {
-        if (given is not null)
-        {
-            draft.Move(given, high, low);
-        }
-
-        if (taken is not null)
-        {
-            draft.Move(taken, low, high);
-        }
-
-        return given is not null;
     }
 }

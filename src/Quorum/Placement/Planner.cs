@@ -75,14 +75,17 @@ public static class Planner
         PlacementRules rules = new(brokers, current.SelectMany(partition => partition.Replicas));
         Draft draft = new(rules, current);
         IReadOnlyList<BrokerLoad> before = LoadsOf(draft, draft.Partitions.Select(partition => partition.Current[0]));
-        BalanceCause cause = BalanceCause.None;
-        for (BalanceCause found; (found = LoadPass.Run(draft)) != BalanceCause.None;)
+        BalanceCause cause = Settle(draft, BalanceCause.None);
+        if (LoadSearch.Save(draft, draft.MaxCopiedBytes([.. before.Select(load => load.Bytes)])))
         {
-            cause = found > cause ? found : cause;
+            cause = Settle(draft, cause);
         }
 
         Order[] orders = [.. draft.Partitions.Select(one => new Order(one.Current, one.Chosen, one.IsPinned))];
-        if (!Measure.Leaders.IsEven(Loads()) && LevelLeaders(rules, orders) && !Measure.Leaders.IsEven(before))
+
+        // A change of leader copies nothing, so a plan that moves replicas evens them out fully.
+        bool levelsLeaders = cause != BalanceCause.None || !Measure.Leaders.IsEven(before);
+        if (levelsLeaders && LevelLeaders(rules, orders) && !Measure.Leaders.IsEven(before))
         {
             cause = cause > BalanceCause.Leaders ? cause : BalanceCause.Leaders;
         }
@@ -95,6 +98,24 @@ public static class Planner
         return new BalancePlan(moves.Length == 0 ? BalanceCause.None : cause, moves, before, Loads());
 
         IReadOnlyList<BrokerLoad> Loads() => LoadsOf(draft, orders.Select(order => order.Replicas[0]));
+    }
+
+    /// <summary>Changes a draft until nothing helps, which the next plan then finds too. Returns the most important
+    /// cause so far.</summary>
+    private static BalanceCause Settle(Draft draft, BalanceCause cause)
+    {
+        for (BalanceCause found; (found = Improve()) != BalanceCause.None;)
+        {
+            cause = found > cause ? found : cause;
+        }
+
+        return cause;
+
+        BalanceCause Improve() => LoadPass.Run(draft) switch
+        {
+            BalanceCause.None when LoadSearch.EvenOut(draft) => BalanceCause.Load,
+            var found => found,
+        };
     }
 
     private static IReadOnlyList<BrokerLoad> LoadsOf(Draft draft, IEnumerable<int> leaders)

@@ -126,7 +126,7 @@ internal sealed record BalanceCase(PlacementBroker[] Brokers, PlacementPartition
     private double BytesAboveMean() => Targets.Sum(id => Math.Max(0, BytesOf(id) - Targets.Average(BytesOf)));
 
     private bool IsEven(Func<int, double> loadOf, int slack = 1) => Targets.Average(loadOf) is var mean
-        && Targets.All(id => Math.Abs(loadOf(id) - mean) <= Math.Max(slack, mean / 10));
+        && Targets.All(id => Math.Abs(loadOf(id) - mean) <= Math.Max(slack, mean / 10) + 1e-9);
 
     private int Racks(IEnumerable<int> ids) => ids.DistinctBy(id => Brokers[id - 1].Rack).Count();
 

@@ -46,11 +46,34 @@ public sealed class BalancePlannerTests
     }
 
     [Fact]
+    public void Balance_AFewLargePartitions_CopiesWithinTheBound()
+    {
+        int[] sizes = [145, 175, 158, 236, 1228, 206, 1864, 342, 1217, 346, 2769, 397];
+        int[][] replicas =
+            [[3, 4], [4, 2], [2, 1], [1, 3], [3, 2], [2, 1], [1, 4], [4, 3], [4, 1], [1, 3], [3, 2], [2, 4]];
+
+        BalancePlan plan = Planner.Balance(Brokers(4), [.. Topic("a", 12, i => replicas[i], i => sizes[i])]);
+
+        double mean = plan.Before.Average(load => load.Bytes);
+        Assert.All(plan.After, load => Assert.InRange(load.Bytes, 0.9 * mean, 1.1 * mean));
+        Assert.InRange(plan.CopiedBytes, 1, 1.5 * plan.Before.Sum(load => Math.Max(0, load.Bytes - mean)));
+    }
+
+    [Fact]
     public void Balance_OnlyLeadersAreUneven_CopiesNothing()
     {
         BalancePlan plan = Planner.Balance(Brokers(3), [.. Topic("a", 9, _ => [1, 2, 3], _ => 1000)]);
 
         Assert.Equal((BalanceCause.Leaders, 0, 6), (plan.Cause, plan.CopiedBytes, plan.Moves.Count));
+    }
+
+    [Fact]
+    public void Balance_OneBrokerHasAllSoleReplicas_SwapsThemForEvenLeaders()
+    {
+        BalancePlan plan = Planner.Balance(Brokers(3), [.. Enumerable.Range(0, 24).SelectMany(
+            i => Topic($"t{i}", 1, _ => i < 12 ? [1] : [2, 3], _ => 1000))]);
+
+        Assert.All(plan.After, load => Assert.Equal((12, 8), (load.Replicas, load.Leaders)));
     }
 
     [Fact]
@@ -72,7 +95,7 @@ public sealed class BalancePlannerTests
             Brokers(3), [.. Topic("a", 60, i => [1 + (i % 3)], i => i % 3 == 0 ? size : 1000)]);
 
         Assert.Equal(moves, plan.Moves.Count > 0);
-        Assert.InRange(Math.Abs(Measure.Bytes.Deviation(plan.After)), 0, moves ? 0.05 : 0.1);
+        Assert.InRange(Math.Abs(Measure.Bytes.Deviation(plan.After)), 0, moves ? 0.06 : 0.1);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace KRaftSharp.Server.Admin.Metrics;
 /// <summary>The balancer's plans, moves and findings. Only the active controller reports them.</summary>
 internal sealed class BalanceMetrics(KafkaNode node, NodeBalancer balancer) : IMetricsSource
 {
-    private static readonly string[] Causes = ["", "topics", "leaders", "load", "racks", "drain"];
+    private static readonly string[] Causes = ["", "topics", "leaders", "load", "racks", "drain", "heal"];
 
     public void Write(MetricsSink sink)
     {
@@ -49,7 +49,7 @@ internal sealed class BalanceMetrics(KafkaNode node, NodeBalancer balancer) : IM
     private static void ByCause(MetricsSink sink, string name, string help, Func<BalanceCause, long> totalOf)
     {
         sink.Metric(name, "counter", help);
-        for (BalanceCause cause = BalanceCause.Topics; cause <= BalanceCause.Drain; cause++)
+        for (BalanceCause cause = BalanceCause.Topics; cause <= BalanceCause.Heal; cause++)
         {
             sink.Sample(name, totalOf(cause), "cause", Causes[(int)cause]);
         }

@@ -16,8 +16,8 @@ internal sealed class NodeBalancer : IMetadataSubscriber, IDisposable
     private readonly KafkaNode _node;
     private readonly ILogger _logger;
     private readonly Lock _lock = new();
-    private readonly long[] _plans = new long[(int)BalanceCause.Drain + 1];
-    private readonly long[] _plannedBytes = new long[(int)BalanceCause.Drain + 1];
+    private readonly long[] _plans = new long[(int)BalanceCause.Heal + 1];
+    private readonly long[] _plannedBytes = new long[(int)BalanceCause.Heal + 1];
     private bool _isDisposed;
 
     /// <summary>Null while the automatic mode is off and no run is stored.</summary>
@@ -99,7 +99,7 @@ internal sealed class NodeBalancer : IMetadataSubscriber, IDisposable
 
         (BalanceOptions options, RunHead? head) =
             (BalanceOptions.Of(configs.GetValueOrDefault), RunRecord.Of(configs.Keys).Head);
-        if (head is { Plan: { Number: > 0, Cause: <= BalanceCause.Drain } plan } && plan != _head?.Plan)
+        if (head is { Plan: { Number: > 0, Cause: <= BalanceCause.Heal } plan } && plan != _head?.Plan)
         {
             Board.AddPlan(head);
             if (leads)

@@ -45,13 +45,13 @@ internal sealed record PlanReport(Survey Survey, BalancePlan Plan)
 
     private string Reason() => Plan.Cause switch
     {
-        BalanceCause.Drain => string.Join(" and ", Plan.Before.Zip(Plan.After)
+        BalanceCause.Drain or BalanceCause.Heal => string.Join(" and ", Plan.Before.Zip(Plan.After)
             .Where(load => load.First.Broker.IsCordoned && load.Second.Replicas < load.First.Replicas)
             .Select(load => load.First.Broker)
             .Select(broker => $"broker {broker.Id} is {(broker.IsFenced ? "dead" : "cordoned")}")),
         BalanceCause.Racks => "partitions use fewer racks than they can",
-        BalanceCause.Load =>
-            Deviation(Measure.Bytes.IsEven(Plan.Before) ? Measure.Replicas : Measure.Bytes, Plan.Before),
+        BalanceCause.Load => Deviation(
+            Measure.All.FirstOrDefault(measure => !measure.IsEven(Plan.Before)) ?? Measure.Bytes, Plan.Before),
         BalanceCause.Leaders => Deviation(Measure.Leaders, Plan.Before),
         _ => "topics are spread unevenly",
     };

@@ -22,6 +22,7 @@ public sealed class BalanceRulesTests
     [InlineData("aaaAA", 1000, null, 2)]
     [InlineData("aabbCC", 1000, Rest.TooManyDead, 0)]
     [InlineData("aabBcC", 1000, null, 2)]
+    [InlineData("abC", 1000, Rest.TooManyDead, 0)]
     [InlineData("abcD", 1000, null, 1)]
     [InlineData("aa!!", 1000, null, 0)]
     public void Decide_FencedBrokers_RestsOrHeals(string brokers, long healAfterMs, string? cause, int dead)

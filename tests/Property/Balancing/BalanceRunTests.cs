@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Balancing.Execution;
 using KRaftSharp.Server.Operations;
 using TopicPartition = KRaftSharp.Protocol.Topics.TopicPartition;
@@ -18,6 +19,7 @@ public sealed class BalanceRunTests
 
     private readonly List<string> _warnings = [];
     private ModelCluster _cluster = NewCluster();
+    private Rest? _rest;
 
     private int[] Counts =>
         [.. _cluster.Brokers.Select(one => _cluster.Partitions.Values.Count(it => it.Replicas.Contains(one.Id)))];
@@ -96,6 +98,47 @@ public sealed class BalanceRunTests
 
         Assert.Null((await second!).Rest);
         AssertFinished();
+    }
+
+    [Fact]
+    public async Task Run_BrokerThatLagsShowsNoRecord_Continues()
+    {
+        WhenMoving(() => _cluster.StaleReads = 3);
+
+        Assert.Null((await RunAsync()).Rest);
+
+        AssertFinished();
+    }
+
+    [Fact]
+    public async Task Run_MovesEndInALongPauseAndTheMetadataLags_SkipsNone()
+    {
+        WhenMoving(() =>
+        {
+            _cluster.StalePartitions = new(_cluster.Partitions);
+            _cluster.Pass(TimeSpan.FromMinutes(1));
+            _cluster.Passed = _ => _cluster.StalePartitions = null;
+        });
+
+        Assert.Equal(0, (await RunAsync()).SkippedMoves);
+
+        AssertFinished();
+    }
+
+    [Fact]
+    public async Task Run_SwitchedOffWhileItPlansAgain_StartsNoFurtherMove()
+    {
+        int started = 0;
+        WhenMoving(() =>
+        {
+            _cluster.Brokers.Add(new(5, null));
+            _cluster.Surveying = () => (_rest, started) = (Rest.Off, _cluster.Started.Count);
+        });
+
+        Assert.Equal(Rest.Off, (await RunAsync()).Rest);
+
+        Assert.Equal(started, _cluster.Started.Count);
+        Assert.Equal(NewCluster().ConfigLines, _cluster.ConfigLines);
     }
 
     [Fact]
@@ -192,6 +235,7 @@ public sealed class BalanceRunTests
         Assert.Equal(0, Counts[0]);
         Assert.All(_cluster.Started.Take(16), id => Assert.NotEqual("all", id.Topic));
         Assert.Equal([1], run.Record.Cordons);
+        Assert.Equal(BalanceCause.Heal, run.Record.Head!.Plan.Cause);
     }
 
     private static ModelCluster NewCluster()
@@ -212,7 +256,7 @@ public sealed class BalanceRunTests
     {
         RunHead? stored = RunRecord.Of(_cluster.ConfigsOf(ConfigResource.DefaultBroker).Keys).Head;
         BalanceRun run = new(
-            new RunServices(_cluster, _cluster, _ => new(Rate), _warnings.Add),
+            new RunServices(_cluster, _cluster, _ => new(Rate) { Rest = _rest }, _warnings.Add),
             RunHead.After(stored, RunHead.Tool, Rate), drained ?? []);
         await run.RunAsync(stop);
         return run;

@@ -41,6 +41,15 @@ internal sealed class ModelCluster : TimeProvider, IBalanceCluster
     /// <summary>Runs before and after each change, and can throw.</summary>
     public Action? Changing { get; set; }
 
+    /// <summary>Runs before the sizes of all partitions are read.</summary>
+    public Action? Surveying { get; set; }
+
+    /// <summary>The number of further reads that a broker serves without the cluster-wide configs.</summary>
+    public int StaleReads { get; set; }
+
+    /// <summary>The partitions that the brokers' metadata shows, if it lags.</summary>
+    public Dictionary<TopicPartition, PartitionState>? StalePartitions { get; set; }
+
     public override long TimestampFrequency => 1000;
 
     /// <summary>All configs as text.</summary>
@@ -54,11 +63,17 @@ internal sealed class ModelCluster : TimeProvider, IBalanceCluster
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         Assert.True(_nowMs < 3_600_000, "a run ends");
-        _nowMs += (long)dueTime.TotalMilliseconds;
-        Copy(dueTime.TotalSeconds);
+        Pass(dueTime);
         Passed?.Invoke(_nowMs);
         callback(state);
         return System.CreateTimer(_ => { }, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Lets time pass within a step of a run.</summary>
+    public void Pass(TimeSpan time)
+    {
+        _nowMs += (long)time.TotalMilliseconds;
+        Copy(time.TotalSeconds);
     }
 
     public void Add(TopicPartition id, long size, params int[] replicas) =>
@@ -78,10 +93,13 @@ internal sealed class ModelCluster : TimeProvider, IBalanceCluster
         CultureInfo.InvariantCulture);
 
     public Task<ClusterState> DescribeAsync(IReadOnlyCollection<string>? topics) => Task.FromResult(new ClusterState(
-        [.. Brokers], Partitions.Where(one => topics?.Contains(one.Key.Topic) ?? true).ToDictionary(), new(Moves)));
+        [.. Brokers],
+        (StalePartitions ?? Partitions).Where(one => topics?.Contains(one.Key.Topic) ?? true).ToDictionary(),
+        new(Moves)));
 
     public Task<BrokerDisks> DescribeDirsAsync(int broker, IReadOnlyCollection<TopicPartition>? partitions)
     {
+        (partitions is null ? Surveying : null)?.Invoke();
         Dictionary<TopicPartition, long> sizes = Partitions.Values.Where(one => one.Replicas.Contains(broker))
             .ToDictionary(one => one.Id, one => _copied.GetValueOrDefault((one.Id, broker), Sizes[one.Id]));
         return Task.FromResult(
@@ -92,7 +110,7 @@ internal sealed class ModelCluster : TimeProvider, IBalanceCluster
         Task.FromResult<IReadOnlyDictionary<string, string?>?>(
             Brokers.Exists(one => one.IsFenced && ConfigResource.Broker(one.Id) == resource)
                 ? null
-                : ConfigsOf(resource).ToDictionary());
+                : Read(resource));
 
     public Task<IApiMessage> ChangeAsync(IApiMessage request, int? broker = null)
     {
@@ -156,6 +174,9 @@ internal sealed class ModelCluster : TimeProvider, IBalanceCluster
         }));
         return new();
     }
+
+    private Dictionary<string, string?> Read(ConfigResource resource) =>
+        resource.IsDefault && StaleReads-- > 0 ? [] : ConfigsOf(resource).ToDictionary();
 
     private bool IsLive(int id) => !Brokers[id - 1].IsFenced;
 

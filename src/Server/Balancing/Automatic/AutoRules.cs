@@ -8,6 +8,8 @@ namespace KRaftSharp.Server.Balancing.Automatic;
 /// <summary>Decides whether the automatic mode may start moves, and which brokers it takes for dead.</summary>
 internal static class AutoRules
 {
+    private const int UsualZones = 3;
+
     /// <param name="fencedMsOf">Returns the time for which a broker has been fenced.</param>
     public static RunPermit Decide(
         IReadOnlyList<PlacementBroker> brokers, BalanceOptions options, Func<int, long> fencedMsOf)
@@ -46,9 +48,9 @@ internal static class AutoRules
             return $"{dead} of {members.Length} brokers are dead";
         }
 
-        // If each broker has a rack of its own, the loss of a rack is only that of a broker.
+        // If each of many brokers has a rack of its own, the loss of a rack is only that of a broker.
         IGrouping<string?, PlacementBroker>[] racks = [.. members.GroupBy(broker => broker.Rack)];
-        return racks.Length < members.Length
+        return (racks.Length < members.Length || racks.Length <= UsualZones)
             && Array.Find(racks, rack => rack.Key is not null && rack.All(broker => broker.IsFenced)) is { } lost
                 ? $"all brokers of rack {lost.Key} are dead"
                 : null;

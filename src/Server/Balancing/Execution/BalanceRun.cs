@@ -112,6 +112,11 @@ internal sealed class BalanceRun
             return false;
         }
 
+        if (_store.IsInDoubt)
+        {
+            return true;
+        }
+
         ClusterState state = await Cluster.DescribeAsync(_running.Topics);
         RunPermit permit = _services.Permit(state);
         Record.Head = Record.Head! with { Rate = permit.Rate };
@@ -206,7 +211,10 @@ internal sealed class BalanceRun
             _plannedFor = null;
             ClusterState now = await Cluster.DescribeAsync([.. moves.Select(move => move.Partition.Topic).Distinct()]);
             maySet = Rest.BesideOperator(now, Record) is null;
-            plannedFor = moves.RemoveAll(move => !maySet || !IsCurrent(move, now)) > 0 ? null : plannedFor;
+
+            // A plan takes seconds, in which a broker can restart or the automatic mode be switched off.
+            bool mayStart = maySet && _services.Permit(now).Rest is null;
+            plannedFor = moves.RemoveAll(move => !mayStart || !IsCurrent(move, now)) > 0 ? null : plannedFor;
             moves.ForEach(move => Record.Moves[move.Partition] = move);
         }
         else if (Record.Moves.Count == 0)

@@ -8,28 +8,36 @@ namespace KRaftSharp.Server.Balancing.Execution;
 /// writes whose result is unknown.</summary>
 internal sealed class RunStore(IBalanceCluster cluster, RunHead head)
 {
+    /// <summary>A head that is missing for this many reads was deleted by a successor that has finished.</summary>
+    private const int MaxMisses = 15;
+
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
     private readonly HashSet<string> _possible = new(StringComparer.Ordinal);
     private readonly HashSet<string> _certain = new(StringComparer.Ordinal);
+    private bool _hasSaved;
+    private int _misses;
 
     public RunRecord Record { get; } = new() { Head = head };
 
     /// <summary>True if the cluster has keys of the record.</summary>
     public bool IsStored => _possible.Count > 0;
 
-    /// <summary>True once the cluster has shown this owner's head, and no higher one.</summary>
+    /// <summary>True if the last read has shown this owner's head, and no higher one.</summary>
     public bool IsClaimed { get; private set; }
 
-    public static async Task<string[]> KeysAsync(IBalanceCluster cluster) =>
-        [.. (await cluster.DescribeConfigsAsync(ConfigResource.DefaultBroker))!.Keys.Where(BalanceConfigs.IsRunKey)];
+    /// <summary>True if the last read lacked the head that this owner has stored. That broker may only lag.</summary>
+    public bool IsInDoubt => _misses > 0;
 
     /// <summary>Adopts the facts that others have stored. Returns false if one of them has taken over.</summary>
     public async Task<bool> ReadAsync()
     {
-        string[] keys = await KeysAsync(cluster);
+        var configs = await cluster.DescribeConfigsAsync(ConfigResource.DefaultBroker);
+        string[] keys = [.. configs!.Keys.Where(BalanceConfigs.IsRunKey)];
         RunHead? stored = RunRecord.Of(keys).Head;
         bool isOwn = stored is not null && !head.Replaces(stored);
-        if (stored?.Replaces(head) == true || (IsClaimed && !isOwn))
+        _hasSaved |= isOwn;
+        _misses = _hasSaved && !isOwn ? _misses + 1 : 0;
+        if (stored?.Replaces(head) == true || _misses > MaxMisses)
         {
             return false;
         }
@@ -71,5 +79,6 @@ internal sealed class RunStore(IBalanceCluster cluster, RunHead head)
             [.. added.Select(key => (key, (string?)"")), .. removed.Select(key => (key, (string?)null))]);
         _possible.ExceptWith(removed);
         _certain.UnionWith(added);
+        _hasSaved = true;
     }
 }

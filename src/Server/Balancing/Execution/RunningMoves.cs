@@ -63,7 +63,7 @@ internal sealed class RunningMoves(RunServices services, RunRecord record)
             Watch watch = WatchOf(move);
             bool isOwn = record.Owns(move.Partition, state);
             watch.IsStarted |= isOwn;
-            watch.SeenMs = isOwn ? NowMs : watch.SeenMs;
+            watch.MissedMs = isOwn ? null : watch.MissedMs ?? NowMs;
             if (!state.Partitions.TryGetValue(move.Partition, out PartitionState? partition))
             {
                 Drop(move, null);
@@ -78,7 +78,7 @@ internal sealed class RunningMoves(RunServices services, RunRecord record)
                 Finished++;
                 Remove(move);
             }
-            else if (NowMs - watch.SeenMs >= MetadataPatienceMs)
+            else if (NowMs - watch.MissedMs >= MetadataPatienceMs)
             {
                 Drop(move, watch.IsStarted ? "was cancelled or changed by another client" : null);
             }
@@ -184,8 +184,8 @@ internal sealed class RunningMoves(RunServices services, RunRecord record)
     {
         public bool IsStarted { get; set; }
 
-        /// <summary>The last time at which the controller listed the move.</summary>
-        public long SeenMs { get; set; } = startMs;
+        /// <summary>The first time at which the controller did not list the move; null while it does.</summary>
+        public long? MissedMs { get; set; }
 
         /// <summary>The last time at which all brokers of its target were live.</summary>
         public long LiveMs { get; set; } = startMs;

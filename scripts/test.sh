@@ -30,10 +30,14 @@ step() { printf '%s  %s\n' "$(date +%H:%M:%S)" "$*"; }
 
 # The build checks style and analyzers, so only whitespace remains for 'dotnet format'.
 check_format() {
-  nice dotnet format whitespace . --folder --verify-no-changes >"$logs/format" 2>&1 && return 0
-  head -20 "$logs/format"
-  echo "the format check failed: run 'dotnet format'"
-  return 1
+  local folder
+  # Not the root: the tool follows links, and Wine's folder in artifacts/ has one to the whole disk.
+  for folder in benchmarks samples scripts src tests; do
+    nice dotnet format whitespace "$folder" --folder --verify-no-changes >"$logs/format" 2>&1 && continue
+    head -20 "$logs/format"
+    echo "the format check failed: run 'dotnet format'"
+    return 1
+  done
 }
 
 # may_match PROJECT: false if the sources of the project lack a word of the filter.

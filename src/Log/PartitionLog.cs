@@ -205,6 +205,9 @@ public sealed class PartitionLog : IDisposable
             var known => known.Verifications.Start(producerId, epoch, firstSequence, bumpsEpoch, _state.NowMs()),
         };
 
+    /// <summary>True if this log checks the producer's sequence numbers. On the owner's strand.</summary>
+    public bool HasProducer(long producerId) => _state.Producers.Contains(producerId);
+
     /// <summary>True if the producer has an open transaction in this log. On the owner's strand.</summary>
     public bool HasOpenTransaction(long producerId, short epoch) =>
         _state.Producers.HasOpenTransaction(producerId, epoch);

@@ -29,6 +29,8 @@ internal sealed class ProducerTable(Func<long> expirationMs)
     /// <summary>Produce requests being checked with the transaction coordinator.</summary>
     public PendingVerifications Verifications { get; } = new();
 
+    public bool Contains(long producerId) => _entries.ContainsKey(producerId);
+
     /// <summary>True if the producer has written to this log with a newer epoch.</summary>
     public bool HasLaterEpoch(long producerId, short epoch) =>
         _entries.TryGetValue(producerId, out ProducerEntry? entry) && entry.Epoch > epoch;

@@ -184,6 +184,12 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
                         partition, append, slots.Count, ProduceChecks.IsTransactional(append.Records.Span)));
                 }
             }
+            else if (hasId || TopicNames.IsValid(topic.Name))
+            {
+                replicas.NoteRejected(
+                    hasId && !isKnown ? topic.TopicId.ToString() : name.Topic, data.Index,
+                    data.Records.GetValueOrDefault().Span, response.ErrorCode);
+            }
 
             slots.Add((name, response));
         }

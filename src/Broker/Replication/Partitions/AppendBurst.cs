@@ -29,7 +29,8 @@ internal sealed class AppendBurst
     /// <summary>Dequeues appends and rejects those that cannot be written. Returns false if none remain.</summary>
     public bool Collect(ReplicationState state, long logEndOffset, PartitionServices services)
     {
-        bool mayBeReplaced = services.Lease.MayBeReplaced(state, services.NowMs);
+        long nowMs = services.NowMs;
+        bool mayBeReplaced = services.Lease.MayBeReplaced(state, nowMs);
         while (_queued!.TryDequeue(out Entry entry))
         {
             PartitionAppend append = entry.Append;
@@ -42,6 +43,7 @@ internal sealed class AppendBurst
                 error = ErrorCode.OffsetOutOfRange;
             }
 
+            error = append.CheckOrder(error, nowMs);
             if (error == ErrorCode.None && !append.IsCompleted)
             {
                 _appends.Add(entry);

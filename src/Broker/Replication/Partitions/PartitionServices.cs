@@ -42,6 +42,8 @@ internal sealed class PartitionServices
 
     public LeaderLease Lease { get; } = new();
 
+    public RejectedBatches Rejected { get; } = new();
+
     public long NowMs => Time.MonotonicMs();
 
     /// <summary>Returns the gate for a follower's fetches. Every partition that it replicates signals this

@@ -46,7 +46,8 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
             if (append.Partition is { IsStalled: true, View.IsLeader: false })
             {
                 // The strand would reject it too, but only when the disk is back.
-                CompleteAppend(append, ErrorCode.NotLeaderOrFollower, _wakes);
+                long nowMs = append.Partition.Services.NowMs;
+                CompleteAppend(append, append.CheckOrder(ErrorCode.NotLeaderOrFollower, nowMs), _wakes);
                 continue;
             }
 

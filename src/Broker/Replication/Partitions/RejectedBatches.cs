@@ -1,0 +1,78 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+
+namespace KRaftSharp.Broker.Replication.Partitions;
+
+/// <summary>The batches of idempotent producers that this broker has just rejected, and that they will send again.
+/// </summary>
+/// <remarks>A log accepts any sequence from a producer that it does not know. So a producer's second batch could pass
+/// where its first was rejected a moment before. The first could then never be written, and librdkafka would report
+/// it as delivered (KAFKA-15591). Any thread.</remarks>
+internal sealed class RejectedBatches
+{
+    private const int MaxCount = 10_000;
+
+    // The default of delivery.timeout.ms: no batch that was in flight beside a rejected one comes later.
+    private const long KeepMs = 120_000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Sender, Rejection> _rejections = [];
+    private long _lastEndMs = long.MinValue;
+
+    /// <summary>Remembers a batch if its producer will retry it after this error.</summary>
+    /// <param name="topic">The topic's name, or its id as text while the name is unknown.</param>
+    public void Add(string topic, int partition, ReadOnlySpan<byte> records, ErrorCode error, long nowMs)
+    {
+        if (!ErrorCodes.IsRetriable(error) || error == ErrorCode.CorruptMessage
+            || !RecordBatchView.TryParse(records, out RecordBatchView batch) || !batch.HasProducerId)
+        {
+            return;
+        }
+
+        Sender sender = new(topic, partition, batch.ProducerId, batch.ProducerEpoch);
+        lock (_lock)
+        {
+            if (nowMs >= _lastEndMs || _rejections.Count >= MaxCount)
+            {
+                _rejections.Clear();
+            }
+
+            int sequence = Math.Min(batch.BaseSequence, Find(sender, nowMs)?.Sequence ?? int.MaxValue);
+            _rejections[sender] = new Rejection(sequence, nowMs + KeepMs);
+            Volatile.Write(ref _lastEndMs, nowMs + KeepMs);
+        }
+    }
+
+    /// <summary>Returns true if a batch must wait for a rejected one. On the partition's strand.</summary>
+    /// <remarks>The rejected batch itself passes, and is forgotten.</remarks>
+    public bool Overtakes(Partition partition, ReadOnlySpan<byte> records, long nowMs)
+    {
+        if (nowMs >= Volatile.Read(ref _lastEndMs) || !RecordBatchView.TryParse(records, out RecordBatchView batch)
+            || !batch.HasProducerId || partition.Log.HasProducer(batch.ProducerId))
+        {
+            return false;
+        }
+
+        (string topic, int index) = partition.TopicPartition;
+        Sender byName = new(topic, index, batch.ProducerId, batch.ProducerEpoch);
+        Sender byId = byName with { Topic = partition.TopicId.ToString() };
+        lock (_lock)
+        {
+            if (Find(byName, nowMs)?.Sequence < batch.BaseSequence || Find(byId, nowMs)?.Sequence < batch.BaseSequence)
+            {
+                return true;
+            }
+
+            _rejections.Remove(byName);
+            _rejections.Remove(byId);
+            return false;
+        }
+    }
+
+    private Rejection? Find(Sender sender, long nowMs) =>
+        _rejections.TryGetValue(sender, out Rejection? found) && nowMs < found.EndMs ? found : null;
+
+    private sealed record Sender(string Topic, int Partition, long ProducerId, short Epoch);
+
+    private sealed record Rejection(int Sequence, long EndMs);
+}

@@ -9,8 +9,7 @@ namespace KRaftSharp.Cli.Backups;
 /// line now and then. Thread-safe.</summary>
 internal sealed class ProgressDisplay(ToolContext context) : IDisposable
 {
-    private static readonly TimeSpan BarPause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LinePause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
     private ProgressLine? _bar;
@@ -29,11 +28,11 @@ internal sealed class ProgressDisplay(ToolContext context) : IDisposable
     public async Task<T> DuringAsync<T>(Func<Task<T>> step)
     {
         Progress.Start(0);
-        (_bar, _startedAt) = (new ProgressLine(context.Configuration), Stopwatch.GetTimestamp());
-        TimeSpan pause = context.Configuration.IsErrorTerminal ? BarPause : LinePause;
+        _bar = new ProgressLine(context.Configuration) { PrintLine = context.Warn };
+        _startedAt = Stopwatch.GetTimestamp();
         try
         {
-            await using Timer timer = new(_ => Show(), null, pause, pause);
+            await using Timer timer = new(_ => Show(), null, Pause, Pause);
             return await step();
         }
         finally
@@ -66,14 +65,9 @@ internal sealed class ProgressDisplay(ToolContext context) : IDisposable
         string words = $"{Amounts.Bytes(Progress.Bytes)}, {Amounts.Bytes(Progress.Bytes / elapsed.TotalSeconds)}/s";
         lock (_lock)
         {
-            if (context.Configuration.IsErrorTerminal)
+            if (Progress.Total > 0)
             {
                 _bar?.Update(Progress.Done, Progress.Total, words);
-            }
-            else if (_bar is not null && Progress.Total > 0)
-            {
-                string line = ProgressLine.Line(Progress.Done, Progress.Total, words, elapsed);
-                context.Warn(line.TrimStart('█', '░', ' '));
             }
         }
     }

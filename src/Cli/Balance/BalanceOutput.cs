@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Partitions;
 using KRaftSharp.Client;
@@ -12,12 +11,7 @@ namespace KRaftSharp.Cli.Balance;
 /// <summary>Prints a plan to standard output, and the progress of its run to standard error.</summary>
 internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDisposable
 {
-    /// <summary>The time between two lines of progress where no terminal can redraw one.</summary>
-    private static readonly TimeSpan LinePause = TimeSpan.FromSeconds(5);
-
-    private ProgressLine _progress = new(context.Configuration);
-    private long _plannedAt = Stopwatch.GetTimestamp();
-    private long _printedAt = Stopwatch.GetTimestamp();
+    private ProgressLine _progress = new(context.Configuration) { PrintLine = context.Warn };
 
     public static void Show(ToolContext context, PlanReport report, long rate)
     {
@@ -64,7 +58,7 @@ internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDi
         if (report.Plan.Moves.Count > 0)
         {
             Warn($"new plan: {report.Summary}");
-            (_progress, _plannedAt) = (new(context.Configuration), Stopwatch.GetTimestamp());
+            _progress = new(context.Configuration) { PrintLine = context.Warn };
         }
     }
 
@@ -76,11 +70,6 @@ internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDi
         string words = $"{moves - head.MovesLeft} of {Amounts.Of(moves, "partition")}, {Amounts.Bytes(done)} of "
             + Amounts.Bytes(bytes);
         _progress.Update(done, bytes, words);
-        if (!context.Configuration.IsErrorTerminal && Stopwatch.GetElapsedTime(_printedAt) >= LinePause)
-        {
-            _printedAt = Stopwatch.GetTimestamp();
-            context.Warn(words + ProgressLine.TimeLeft(done, bytes, Stopwatch.GetElapsedTime(_plannedAt)));
-        }
     }
 
     /// <summary>Prints the result, with the findings that the first plan did not have.</summary>

@@ -8,14 +8,19 @@ internal sealed class ProgressLine(ToolConfiguration configuration) : IDisposabl
 {
     private const int BarCells = 24;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LinePause = TimeSpan.FromSeconds(5);
 
     private readonly long _startedAt = Stopwatch.GetTimestamp();
     private long _drawnAt;
     private bool _isDrawn;
 
-    /// <summary>True if an update would be drawn now.</summary>
-    public bool IsDue =>
-        configuration.IsErrorTerminal && (_drawnAt == 0 || Stopwatch.GetElapsedTime(_drawnAt) >= Pause);
+    /// <summary>Prints the words and the time left now and then, where no terminal can redraw a bar.</summary>
+    public Action<string>? PrintLine { get; init; }
+
+    /// <summary>True if an update would be shown now.</summary>
+    public bool IsDue => configuration.IsErrorTerminal
+        ? _drawnAt == 0 || Stopwatch.GetElapsedTime(_drawnAt) >= Pause
+        : PrintLine is not null && Stopwatch.GetElapsedTime(Math.Max(_startedAt, _drawnAt)) >= LinePause;
 
     /// <param name="done">The completed part of <paramref name="total"/>.</param>
     /// <param name="total">The total amount. Zero or less means unknown and hides the bar.</param>
@@ -28,8 +33,15 @@ internal sealed class ProgressLine(ToolConfiguration configuration) : IDisposabl
         }
 
         _drawnAt = Stopwatch.GetTimestamp();
+        TimeSpan elapsed = Stopwatch.GetElapsedTime(_startedAt);
+        if (!configuration.IsErrorTerminal)
+        {
+            PrintLine!(words + TimeLeft(done, total, elapsed));
+            return;
+        }
+
         _isDrawn = true;
-        configuration.Error.Write($"\r\e[K{Fit(Line(done, total, words, Stopwatch.GetElapsedTime(_startedAt)))}");
+        configuration.Error.Write($"\r\e[K{Fit(Line(done, total, words, elapsed))}");
         configuration.Error.Flush();
     }
 
@@ -63,7 +75,7 @@ internal sealed class ProgressLine(ToolConfiguration configuration) : IDisposabl
     }
 
     /// <summary>Returns the end of a line with the time left, or nothing while it is unknown.</summary>
-    internal static string TimeLeft(double done, double total, TimeSpan elapsed) =>
+    private static string TimeLeft(double done, double total, TimeSpan elapsed) =>
         done / total is > 0.01 and < 1 and var part ? $"  {Quantities.Duration(elapsed / part * (1 - part))} left" : "";
 
     // A line that wraps could not be redrawn.

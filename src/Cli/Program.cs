@@ -20,9 +20,9 @@ else
     AppContext.SetSwitch("System.IO.Compression.UseStrictValidation", true);
 }
 
-if (args is ["balance", ..])
+if (args is ["balance" or "backup", ..])
 {
-    // After Ctrl-C it cancels its moves and restores the throttles.
+    // After a signal, one cancels its moves and restores the throttles, and the other removes its unfinished files.
     invocation.ProcessTerminationTimeout = TimeSpan.FromSeconds(30);
 }
 

@@ -1,6 +1,7 @@
+using System.Buffers;
 using System.CommandLine;
-using System.Globalization;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Server.Admin.Metrics;
 using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Cli.Backups;
@@ -8,8 +9,8 @@ namespace KRaftSharp.Cli.Backups;
 /// <summary>The newest point of a backup as a file in Prometheus's text format, for the node exporter.</summary>
 internal static class MetricsFile
 {
-    public const string TimeMetric = "kraftsharp_backup_newest_point_timestamp_seconds";
-    public const string LostMetric = "kraftsharp_backup_newest_point_lost_offsets";
+    private const string TimeMetric = "kraftsharp_backup_newest_point_timestamp_seconds";
+    private const string LostMetric = "kraftsharp_backup_newest_point_lost_offsets";
 
     public static Option<FileInfo?> Option() => new("--metrics-file")
     {
@@ -25,22 +26,16 @@ internal static class MetricsFile
             return;
         }
 
-        string label = backup.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", @"\n");
-        string text = string.Create(
-            CultureInfo.InvariantCulture,
-            $$"""
-            # HELP {{TimeMetric}} The time of the backup's newest point.
-            # TYPE {{TimeMetric}} gauge
-            {{TimeMetric}}{backup="{{label}}"} {{(newest?.Time ?? 0) / 1000.0:0.000}}
-            # HELP {{LostMetric}} The offsets that the cluster had deleted before that point could save them.
-            # TYPE {{LostMetric}} gauge
-            {{LostMetric}}{backup="{{label}}"} {{newest?.Lost ?? 0}}
-
-            """);
+        ArrayBufferWriter<byte> bytes = new();
+        PrometheusText text = new(bytes);
+        text.Metric(TimeMetric, "gauge", "The time of the backup's newest point.");
+        text.Sample(TimeMetric, (newest?.Time ?? 0) / 1000.0, "backup", backup);
+        text.Metric(LostMetric, "gauge", "The offsets that the cluster had deleted before that point could save them.");
+        text.Sample(LostMetric, newest?.Lost ?? 0, "backup", backup);
 
         // The exporter must never read half of the file.
         string temporary = $"{file.FullName}.{Environment.ProcessId}.new";
-        File.WriteAllText(temporary, text.ReplaceLineEndings("\n"));
+        File.WriteAllBytes(temporary, bytes.WrittenSpan);
         HeldFiles.Replace(temporary, file.FullName);
     }
 }

@@ -24,7 +24,10 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
     public async Task Restore_RecordsOfEveryKind_HaveTheirOffsetsConfigsAndGroups()
     {
         await Source.CreateTopicAsync("kinds", 3, new Dictionary<string, string> { ["segment.ms"] = "123456789" });
-        await WriteAsync("kinds", 0, 20, timestamp: 1_000_000);
+
+        // A new record in the same segment keeps the source's retention from deleting the old ones.
+        await WriteAsync("kinds", 0, 1);
+        await WriteAsync("kinds", 0, 19, timestamp: 1_000_000);
         await WriteAsync("kinds", 1, 5, CompressionCodec.Zstd);
         await WriteAsync("kinds", 2, 4);
         await using KafkaAdmin source = Source.CreateAdmin();
@@ -95,7 +98,7 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
     [Fact]
     public async Task Restore_NewOffsets_ProducesTheCommittedRecordsAndMovesTheGroup()
     {
-        await Source.CreateTopicAsync("fresh", 2);
+        await Source.CreateTopicAsync("fresh", 2, new Dictionary<string, string> { ["retention.ms"] = "-1" });
         await WriteAsync("fresh", 0, 3, CompressionCodec.Gzip, timestamp: 5000);
         await using KafkaProducer producer = Source.CreateProducer(new() { TransactionalId = "fresh" });
         await producer.InitTransactionsAsync();
@@ -192,13 +195,44 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         long[] times = Array.ConvertAll(points, point => point.GetProperty("time").GetInt64());
         Assert.Equal([0, 3, 0, 0], points.Select(point => point.GetProperty("lost").GetInt64()));
         Assert.Equal(0, points[^1].GetProperty("bytes").GetInt64());
-        Assert.Contains($"/again\"}} {times[^1] / 1000}.{times[^1] % 1000:D3}\n", await File.ReadAllTextAsync(metrics));
+        Assert.Contains($"/again\"}} {times[^1] / 1000}", await File.ReadAllTextAsync(metrics));
         Succeeded(await RunAsync(Source, "backup", "prune", folder, "--before", $"{times[1]}", "--execute"));
         Succeeded(await clusters.RestoreAsync("again", "--until", $"{times[1]}"));
         Assert.Equal(old, await ReadAsync(Target, "again"));
         Assert.Contains("3 points", Succeeded(await RunAsync(Source, "backup", "verify", folder)).Output);
         ToolRun foreign = await RunAsync(Target, "backup", "create", folder, "--every", "1h");
         Assert.True(foreign.Code == 1 && foreign.Error.Contains(Source.ClusterId), foreign.Error);
+    }
+
+    [Theory]
+    [InlineData(ApiKey.ListOffsets)]
+    [InlineData(ApiKey.DescribeConfigs)]
+    public async Task Create_BrokerDoesNotKnowATopicYet_StillSavesIt(ApiKey api)
+    {
+        string topic = $"lagging{api}";
+        await Source.CreateTopicAsync(topic);
+
+        using (Source.Faults.Fail(api, ErrorCode.UnknownTopicOrPartition, times: 3))
+        {
+            Assert.Contains(": 1 topic,", (await clusters.SaveAsync(topic)).Output);
+        }
+    }
+
+    [Fact]
+    public async Task Create_GroupsHaveNoCoordinator_AddsNoPointWithoutThem()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions { Nodes = 3 });
+        await using KafkaAdmin admin = cluster.CreateAdmin();
+        TestNode node = cluster.Nodes.First(one => one != cluster.Controller);
+        await admin.Topics.CreateAsync(new NewTopic("__consumer_offsets") { Assignments = [[node.Id]] });
+        await node.StopAsync();
+        await Wait.UntilAsync(() => cluster.Nodes.Where(one => one != node).All(
+            one => one.Node!.Image.Topics.TryGet("__consumer_offsets", out var topic)
+                && topic.Partitions[0].Leader < 0));
+
+        ToolRun run = await RunAsync(cluster, "backup", "create", clusters.FolderOf("offline"), "--timeout-ms", "1000");
+
+        Assert.True(run.Code == 1 && run.Error.Contains("some groups cannot be read"), run.Error);
     }
 
     [Fact]

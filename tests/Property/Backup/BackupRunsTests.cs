@@ -44,6 +44,72 @@ public sealed class BackupRunsTests
         Assert.Equal(other != "prune that sees the run", overtaken > 0);
     }
 
+    /// <summary>A store that ignores the condition would let the second write replace the first.</summary>
+    [Fact]
+    public void Create_AnotherRunIsWritingThePoint_DoesNotWriteItToo()
+    {
+        BackupWorld world = Started();
+        (TaskCompletionSource begun, TaskCompletionSource arrived) = (new(), new());
+        int writes = 0;
+        world.Faults.Before = (kind, key) =>
+        {
+            if (kind != StoreCall.Create || key != BackupKeys.Point(3) || ++writes > 1)
+            {
+                return Task.CompletedTask;
+            }
+
+            begun.SetResult();
+            return arrived.Task;
+        };
+
+        world.Run(async () =>
+        {
+            Task<PointSummary> first = CreateAsync(world);
+            await begun.Task;
+            using ITimer slow = world.Time.CreateTimer(
+                _ => arrived.SetResult(), null, TimeSpan.FromSeconds(1.5), Timeout.InfiniteTimeSpan);
+            await Assert.ThrowsAsync<OvertakenException>(() => CreateAsync(world));
+            return await first;
+        });
+
+        Assert.Equal((1, 0), (writes, world.Verify().Damage.Count));
+    }
+
+    [Fact]
+    public void Prune_FilesOfThePointsAreMissing_KeepsTheirData()
+    {
+        BackupWorld world = Started();
+        Remove(world, BackupKeys.Points);
+        int files = world.Store.Entries.Count;
+        world.Time.Advance((long)TimeSpan.FromHours(25).TotalMilliseconds);
+
+        world.Run(async () =>
+        {
+            await PruneAsync(world);
+            return true;
+        });
+
+        Assert.Equal(files, world.Store.Entries.Count);
+    }
+
+    [Theory]
+    [InlineData("points/0000000002.")]
+    [InlineData("data/0000000002-")]
+    public void Restore_NextPointIsLost_WorksOnlyAtTheExactTimeOfThePoint(string lost)
+    {
+        BackupWorld world = Started();
+        world.Create();
+        Remove(world, lost);
+        SeenPoint first = world.Points[0];
+        TargetCluster target = new(keepsOffsets: true);
+
+        var error = Assert.Throws<DamagedFileException>(() => world.Restore(target, first.Point.Time + 1));
+
+        Assert.StartsWith(lost, error.Key);
+        Assert.True(world.Restore(target, first.Point.Time));
+        new RestoreOracle(world.Source.Load, first, null, 0, target).Check();
+    }
+
     [Fact]
     public void Create_StoreFullAtEachWrite_RemovesItsFiles()
     {
@@ -150,6 +216,10 @@ public sealed class BackupRunsTests
 
         return world;
     }
+
+    private static void Remove(BackupWorld world, string prefix) => world.Store.Entries.Select(file => file.Key)
+        .Where(key => key.StartsWith(prefix, StringComparison.Ordinal)).ToList()
+        .ForEach(key => world.Store[key] = null);
 
     private static Task<PointSummary> CreateAsync(BackupWorld world) =>
         new PointCreation(world.Archive, world.Source).RunAsync(new TopicPattern(null), default);

@@ -70,8 +70,8 @@ internal sealed class RestoreOracle(SourceLoad load, SeenPoint point, SeenPoint?
             || lost.Start > saved.End || source.IsCompacted, SameRecords);
         SourceBatch[] expected =
         [
-            .. source.History.Where(batch => batch.BaseOffset < saved.End),
-            .. (later?.History ?? []).Where(batch => batch.BaseOffset >= saved.End)
+            .. source.History.Where(batch => batch.BaseOffset < saved.End && saved.Start < saved.End),
+            .. (later?.History ?? []).Where(batch => batch.NextOffset > saved.End)
                 .TakeWhile(batch => batch.BaseOffset < next![partition]!.End)
                 .TakeWhile(batch => source.IsCompacted ? batch.BaseOffset < log.End : batch.Timestamp <= until),
         ];

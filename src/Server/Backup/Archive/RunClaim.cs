@@ -6,10 +6,31 @@ namespace KRaftSharp.Server.Backup.Archive;
 /// the same file, so that only one of them wins, whatever the clocks say.</summary>
 internal static class RunClaim
 {
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
+
     /// <summary>Returns true if no prune has removed or will remove the run's files.</summary>
     public static async Task<bool> TryKeepAsync(BackupArchive archive, string run, CancellationToken cancellation) =>
         await archive.TryCreateAsync(BackupKeys.Claim(run), "keep\n"u8.ToArray(), cancellation)
         && await archive.TryReadAllAsync(BackupKeys.Started(run), cancellation) is not null;
+
+    /// <summary>Lets the runs that have claimed one number write their point one after another.</summary>
+    /// <remarks>Some S3 servers ignore the condition of a write. Of two runs, at least one sees the other's claim. It
+    /// does not wait for that claim to vanish, because the other run can be dead.</remarks>
+    public static async Task WaitForTurnAsync(BackupArchive archive, string run, CancellationToken cancellation)
+    {
+        string[] others =
+        [
+            .. from file in await archive.ListAsync(BackupKeys.RunsOf(BackupKeys.NumberOf(run)), cancellation)
+               let other = BackupKeys.RunOf(file.Key)
+               where other is not null && other != run && file.Key == BackupKeys.Claim(other)
+               select other,
+        ];
+        if (others.Length > 0)
+        {
+            int earlier = others.Count(other => string.CompareOrdinal(other, run) < 0);
+            await Task.Delay(Turn * (1 + earlier), archive.Services.Time, cancellation);
+        }
+    }
 
     /// <summary>Removes the files of a run, unless it has claimed them or has written its point.</summary>
     public static async Task<bool> TryRemoveAsync(BackupArchive archive, string run, CancellationToken cancellation)
@@ -38,6 +59,9 @@ internal static class RunClaim
         string folder = BackupKeys.FolderOf(run);
         await archive.AbortWritesAsync(folder, DateTimeOffset.MaxValue, cancellation);
         IEnumerable<string> keys = (await archive.ListAsync(folder, cancellation)).Select(entry => entry.Key);
-        await archive.DeleteAsync([.. keys.Where(key => key != BackupKeys.Claim(run))], cancellation);
+        await archive.DeleteAsync([.. keys.Except([BackupKeys.Claim(run), BackupKeys.Started(run)])], cancellation);
+
+        // Last, because a prune takes a run without this file for a finished one.
+        await archive.DeleteAsync([BackupKeys.Started(run)], cancellation);
     }
 }

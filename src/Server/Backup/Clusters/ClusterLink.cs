@@ -49,26 +49,6 @@ internal sealed class ClusterLink : IAsyncDisposable
 
     public Task RetryAsync(Func<Task> call, CancellationToken cancellation) => _retries.RunAsync(call, cancellation);
 
-    /// <summary>Repeats a call with several items until each has a value, or belongs to a deleted topic.</summary>
-    public Task<Dictionary<TKey, TValue>> EachAsync<TKey, TValue>(
-        Func<Task<IReadOnlyDictionary<TKey, Outcome<TValue>>>> call, CancellationToken cancellation)
-        where TKey : notnull => RetryAsync(
-            async () =>
-            {
-                Dictionary<TKey, TValue> values = [];
-                foreach ((TKey key, Outcome<TValue> result) in await call())
-                {
-                    if (!IsUnknownTopic(result.Error))
-                    {
-                        ThrowIfFailed(key is ConfigResource topic ? topic.Name : key, result.Error, result.Message);
-                        values[key] = result.Value;
-                    }
-                }
-
-                return values;
-            },
-            cancellation);
-
     public Task<IReadOnlyList<TopicView>> ListTopicsAsync(CancellationToken cancellation) =>
         RetryAsync(() => Admin.Topics.ListAsync(includeInternal: true, cancellation), cancellation);
 

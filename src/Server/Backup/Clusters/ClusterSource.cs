@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
@@ -35,8 +36,9 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
             .. (await link.ListTopicsAsync(cancellation))
                 .Where(topic => topic.Partitions.Count > 0 && topics.Matches(topic.Name)),
         ];
-        var configs = await link.EachAsync(
-            () => Admin.Configs.DescribeAsync(views.Select(ResourceOf), new(), cancellation), cancellation);
+        var configs = await EachAsync(
+            () => Admin.Configs.DescribeAsync(views.Select(ResourceOf), new(), cancellation),
+            topic => new TopicPartition(topic.Name, 0), cancellation);
         return new SourceState(
             [
                 .. views.Where(topic => configs.ContainsKey(ResourceOf(topic))).Select(topic => new SourceTopic(
@@ -52,9 +54,9 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation)
     {
         OffsetSpec spec = kind == LogOffset.Start ? OffsetSpec.Earliest : OffsetSpec.Latest;
-        var listed = await link.EachAsync(
+        var listed = await EachAsync(
             () => Admin.Logs.ListOffsetsAsync(partitions, spec, kind == LogOffset.LastStable, cancellation),
-            cancellation);
+            partition => partition, cancellation);
         return listed.ToDictionary(one => one.Key, one => one.Value.Offset);
     }
 
@@ -93,16 +95,58 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 
     public Task<Dictionary<TopicPartition, ListedOffset>> ReadEpochEndsAsync(
         IReadOnlyDictionary<TopicPartition, int> epochs, CancellationToken cancellation) =>
-        link.EachAsync(() => Admin.Logs.EndOffsetsOfEpochAsync(epochs, cancellation), cancellation);
+        EachAsync(() => Admin.Logs.EndOffsetsOfEpochAsync(epochs, cancellation), partition => partition, cancellation);
 
     public Task<FetchedBatches> FetchAsync(
         SourceTopic topic, int partition, long offset, CancellationToken cancellation) =>
         new BatchFetch(link, topic, partition, offset, cancellation).RunAsync();
 
+    /// <summary>Repeats a call with several items until each has a value, or belongs to a deleted topic.</summary>
+    private Task<Dictionary<TKey, TValue>> EachAsync<TKey, TValue>(
+        Func<Task<IReadOnlyDictionary<TKey, Outcome<TValue>>>> call, Func<TKey, TopicPartition> partitionOf,
+        CancellationToken cancellation)
+        where TKey : notnull => link.RetryAsync(
+            async () =>
+            {
+                Dictionary<TKey, TValue> values = [];
+                Dictionary<string, TopicView>? topics = null;
+                foreach ((TKey key, Outcome<TValue> result) in await call())
+                {
+                    TopicPartition partition = partitionOf(key);
+                    if (ClusterLink.IsUnknownTopic(result.Error))
+                    {
+                        // A broker whose metadata lags gives this error too, and the point must not lack the topic.
+                        topics ??= (await link.ListTopicsAsync(cancellation)).ToDictionary(topic => topic.Name);
+                        if (topics.GetValueOrDefault(partition.Topic)?.Find(partition.Partition) is null)
+                        {
+                            continue;
+                        }
+                    }
+
+                    ClusterLink.ThrowIfFailed(
+                        key is TopicPartition ? key : $"topic {partition.Topic}", result.Error, result.Message);
+                    values[key] = result.Value;
+                }
+
+                return values;
+            },
+            cancellation);
+
+    /// <summary>Fails while some groups have no coordinator, because no broker would list them.</summary>
+    private async Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellation)
+    {
+        TopicView? offsets = (await Admin.Topics.ListAsync(includeInternal: true, cancellation))
+            .FirstOrDefault(topic => topic.Name == TopicNames.ConsumerOffsets);
+        return offsets?.Partitions.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline
+            ? throw new KafkaException(
+                ErrorCode.CoordinatorNotAvailable,
+                $"the offsets of some groups cannot be read: {offsets.Name}-{offline.Index} has no leader")
+            : await Admin.Groups.ListAsync(cancellation: cancellation);
+    }
+
     private async Task<SavedGroup[]> ReadGroupsAsync(TopicPattern topics, CancellationToken cancellation)
     {
-        IReadOnlyList<GroupListing> listed =
-            await link.RetryAsync(() => Admin.Groups.ListAsync(cancellation: cancellation), cancellation);
+        IReadOnlyList<GroupListing> listed = await link.RetryAsync(() => ListGroupsAsync(cancellation), cancellation);
         string[] ids = [.. listed.Where(CopiedOffsets.IsCopied).Select(group => group.Id).Distinct()];
         var groups = new SavedGroup?[ids.Length];
         await TaskGroup.ForEachAsync(

@@ -33,9 +33,17 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
         int replicas = -1;
         foreach (List<NewTopic> some in await MissingAsync(id, topics, cancellation))
         {
-            var checks = await link.EachAsync(
-                () => link.Admin.Topics.CreateAsync(some, validateOnly: true, cancellation), cancellation);
-            replicas = checks.Values.FirstOrDefault()?.ReplicationFactor ?? replicas;
+            await link.RetryAsync(
+                async () =>
+                {
+                    foreach ((string name, Outcome<CreatedTopic> check) in
+                        await link.Admin.Topics.CreateAsync(some, validateOnly: true, cancellation))
+                    {
+                        ClusterLink.ThrowIfFailed($"topic {name}", check.Error, check.Message);
+                        replicas = check.Value.ReplicationFactor;
+                    }
+                },
+                cancellation);
         }
 
         return replicas;
@@ -57,7 +65,7 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
                 foreach (Outcome result in results.Values)
                 {
                     if (result.Error is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration
-                        or ErrorCode.RebalanceInProgress or ErrorCode.StaleMemberEpoch)
+                        or ErrorCode.RebalanceInProgress or ErrorCode.StaleMemberEpoch or ErrorCode.GroupIdNotFound)
                     {
                         return false;
                     }

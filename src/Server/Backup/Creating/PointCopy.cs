@@ -36,8 +36,9 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
             },
             cancellation);
 
-        HashSet<string> deleted = [.. plans.Where((_, i) => done[i] is null).Select(plan => plan.Topic.Name)];
-        PartitionCopy[] copies = [.. done.OfType<PartitionCopy>().Where(one => !deleted.Contains(one.Plan.Topic.Name))];
+        HashSet<SourceTopic> deleted = [.. plans.Where((_, i) => done[i] is null).Select(plan => plan.Topic)];
+        deleted.ToList().ForEach(planner.WarnDeleted);
+        PartitionCopy[] copies = [.. done.OfType<PartitionCopy>().Where(one => !deleted.Contains(one.Plan.Topic))];
         string? index = await WriteIndexAsync(Array.FindAll(copies, HasEntry), files, cancellation);
 
         // Only a producer with an unfinished transaction can need the parts before the end.
@@ -117,7 +118,6 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
             reached = plan?.Previous is null ? null : reached;
         }
 
-        archive.Services.Warn($"topic {first.Topic.Name} was deleted during the backup; this point is without it");
         return null;
     }
 

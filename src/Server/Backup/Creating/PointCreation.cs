@@ -14,8 +14,7 @@ internal sealed class OvertakenException(string message) : BackupException(
 /// <summary>Adds a point to a backup. The point's file is written last, and only if it is absent.</summary>
 internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
 {
-    // The tool has two seconds to end after a signal.
-    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(5);
 
     public async Task<PointSummary> RunAsync(TopicPattern topics, CancellationToken cancellation)
     {
@@ -41,6 +40,8 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
                 throw new OvertakenException("a prune took this run for dead, and has removed its files");
             }
 
+            await RunClaim.WaitForTurnAsync(archive, run, cancellation);
+
             // A prune can have removed the point with this number already.
             if ((await archive.ListPointsAsync(cancellation)).Next > point.Number)
             {
@@ -53,17 +54,23 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
             throw;
         }
 
-        // From here on, a call that fails can still have made the point, so its files must stay.
+        await WritePointAsync(point);
+        return point.Summary;
+    }
+
+    /// <summary>Keeps the run's files after a failure, because a call that fails can still have made the point. A
+    /// signal does not interrupt these few small writes.</summary>
+    private async Task WritePointAsync(BackupPoint point)
+    {
         byte[] file = SealedFile.Write(point, BackupJson.Default.BackupPoint);
-        if (!await archive.TryCreateAsync(BackupKeys.Point(point.Number), file, cancellation))
+        if (!await archive.TryCreateAsync(BackupKeys.Point(point.Number), file, CancellationToken.None))
         {
-            await CleanUpAsync(run);
+            await CleanUpAsync(point.Run);
             throw Overtaken();
         }
 
-        await archive.WriteSummaryAsync(point.Summary, cancellation);
-        await archive.DeleteAsync([BackupKeys.Started(run), BackupKeys.Claim(run)], cancellation);
-        return point.Summary;
+        await archive.WriteSummaryAsync(point.Summary, CancellationToken.None);
+        await archive.DeleteAsync([BackupKeys.Started(point.Run), BackupKeys.Claim(point.Run)], CancellationToken.None);
     }
 
     private OvertakenException Overtaken() => new($"another run has added a point to {archive.Name} first");

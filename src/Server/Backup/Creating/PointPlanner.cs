@@ -1,5 +1,6 @@
 using System.Globalization;
 using KRaftSharp.Client;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Running;
 
@@ -41,9 +42,14 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
         var tails = await ReadSettledEndsAsync(ends.Keys, cancellation);
         Dictionary<string, SavedTopic> saved = (previous?.Topics ?? []).ToDictionary(topic => topic.Name);
         List<PartitionPlan> plans = [];
-        foreach (SourceTopic topic in topics.Where(
-            topic => topic.All.All(one => starts.ContainsKey(one) && tails.ContainsKey(one))))
+        foreach (SourceTopic topic in topics)
         {
+            if (!topic.All.All(one => starts.ContainsKey(one) && tails.ContainsKey(one)))
+            {
+                WarnDeleted(topic);
+                continue;
+            }
+
             SavedTopic? same = saved.GetValueOrDefault(topic.Name);
             if (same is not null && same.Id != topic.Id.ToString())
             {
@@ -78,15 +84,7 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
         plan = plan with { End = Math.Min(plan.End, logEnd), TailEnd = Math.Min(plan.TailEnd, logEnd) };
         if (end == CopyEnd.MissedTombstones)
         {
-            // Without its marker, an open transaction of the previous point must not be continued by later batches.
-            SavedPartition previous = plan.Previous!;
-            bool hasOpen = Array.Exists(previous.Transactions, part => part.ReachesPast(previous.End));
-            return plan with
-            {
-                Start = Math.Max(plan.Start, start),
-                CopiesAll = true,
-                Previous = hasOpen ? null : previous,
-            };
+            return CopiedAgain(plan with { Start = Math.Max(plan.Start, start) });
         }
 
         return end == CopyEnd.OutOfRange && start > copy.Position
@@ -94,9 +92,13 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
             : Truncated(plan with { Start = start });
     }
 
+    public void WarnDeleted(SourceTopic topic) =>
+        services.Warn($"topic {topic.Name} was deleted during the backup; this point is without it");
+
+    // Half of the time, because the ends are read before the point's time, and the cleaner has another clock.
     private static long TombstonesSafeUntil(SourceTopic topic, long previousTime) => topic.IsCompacted
         && long.TryParse(topic.ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture, out long ms)
-            ? previousTime + Math.Min(ms, long.MaxValue - previousTime)
+            ? previousTime + (ms / 2)
             : long.MaxValue;
 
     private async Task<List<PartitionPlan>> CheckEpochsAsync(List<PartitionPlan> plans, CancellationToken cancellation)
@@ -123,10 +125,20 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
         TopicPartition[] compacted =
             [.. plans.Where(plan => plan.Continues && plan.Topic.IsCompacted).Select(plan => plan.Partition)];
         var sizes = compacted.Length == 0 ? [] : await source.ReadSizesAsync(compacted, cancellation);
-        return plans.ConvertAll(plan => plan with
-        {
-            CopiesAll = sizes.TryGetValue(plan.Partition, out long size) && plan.Previous!.Bytes / 2 >= size,
-        });
+        return plans.ConvertAll(plan =>
+            sizes.TryGetValue(plan.Partition, out long size) && plan.Previous!.Bytes / 2 >= size
+                ? CopiedAgain(plan)
+                : plan);
+    }
+
+    /// <summary>Begins a new series if the cleaner can have removed the marker of a transaction that is open in the
+    /// previous point. The next marker of its producer would otherwise decide it.</summary>
+    private PartitionPlan CopiedAgain(PartitionPlan plan)
+    {
+        SavedPartition previous = plan.Previous!;
+        bool mayLackMarker = services.Time.WallClockMs() > plan.TombstonesSafeUntilMs
+            && Array.Exists(previous.Transactions, part => part.ReachesPast(previous.End));
+        return plan with { CopiesAll = true, Previous = mayLackMarker ? null : previous };
     }
 
     private PartitionPlan Truncated(PartitionPlan plan)

@@ -18,6 +18,9 @@ internal static partial class BackupKeys
 
     public static string Run(int number, ulong id) => $"{number:D10}-{id:x16}";
 
+    /// <summary>The prefix of the files of all runs with one number.</summary>
+    public static string RunsOf(int number) => $"{Data}{number:D10}-";
+
     public static string FolderOf(string run) => $"{Data}{run}/";
 
     public static string Batches(string run, int number) => $"{FolderOf(run)}{number:D8}.batches";

@@ -31,7 +31,7 @@ internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule
         string? key = next.Topics.SelectMany(topic => topic.Partitions).Select(partition => partition.Index)
             .FirstOrDefault(index => index is not null && BackupKeys.RunOf(index) == next.Run);
         IndexView? view = key is null ? null : new(key, await archive.ReadIndexAsync(key, cancellation));
-        Dictionary<TopicPartition, CutSearch> searches = CutSearch.Of(point, next, until);
+        Dictionary<TopicPartition, CutSearch> searches = CutSearch.Of(point, next, view?.Index, until);
         string[] broken =
         [
             .. searches.Where(one => one.Value.IsBroken && isRestored(one.Key.Topic)).Select(one => one.Key.Topic)

@@ -19,10 +19,13 @@ internal sealed class CutSearch
 
     /// <param name="saved">The partition in the earlier point, or null.</param>
     /// <param name="next">The partition of that name in the later point, or null.</param>
-    private CutSearch(TopicPartition partition, SavedPartition? saved, SavedPartition? next, long pointTime, long until)
+    /// <param name="from">The first offset that the later point has added, or null if it has added none.</param>
+    private CutSearch(
+        TopicPartition partition, SavedPartition? saved, SavedPartition? next, long? from, long pointTime, long until)
     {
         (_partition, _saved, _next, _pointTime, _until) = (partition, saved, next, pointTime, until);
-        Continues = saved is not null && next?.Series == saved.Series && next.Start <= saved.End;
+        Continues = saved is not null && next?.Series == saved.Series && (from ?? next.End) <= saved.End
+            && saved.End <= next.End;
 
         // Nothing is restored of another log than the point's.
         End = Continues ? next!.End : long.MinValue;
@@ -45,7 +48,7 @@ internal sealed class CutSearch
             IEnumerable<TransactionPart> later = _window.Parts.Concat(
                 _next?.Transactions.Where(part => part.ReachesPast(_next.End)) ?? []);
             return Continues
-                ? later.Select(part => new PlacedPart(_partition, part, part.ReachesPast(End)))
+                ? later.Concat(_open.Parts).Select(part => new PlacedPart(_partition, part, part.ReachesPast(End)))
                 : later.Where(part => !(part.Marker?.Time < _pointTime))
                     .Select(part => new PlacedPart(_partition, part, IsOutside: true))
                     .Concat((_saved?.Transactions ?? [])
@@ -54,8 +57,11 @@ internal sealed class CutSearch
     }
 
     /// <summary>Returns a search for each partition of either point.</summary>
-    public static Dictionary<TopicPartition, CutSearch> Of(BackupPoint point, BackupPoint next, long until)
+    /// <param name="index">The index that the later point has added, if any.</param>
+    public static Dictionary<TopicPartition, CutSearch> Of(
+        BackupPoint point, BackupPoint next, BackupIndex? index, long until)
     {
+        var added = (index?.Partitions ?? []).ToDictionary(one => new TopicPartition(one.Topic, one.Partition));
         var earlier = point.Topics.ToDictionary(topic => topic.Name, topic => topic.Partitions);
         var later = next.Topics.ToDictionary(topic => topic.Name, topic => topic.Partitions);
         Dictionary<TopicPartition, CutSearch> searches = [];
@@ -65,13 +71,20 @@ internal sealed class CutSearch
             SavedPartition[] following = later.GetValueOrDefault(topic, []);
             for (int i = 0; i < Math.Max(saved.Length, following.Length); i++)
             {
-                searches[new(topic, i)] =
-                    new(new(topic, i), saved.ElementAtOrDefault(i), following.ElementAtOrDefault(i), point.Time, until);
+                TopicPartition partition = new(topic, i);
+                searches[partition] = new CutSearch(
+                    partition, saved.ElementAtOrDefault(i), following.ElementAtOrDefault(i),
+                    added.GetValueOrDefault(partition)?.From, point.Time, until);
             }
         }
 
         return searches;
     }
+
+    /// <summary>Tells if a batch of the later point comes after the earlier one. The end of an empty log is its start,
+    /// which can lie inside a batch.</summary>
+    public static bool Follows(RecordBatchView batch, SavedPartition saved) =>
+        batch.BaseOffset >= saved.End || (saved.Start == saved.End && batch.NextOffset > saved.End);
 
     /// <summary>Tells if the search must read the next piece of the later point.</summary>
     public bool Needs(Piece piece)
@@ -89,11 +102,10 @@ internal sealed class CutSearch
 
     public void Add(Piece piece, ReadOnlySpan<byte> bytes)
     {
-        long first = Continues ? _saved!.End : 0;
-        long position = Math.Max(first, piece.Contents.From);
+        long position = Math.Max(Continues ? _saved!.End : 0, piece.Contents.From);
         foreach (RecordBatchView batch in new RecordBatchEnumerator(bytes))
         {
-            if (batch.BaseOffset < first)
+            if (Continues && !Follows(batch, _saved!))
             {
                 continue;
             }

@@ -8,10 +8,10 @@ namespace KRaftSharp.Server.Backup.Restoring;
 /// <summary>The points of a restore. A run that continues another uses the same ones, also if the backup has newer
 /// points by now.</summary>
 /// <param name="Point">The last point at or before the time.</param>
-/// <param name="Next">The point after it, or null for a restore of the point alone.</param>
+/// <param name="Between">The cut between it and the next point, or null for a restore of the point alone.</param>
 /// <param name="Foreign">The topics of the cluster that do not belong to this restore.</param>
 internal sealed record PointChoice(
-    string Id, BackupPoint Point, BackupPoint? Next, bool IsResumed, IReadOnlySet<string> Foreign)
+    string Id, BackupPoint Point, Cut? Between, bool IsResumed, IReadOnlySet<string> Foreign)
 {
     private const int SearchWidth = 16;
 
@@ -33,8 +33,8 @@ internal sealed record PointChoice(
         }
 
         BackupPoint point = await archive.ReadPointAsync(number, cancellation);
-        BackupPoint? next = await ReadNextAsync(archive, points, point, options.Until, cancellation);
-        PointChoice choice = await AskAsync(point, next);
+        PointChoice choice = await AskAsync(
+            point, number < points.Numbers[^1] ? await CutAfterAsync(archive, point, options, cancellation) : null);
         string[] names = [.. point.Topics.Select(one => one.Name).Where(options.Topics.Matches).Select(options.NameOf)];
         if (choice.IsResumed || (names.Length > 0 && !names.Any(choice.Foreign.Contains)))
         {
@@ -55,24 +55,26 @@ internal sealed record PointChoice(
             cancellation);
         return begun == 0 ? choice : await AskAsync(await archive.ReadPointAsync(begun, cancellation), null);
 
-        async Task<PointChoice> AskAsync(BackupPoint at, BackupPoint? after)
+        async Task<PointChoice> AskAsync(BackupPoint at, Cut? between)
         {
-            string id = options.IdAt(at.Summary, after is not null);
+            string id = options.IdAt(at.Summary, between is not null);
             IReadOnlyCollection<string> own = await target.ListUnfinishedAsync(id, cancellation);
             IReadOnlyCollection<string> all = await target.ListTopicsAsync(cancellation);
-            return new(id, at, after, own.Count > 0, all.Except(own).ToHashSet());
+            return new(id, at, between, own.Count > 0, all.Except(own).ToHashSet());
         }
     }
 
-    private static async Task<BackupPoint?> ReadNextAsync(
-        BackupArchive archive, PointList points, BackupPoint point, long? until, CancellationToken cancellation)
+    private static async Task<Cut?> CutAfterAsync(
+        BackupArchive archive, BackupPoint point, RestoreOptions options, CancellationToken cancellation)
     {
-        int number = points.Numbers.FirstOrDefault(one => one > point.Number);
         try
         {
-            return until is null || number == 0 ? null : await archive.ReadPointAsync(number, cancellation);
+            // No later point can stand in for a missing one, because its records would follow a hole.
+            BackupPoint next = await archive.ReadPointAsync(point.Number + 1, cancellation);
+            return await Cut.BetweenAsync(
+                archive, point, next, options.Until!.Value, options.Topics.Matches, cancellation);
         }
-        catch (DamagedFileException error) when (until == point.Time)
+        catch (DamagedFileException error) when (options.Until == point.Time)
         {
             // The exact time of a point is the way around a damaged later one.
             archive.Services.Warn($"{error.Message}; the restore ends at the point before it");

@@ -20,9 +20,7 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         BackupPoint point = choice.Point;
         SavedTopic[] saved = Array.FindAll(point.Topics, topic => options.Topics.Matches(topic.Name));
         CheckNames(saved, choice);
-        Cut cut = choice.Next is { } next
-            ? await Cut.BetweenAsync(archive, point, next, options.Until!.Value, options.Topics.Matches, cancellation)
-            : Cut.At(point);
+        Cut cut = choice.Between ?? Cut.At(point);
         RestoredPartition[][] partitions = Array.ConvertAll(saved, PartitionsOf);
         RestoredRecords records =
             await RestoredRecords.FindAsync(archive, [.. partitions.SelectMany(all => all)], cut, cancellation);
@@ -30,7 +28,7 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
             group => group with { Offsets = Array.FindAll(group.Offsets, offset => records.Find(offset) is not null) });
         RestorePlan plan = new(choice.Id, point, [.. saved.Zip(partitions, Plan)], records, choice.IsResumed)
         {
-            UsesNext = choice.Next is not null,
+            UsesNext = choice.Between is not null,
             Groups = [.. groups.Where(group => group.Offsets.Length > 0)],
             Acls = options.RestoresAcls ? [.. Readable(point.Acls, "ACLs").Where(IsChosen).Select(Renamed)] : [],
             Quotas = options.RestoresAcls ? Readable(point.Quotas, "quotas") : [],

@@ -47,7 +47,7 @@ internal static class RestoreRun
                 }
                 else
                 {
-                    services.Warn($"group {group.Id} has members, so its offsets are not restored");
+                    services.Warn($"group {group.Id} has members or is a share group, so its offsets are not restored");
                 }
             },
             cancellation);

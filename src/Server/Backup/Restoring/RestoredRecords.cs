@@ -102,7 +102,7 @@ internal sealed class RestoredRecords
             async (source, piece, bytes, token) =>
             {
                 RestoredPartition partition = _partitions[source];
-                bytes = bytes[RangeOf(bytes.Span, partition, isNext ? partition.Saved.End : 0)];
+                bytes = bytes[RangeOf(bytes.Span, partition, isNext)];
                 if (piece.Contents.HasTransactions)
                 {
                     EndTransactions(bytes.Span, open[partition], part => aborted?.Invoke(partition, part));
@@ -113,14 +113,15 @@ internal sealed class RestoredRecords
             });
     }
 
-    private static Range RangeOf(ReadOnlySpan<byte> bytes, RestoredPartition partition, long minBaseOffset)
+    private static Range RangeOf(ReadOnlySpan<byte> bytes, RestoredPartition partition, bool isNext)
     {
         (int from, int to) = (0, 0);
         RecordBatchEnumerator batches = new(bytes);
         while (batches.MoveNext() && batches.Current.BaseOffset < partition.End)
         {
             to = batches.BytesUsed;
-            if (batches.Current.NextOffset <= partition.Saved.Start || batches.Current.BaseOffset < minBaseOffset)
+            if (batches.Current.NextOffset <= partition.Saved.Start
+                || (isNext && !CutSearch.Follows(batches.Current, partition.Saved)))
             {
                 from = to;
             }

@@ -22,7 +22,7 @@ internal sealed class Pruning
     private Pruning(BackupArchive archive, PointList points, List<PointSummary> removed)
     {
         (_archive, _points, Removed) = (archive, points, removed);
-        _lastRemoved = removed.Count > 0 ? removed[^1].Number : (points.Numbers.Count > 0 ? points.Numbers[0] - 1 : 0);
+        _lastRemoved = removed.Count > 0 ? removed[^1].Number : points.Numbers.DefaultIfEmpty(1).Min() - 1;
     }
 
     public IReadOnlyList<PointSummary> Removed { get; }
@@ -120,8 +120,10 @@ internal sealed class Pruning
         }
     }
 
+    /// <summary>A run without the file of its start has finished. Its point is missing, and can come back from a copy.
+    /// </summary>
     private async Task<bool> IsDeadAsync(IGrouping<string, ObjectEntry> run, CancellationToken cancellation) =>
-        await _archive.TryReadAllAsync(BackupKeys.Started(run.Key), cancellation) is not { } process
-        || _archive.Services.HasEnded(Encoding.UTF8.GetString(process).TrimEnd())
-        || run.All(file => file.WrittenAt < _archive.Services.Time.GetUtcNow() - MaxSilence);
+        await _archive.TryReadAllAsync(BackupKeys.Started(run.Key), cancellation) is { } process
+        && (_archive.Services.HasEnded(Encoding.UTF8.GetString(process).TrimEnd())
+            || run.All(file => file.WrittenAt < _archive.Services.Time.GetUtcNow() - MaxSilence));
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using BenchmarkDotNet.Running;
+using KRaftSharp.Benchmarks.Backup;
 using KRaftSharp.Benchmarks.Balance;
 using KRaftSharp.Benchmarks.Clients;
 using KRaftSharp.Benchmarks.Greedy;
@@ -28,6 +29,12 @@ if (args is ["acls", var aclServer])
 {
     AclLoad.Run(aclServer);
     return 0;
+}
+
+// "backup TOOL [OPTION VALUE...]": a backup and a restore beside kcat, for scripts/bench.sh backup.
+if (args is ["backup", _, ..])
+{
+    return await BackupBench.RunAsync(args[1..]);
 }
 
 // "balance TOOL [PART...] [OPTION VALUE...]": plans and throttled moves, for scripts/bench.sh balance.

@@ -3,6 +3,7 @@
 #   report       the figures of docs/speed.md, beside Apache Kafka
 #   broker       throughput, latency, start, failover, groups and transactions (the default)
 #   acls         produce and fetch with 10,000 ACLs, beside a node without an authorizer
+#   backup       a backup and a restore beside kcat; the tool's memory for 1 and 10 GB
 #   balance      the time of a plan for 100,000 partitions; a producer's p99 during throttled moves
 #   client       our client compared with Confluent.Kafka and the Java client
 #   cost         CPU per GB beside the least possible or another checkout; flush.messages=1

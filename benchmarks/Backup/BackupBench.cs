@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using KRaftSharp.Benchmarks.Report;
 using KRaftSharp.Benchmarks.Tiered;
 
 namespace KRaftSharp.Benchmarks.Backup;
@@ -11,24 +12,39 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
     private const double MaxMegabytes = 200;
 
     private readonly int _megabytes = options.Number("--mb", 1000);
+    private double _peakMegabytes;
+    private double _idleBytes;
 
     private string Lines => Path.Combine(folder, "lines");
 
     private string Backup => Path.Combine(folder, "backup");
 
     /// <param name="args">The command of the tool, and options with values.</param>
-    public static async Task<int> RunAsync(string[] args)
+    public static Task<int> RunAsync(string[] args) => WithNodeAsync(
+        args[0].Split(' ', StringSplitOptions.RemoveEmptyEntries), args[1..],
+        static async bench =>
+        {
+            CopyRate[] rates = await bench.CompareAsync();
+            await bench.MeasureLargeAsync();
+            bool isFast = Array.TrueForAll(rates, static rate => rate.Ours >= rate.Plain);
+            return isFast && bench._peakMegabytes < MaxMegabytes && bench._idleBytes == 0 ? 0 : 1;
+        });
+
+    /// <summary>Runs only the comparison with kcat.</summary>
+    public static Task<CopyRate[]> RatesAsync(string[] tool, int rounds, bool isQuick) => WithNodeAsync(
+        tool, ["--rounds", $"{rounds}", "--mb", isQuick ? "100" : "1000"], static bench => bench.CompareAsync());
+
+    private static async Task<T> WithNodeAsync<T>(string[] tool, string[] values, Func<BackupBench, Task<T>> run)
     {
-        TieredOptions options = new(
-            args[0].Split(' ', StringSplitOptions.RemoveEmptyEntries),
-            args[1..].Chunk(2).ToLookup(static pair => pair[0], static pair => pair[^1]));
+        TieredOptions options = new(tool, values.Chunk(2).ToLookup(static pair => pair[0], static pair => pair[^1]));
         DirectoryInfo folder = Directory.CreateTempSubdirectory("kraftsharp-backup-");
         try
         {
             using TieredCluster node = new(options);
             await node.StartAsync();
             BackupBench bench = new(options, node, folder.FullName);
-            return await bench.CompareAsync() & await bench.MeasureLargeAsync() ? 0 : 1;
+            await bench.WriteLinesAsync();
+            return await run(bench);
         }
         finally
         {
@@ -69,54 +85,61 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
         }
     }
 
+    /// <summary>Returns the median rate.</summary>
     private static double Print(string name, int megabytes, params List<Cost> runs)
     {
-        double seconds = runs.Select(static run => run.Seconds).Median();
+        double rate = megabytes / runs.Select(static run => run.Seconds).Median();
         double peak = runs.Max(static run => run.Megabytes);
-        Console.WriteLine($"{name,-30} {megabytes / seconds,6:0} MB/s  {peak,4:0} MB at most  "
+        Console.Error.WriteLine($"{name,-30} {rate,6:0} MB/s  {peak,4:0} MB at most  "
             + $"({string.Join(", ", runs.Select(static run => $"{run.Seconds:0.00} s"))})");
-        return seconds;
+        return rate;
     }
 
-    private async Task<bool> CompareAsync()
+    private Task WriteLinesAsync()
     {
-        int records = _megabytes * (1_000_000 / RecordBytes);
-        await File.WriteAllLinesAsync(Lines, Enumerable.Range(0, records).Select(static _ =>
+        byte[] bytes = new byte[RecordBytes * 3 / 4];
+        return File.WriteAllLinesAsync(Lines, Enumerable.Range(0, _megabytes * (1_000_000 / RecordBytes)).Select(_ =>
         {
-            byte[] bytes = new byte[RecordBytes * 3 / 4];
             Random.Shared.NextBytes(bytes);
             return Convert.ToBase64String(bytes);
         }));
-        (List<Cost> produced, List<Cost> consumed, List<Cost> saved, List<Cost> restored) = ([], [], [], []);
-        double idleBytes = 0;
-        for (int round = 0; round < options.Rounds; round++)
-        {
-            await CreateAsync($"t{round}");
-            produced.Add(await SettledAsync(() => ProduceAsync($"t{round}")));
-            string file = Path.Combine(folder, "consumed");
-            consumed.Add(await SettledAsync(() => TimeAsync(
-                "sh", "-c", """exec kcat -C -q -e -b "$0" -t "$1" >"$2" """, node.AddressOf(1), $"t{round}", file)));
-            File.Delete(file);
-            saved.Add(await SettledAsync(() => ToolAsync("backup", "create", Backup, "--topics", $"t{round}")));
-            double sent = await BytesOutAsync($"t{round}");
-            await ToolAsync("backup", "create", Backup, "--topics", $"t{round}");
-            idleBytes += sent > 0 ? await BytesOutAsync($"t{round}") - sent : double.NaN;
-            restored.Add(await ReplaceAsync($"t{round}"));
-        }
-
-        bool savesFast = Print("backup create", _megabytes, saved) <= Print("kcat -C > file", _megabytes, consumed);
-        bool restoresFast = Print("restore", _megabytes, restored) <= Print("kcat -P", _megabytes, produced);
-        Console.WriteLine($"a point without new records read {idleBytes} bytes of records");
-        return savesFast && restoresFast && idleBytes == 0
-            && saved.Concat(restored).All(static run => run.Megabytes < MaxMegabytes);
     }
 
-    private async Task<bool> MeasureLargeAsync()
+    private async Task<CopyRate[]> CompareAsync()
+    {
+        (List<Cost> produced, List<Cost> consumed, List<Cost> saved, List<Cost> restored) = ([], [], [], []);
+        for (int round = 0; round < options.Rounds; round++)
+        {
+            string topic = $"t{round}";
+            await CreateAsync(topic);
+            produced.Add(await SettledAsync(() => ProduceAsync(topic)));
+            string file = Path.Combine(folder, "consumed");
+            consumed.Add(await SettledAsync(() => TimeAsync(
+                "sh", "-c", """exec kcat -C -q -e -b "$0" -t "$1" >"$2" """, node.AddressOf(1), topic, file)));
+            File.Delete(file);
+            saved.Add(await SettledAsync(() => ToolAsync("backup", "create", Backup, "--topics", topic)));
+            double sent = await BytesOutAsync(topic);
+            await ToolAsync("backup", "create", Backup, "--topics", topic);
+            _idleBytes += sent > 0 ? await BytesOutAsync(topic) - sent : double.NaN;
+            restored.Add(await ReplaceAsync(topic));
+        }
+
+        Console.Error.WriteLine($"a point without new records read {_idleBytes} bytes of records");
+        return
+        [
+            new("A backup to a folder, beside `kcat -C`",
+                Print("backup create", _megabytes, saved), Print("kcat -C > file", _megabytes, consumed)),
+            new("A restore, beside `kcat -P`",
+                Print("restore", _megabytes, restored), Print("kcat -P", _megabytes, produced)),
+        ];
+    }
+
+    private async Task MeasureLargeAsync()
     {
         int copies = options.Number("--large-mb", 10_000) / _megabytes;
         if (copies == 0)
         {
-            return true;
+            return;
         }
 
         await CreateAsync("large");
@@ -125,11 +148,10 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
             await ProduceAsync("large");
         }
 
+        int size = copies * _megabytes;
         Cost saved = await SettledAsync(() => ToolAsync("backup", "create", Backup, "--topics", "large"));
-        Print($"backup create, {copies * _megabytes} MB", copies * _megabytes, saved);
-        Cost restored = await ReplaceAsync("large");
-        Print($"restore, {copies * _megabytes} MB", copies * _megabytes, restored);
-        return Math.Max(saved.Megabytes, restored.Megabytes) < MaxMegabytes;
+        Print($"backup create, {size} MB", size, saved);
+        Print($"restore, {size} MB", size, await ReplaceAsync("large"));
     }
 
     /// <summary>Deletes a topic, times its restore, and frees the space of both.</summary>
@@ -155,8 +177,12 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
     private Task<Cost> ProduceAsync(string topic) =>
         TimeAsync("kcat", "-P", "-b", node.AddressOf(1), "-t", topic, "-l", Lines);
 
-    private Task<Cost> ToolAsync(params string[] arguments) =>
-        TimeAsync([.. options.Tool, .. arguments, "-b", node.AddressOf(1)]);
+    private async Task<Cost> ToolAsync(params string[] arguments)
+    {
+        Cost cost = await TimeAsync([.. options.Tool, .. arguments, "-b", node.AddressOf(1)]);
+        _peakMegabytes = Math.Max(_peakMegabytes, cost.Megabytes);
+        return cost;
+    }
 
     private async Task<double> BytesOutAsync(string topic)
     {

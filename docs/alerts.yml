@@ -114,6 +114,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Mirror {{ $labels.mirror }} is not a current copy of its source. Run kraftsharp mirror status {{ $labels.mirror }}."
+      - alert: KafkaBackupOld
+        expr: >-
+          time() - kraftsharp_backup_newest_point_timestamp_seconds > 2 * 3600
+          or time() - kube_cronjob_status_last_successful_time{cronjob="kraftsharp-backup"} > 2 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest point of the backup {{ $labels.backup }}{{ $labels.cronjob }} is {{ $value | humanizeDuration }} old. Read the output of kraftsharp backup create."
+      - alert: KafkaBackupLostRecords
+        expr: max_over_time(kraftsharp_backup_newest_point_lost_offsets[6h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Records were deleted before the backup {{ $labels.backup }} could save them. Add points more often, or raise the retention."
       - alert: KafkaDeadLetters
         expr: >-
           sum by (job, namespace, topic) (delta(kafka_topic_partition_current_offset{topic=~".+[.]dlq|dlq[.].+"}[30m])) > 0

@@ -18,7 +18,7 @@ install_kafka_commands "$tree/usr/lib/kraftsharp/bin" ''
 install_kafka_commands "$tree/usr/lib/kraftsharp/bin" .sh
 install -D -t "$tree/DEBIAN" "$files"/{postinst,prerm,postrm}
 install -D -m 644 -t "$tree/etc/kraftsharp" "$files/server.properties"
-install -D -m 644 -t "$tree/lib/systemd/system" "$files/kraftsharp.service"
+install -D -m 644 -t "$tree/lib/systemd/system" "$files"/*.{service,timer}
 install -D -m 644 -t "$tree/usr/share/man/man1" "$files/kraftsharp.1"
 install -D -m 644 "$files/lintian-overrides" "$tree/usr/share/lintian/overrides/kraftsharp"
 install -m 644 "$root/CHANGELOG.md" "$tree/usr/share/doc/kraftsharp/NEWS"

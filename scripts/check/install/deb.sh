@@ -15,7 +15,7 @@ start_service() {
 }
 
 dpkg -i "$package" >dpkg.log
-warnings=$(systemd-analyze verify $unit 2>&1) && [[ $warnings != *kraftsharp* ]] || fail "$warnings"
+warnings=$(systemd-analyze verify $unit /lib/systemd/system/kraftsharp-backup.* 2>&1) && [[ $warnings != *kraftsharp* ]] || fail "$warnings"
 start_service
 round_trip localhost:9092
 passed "dpkg -i, systemd-analyze verify, the unit's command as its user"

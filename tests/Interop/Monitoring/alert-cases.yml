@@ -22,6 +22,8 @@ tests:
       - {series: 'process_max_fds', values: 100+0x20 100+0x20}
       - {series: 'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent', values: 0.3+0x20 0.1+0x20}
       - {series: 'kraftsharp_mirror_lag_age_seconds', values: 1+0x20 61+0x20}
+      - {series: 'kraftsharp_backup_newest_point_timestamp_seconds', values: -5900+0x41}
+      - {series: 'kraftsharp_backup_newest_point_lost_offsets', values: 0+0x20 3+0x20}
       - {series: 'kafka_consumergroup_lag', values: 0+0x20 5+0x20}
       - {series: 'kafka_consumergroup_current_offset', values: 7+0x20 7+0x20}
       - {series: 'kafka_consumergroup_members', values: 1+0x20 1+0x20}
@@ -30,4 +32,4 @@ tests:
       - {expr: ALERTS, eval_time: 20m, exp_samples: []}
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 40m
-        exp_samples: [{labels: '{}', value: 18}]
+        exp_samples: [{labels: '{}', value: 20}]

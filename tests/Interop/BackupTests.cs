@@ -14,56 +14,68 @@ public sealed class KafkaAndS3FactAttribute : FactAttribute
 }
 
 /// <summary>A backup of Apache Kafka in S3, and its restore into KRaftSharp and into Kafka.</summary>
-public sealed class BackupTests(ApacheKafka kafka, ThreeNodes nodes)
-    : IClassFixture<ApacheKafka>, IClassFixture<ThreeNodes>
+public sealed class BackupTests : IAsyncLifetime
 {
     private const string Topic = "orders";
     private const int Partitions = 3;
 
+    private readonly ApacheKafka _kafka = new();
+    private readonly ThreeNodes _nodes = new();
+
+    // The test starts the nodes, so that a skipped test starts none.
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => Task.WhenAll(_kafka.DisposeAsync(), _nodes.DisposeAsync());
+
     [KafkaAndS3Fact]
     public async Task Backup_OfKafkaUnderLoad_LetsAJavaGroupContinueOnThreeNewNodes()
     {
+        await Task.WhenAll(_kafka.InitializeAsync(), _nodes.InitializeAsync());
         await using StoreServer s3 = await StoreServer.StartS3Async();
         string url = $"{s3.Url}/prod";
-        await kafka.ToolAsync("topics", "create", Topic, "--partitions", $"{Partitions}", "--timeout-ms", "60s");
+        await _kafka.ToolAsync("topics", "create", Topic, "--partitions", $"{Partitions}", "--timeout-ms", "60s");
         using CancellationTokenSource stop = new();
         Task load = LoadAsync(stop.Token);
-        using MemberProcess before = await JavaMemberAsync(kafka);
+        using MemberProcess before = await JavaMemberAsync(_kafka);
         await Wait.UntilAsync(() => before.Printed > 30 || load.IsCompleted, before.ToString);
         using (MemberProcess every = new(
-            "dotnet", [BuiltTool.Assembly, "backup", "create", url, "--every", "300ms", "-b", kafka.Bootstrap],
+            "dotnet", [BuiltTool.Assembly, "backup", "create", url, "--every", "300ms", "-b", _kafka.Bootstrap],
             s3.Variables))
         {
             await Wait.UntilAsync(
-                async () => (await ToolAsync(s3, kafka, "backup", "list", url)).Count(c => c == '\n') >= 3,
+                async () => (await ToolAsync(s3, _kafka, "backup", "list", url)).Count(c => c == '\n') >= 3,
                 every.ToString);
             await every.StopAsync();
             Assert.Equal(0, every.ExitCode);
         }
 
         await before.StopAsync();
-        await ToolAsync(s3, kafka, "backup", "create", url);
+        await ToolAsync(s3, _kafka, "backup", "create", url);
         await stop.CancelAsync();
         await load;
-        string[] original = await ReadAsync(kafka, Topic, "read_uncommitted");
+        string[] original = await ReadAsync(_kafka, Topic, "read_uncommitted");
         string[] copy = ["restore", url, "--rename", $"{Topic}=copy", "--execute"];
-        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => ToolAsync(s3, kafka, copy));
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => ToolAsync(s3, _kafka, copy));
         Assert.Contains("add --new-offsets", refusal.Message);
-        await ToolAsync(s3, kafka, [.. copy, "--new-offsets"]);
-        string[] renumbered = await ReadAsync(kafka, "copy", "read_uncommitted");
-        await kafka.KillAsync();
+        await ToolAsync(s3, _kafka, [.. copy, "--new-offsets"]);
+        string[] renumbered = await ReadAsync(_kafka, "copy", "read_uncommitted");
+        string unread = await _kafka.ToolAsync("consume", "copy", "--group", Topic, "--from-beginning", "--until-end");
+        await _kafka.KillAsync();
 
-        await ToolAsync(s3, nodes, "backup", "verify", url);
-        await ToolAsync(s3, nodes, "restore", url, "--execute");
+        await ToolAsync(s3, _nodes, "backup", "verify", url);
+        await ToolAsync(s3, _nodes, "restore", url, "--execute");
 
-        string[] restored = await ReadAsync(nodes, Topic, "read_uncommitted");
-        string[] committed = await ReadAsync(nodes, Topic, "read_committed");
+        string[] restored = await ReadAsync(_nodes, Topic, "read_uncommitted");
+        string[] committed = await ReadAsync(_nodes, Topic, "read_committed");
         Assert.Empty(restored.Except(original));
         Assert.Equal(committed.Select(WithoutOffset), renumbered.Select(WithoutOffset));
+        Assert.Equal(
+            committed.Select(line => line.Split(' ')).Count(words => !before.Records.ContainsKey((words[0], words[1]))),
+            unread.Count(letter => letter == '\n'));
         Assert.All(committed.GroupBy(line => line.Split(' ')[^1]), parts => Assert.Equal(Partitions, parts.Count()));
         Assert.DoesNotContain(committed, line => line.Contains("aborted", StringComparison.Ordinal));
-        await nodes.ProduceAsync(Topic, ["new\trecord"]);
-        using MemberProcess after = await JavaMemberAsync(nodes);
+        await _nodes.ProduceAsync(Topic, ["new\trecord"]);
+        using MemberProcess after = await JavaMemberAsync(_nodes);
         await Wait.UntilAsync(() => before.Printed + after.Printed > restored.Length, after.ToString);
         await after.StopAsync();
         Assert.Empty(before.Records.Keys.Intersect(after.Records.Keys));
@@ -93,7 +105,7 @@ public sealed class BackupTests(ApacheKafka kafka, ThreeNodes nodes)
     private async Task LoadAsync(CancellationToken stop)
     {
         await using KafkaProducer producer =
-            KafkaProducer.Create(new() { BootstrapServers = kafka.Bootstrap, TransactionalId = "load" });
+            KafkaProducer.Create(new() { BootstrapServers = _kafka.Bootstrap, TransactionalId = "load" });
         await producer.InitTransactionsAsync(CancellationToken.None);
         for (int number = 1; !stop.IsCancellationRequested; number++)
         {

@@ -13,6 +13,7 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
     [InlineData("docs/troubleshooting.md")]
     [InlineData("docs/sizing.md")]
     [InlineData("docs/quotas.md")]
+    [InlineData("docs/backup.md")]
     public Task ConsoleBlocks_RunInOrder_PrintTheShownOutput(string name) => _shell.FollowAsync(name);
 
     [Fact]

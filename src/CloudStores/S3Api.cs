@@ -151,8 +151,10 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
             string next = $"{page.NextKeyMarker}\n{page.NextUploadIdMarker}";
             return page.IsTruncated == true && next != token ? next : null;
         }
-        catch (AmazonS3Exception error) when (error.StatusCode == HttpStatusCode.NotImplemented)
+        catch (AmazonS3Exception error) when (
+            error.StatusCode == HttpStatusCode.NotImplemented || error.ErrorCode == "NoSuchUpload")
         {
+            // The server of rclone gives this code for a bucket that has never had an upload in parts.
             return null;
         }
     }

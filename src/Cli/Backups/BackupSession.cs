@@ -22,6 +22,7 @@ internal sealed class BackupSession
         BackupServices services = new(TimeProvider.System, new Prng((ulong)Random.Shared.NextInt64()), display.Warn)
         {
             Progress = display.Progress,
+            BeforeFile = new GarbageLimit().CollectIfDue,
             Process = ProcessName.Own(),
             HasEnded = ProcessName.HasEnded,
         };

@@ -22,7 +22,7 @@ internal sealed class PieceFeed
     private readonly FileBuffers _buffers;
 
     private PieceFeed(BackupArchive archive, TaskGroup group) =>
-        (_archive, _group, _buffers) = (archive, group, new FileBuffers(FilesAhead, archive.Services.FileBytes));
+        (_archive, _group, _buffers) = (archive, group, new FileBuffers(FilesAhead, archive.Services));
 
     /// <summary>Ends when all pieces that <paramref name="fill"/> has added are handled.</summary>
     public static Task RunAsync(BackupArchive archive, Func<PieceFeed, Task> fill, CancellationToken cancellation) =>

@@ -12,7 +12,7 @@ internal sealed class DataFileWriter(BackupArchive archive, string run, TaskGrou
     // One for the small pieces, and two for writes while all readers are busy.
     private const int SpareBuffers = 3;
 
-    private readonly FileBuffers _buffers = new(readers + SpareBuffers, archive.Services.FileBytes);
+    private readonly FileBuffers _buffers = new(readers + SpareBuffers, archive.Services);
     private readonly List<DataFile> _files = [];
     private (byte[] Buffer, List<Piece> Pieces)? _pack;
 

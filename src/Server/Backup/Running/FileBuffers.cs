@@ -1,7 +1,7 @@
 namespace KRaftSharp.Server.Backup.Running;
 
 /// <summary>A fixed number of buffers for data files, which bounds the memory of a command. Thread-safe.</summary>
-internal sealed class FileBuffers(int count, int size)
+internal sealed class FileBuffers(int count, BackupServices services)
 {
     private readonly SemaphoreSlim _available = new(count);
     private readonly Stack<byte[]> _free = [];
@@ -10,17 +10,18 @@ internal sealed class FileBuffers(int count, int size)
     public async Task<byte[]> RentAsync(int minBytes, CancellationToken cancellation)
     {
         await _available.WaitAsync(cancellation);
+        services.BeforeFile();
         lock (_free)
         {
-            return minBytes <= size && _free.TryPop(out byte[]? buffer)
+            return minBytes <= services.FileBytes && _free.TryPop(out byte[]? buffer)
                 ? buffer
-                : GC.AllocateUninitializedArray<byte>(Math.Max(minBytes, size));
+                : GC.AllocateUninitializedArray<byte>(Math.Max(minBytes, services.FileBytes));
         }
     }
 
     public void Return(byte[] buffer)
     {
-        if (buffer.Length == size)
+        if (buffer.Length == services.FileBytes)
         {
             lock (_free)
             {

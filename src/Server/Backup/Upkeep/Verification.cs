@@ -95,7 +95,7 @@ internal sealed class Verification
     /// <param name="needed">The numbers of the data files, by the key of their index.</param>
     private async Task CheckFilesAsync(Dictionary<string, HashSet<int>> needed, TaskGroup group)
     {
-        FileBuffers buffers = new(Readers, _archive.Services.FileBytes);
+        FileBuffers buffers = new(Readers, _archive.Services);
         foreach ((string key, HashSet<int> numbers) in needed)
         {
             await TryAsync(async () =>

@@ -24,21 +24,27 @@ internal sealed class CopyProgress
     public void Add(TimeSpan time, List<TopicStatus> topics)
     {
         List<TopicStatus> active = topics.FindAll(one => one.State is TopicStates.Mirroring or TopicStates.Unreachable);
-        (long lag, long copied) = (active.Sum(one => Math.Max(one.Lag, 0)), active.Sum(one => one.Copied));
+        (long lag, long copied) = (active.Sum(one => one.Lag), active.Sum(one => one.Copied));
+        if (active.Exists(topic => topic.Lag == TopicStatus.UnknownLag))
+        {
+            // The sum is too small, and would spoil the next estimates too.
+            (IsDone, Words) = (false, $"copied {Quantities.Count(copied)} offsets, lag and time left unknown");
+            return;
+        }
+
         _samples.Enqueue((time, lag));
         (TimeSpan Time, long Lag) first = _samples.Count > MaxSamples ? _samples.Dequeue() : _samples.Peek();
         double rate = time > first.Time ? (first.Lag - lag) / (time - first.Time).TotalSeconds : 0;
         bool isReachable = active.TrueForAll(topic => topic.State == TopicStates.Mirroring);
         IsDone = isReachable && active.TrueForAll(
-            topic => topic.Lag == 0 || (topic is { Lag: > 0, LagAgeMs: < CaughtUpMs } && _samples.Count > 2));
+            topic => topic.Lag == 0 || (topic.LagAgeMs < CaughtUpMs && _samples.Count > 2));
         Part = IsDone ? 1 : (double)copied / Math.Max(copied + lag, 1);
         string outlook = rate switch
         {
             _ when active.Count == 0 => "no topic is being copied",
             _ when IsDone => "caught up",
             _ when !isReachable => "the source is unreachable",
-            > 0 when active.TrueForAll(topic => topic.Lag != TopicStatus.UnknownLag) =>
-                $"{Quantities.Count(rate)}/s, {Quantities.Duration(TimeLeft(lag, rate))} left",
+            > 0 => $"{Quantities.Count(rate)}/s, {Quantities.Duration(TimeLeft(lag, rate))} left",
             _ => "time left unknown",
         };
         Words = $"copied {Quantities.Count(copied)} offsets, lag {Quantities.Count(lag)}, {outlook}";

@@ -27,7 +27,7 @@ internal static class MirrorStatuses
                 ? [copy.Reason]
                 : [copy.Reason, blocked.GetValueOrDefault(copy.Topic), configs.GetValueOrDefault(copy.Topic)];
             string reason = string.Join(". ", reasons.OfType<string>().Select(one => one.TrimEnd('.')));
-            long lag = copy is { IsLagKnown: false, Lag: 0 } ? TopicStatus.UnknownLag : copy.Lag;
+            long lag = copy.IsLagKnown ? copy.Lag : TopicStatus.UnknownLag;
             topics[copy.Topic] = new TopicStatus(
                 copy.Topic, NameOf(copy.State), lag, copy.Lost, reason.Length > 0 ? reason : null, copy.LagAgeMs,
                 copy.Copied);

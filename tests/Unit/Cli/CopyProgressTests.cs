@@ -23,4 +23,17 @@ public sealed class CopyProgressTests
         Assert.EndsWith(outlook, progress.Words);
         Assert.Equal(isDone, progress.IsDone);
     }
+
+    [Fact]
+    public void Progress_WhileALagIsUnknown_StaysAtZeroAndTakesNoSample()
+    {
+        CopyProgress progress = new();
+        progress.Add(TimeSpan.Zero, [new("t", TopicStates.Mirroring, TopicStatus.UnknownLag, 0, null, Copied: 50)]);
+        Assert.Equal(0, progress.Part);
+
+        progress.Add(TimeSpan.FromSeconds(1), [new("t", TopicStates.Mirroring, 900, 0, null)]);
+        progress.Add(TimeSpan.FromSeconds(2), [new("t", TopicStates.Mirroring, 800, 0, null)]);
+
+        Assert.EndsWith("100/s, 8.0 s left", progress.Words);
+    }
 }

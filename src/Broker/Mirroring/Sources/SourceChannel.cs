@@ -162,7 +162,7 @@ internal sealed class SourceChannel(
         }
 
         result.Dispose();
-        string cause = source.ErrorOf(target) ?? result.Status switch
+        string cause = source.ErrorOf(target)?.Replace($"{Address}: ", "") ?? result.Status switch
         {
             RpcStatus.Refused => "the connection was refused",
             RpcStatus.TimedOut => $"it has not responded within {timeout.TotalSeconds} s",

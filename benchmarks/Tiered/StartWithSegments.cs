@@ -88,6 +88,7 @@ internal static class StartWithSegments
                 MaxTimestampMs = nowMs,
                 SizeBytes = 1 << 30,
                 Epochs = [new EpochEntry(0, offset)],
+                BrokerId = 1,
             };
             builder.Append(nowMs, null, SegmentRecords.Encode(segment));
             segment = segment with { State = RemoteSegmentState.CopyFinished };

@@ -17,9 +17,9 @@ internal sealed class RemoteCache : IDisposable
     public const long MaxUnusedMs = 20_000;
 
     private const int JustInTimeMs = 15;
-    private const int MinBlocks = 32;
+    private const int MinBlocks = 24;
     private const int MinBlockBytes = 4 * 1024;
-    private const int MaxBlockBytes = 4 * 1024 * 1024;
+    private const int MaxBlockBytes = 8 * 1024 * 1024;
 
     // A reader that is slower than this has no claim on the rest of its block.
     private const long ClaimMs = 5_000;

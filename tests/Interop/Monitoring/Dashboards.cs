@@ -32,8 +32,8 @@ internal static partial class Dashboards
         "prometheus-install/prometheus-rules/prometheus-kafka-exporter-topic-rules-group.yaml")
         .Select(text => text.Split("\nspec:")[^1]);
 
-    /// <summary>Matches the metrics that only a JVM, Kubernetes or the file of a backup has.</summary>
-    [GeneratedRegex(@"\b(jvm|container|kubelet|kraftsharp_backup)_")]
+    /// <summary>Matches the metrics that only a JVM, Kubernetes, a mirror or the file of a backup has.</summary>
+    [GeneratedRegex(@"\b(jvm|container|kubelet|kraftsharp_backup|kraftsharp_mirror)_")]
     public static partial Regex Foreign();
 
     private static IEnumerable<string> Read(string own, params string[] strimzi) =>

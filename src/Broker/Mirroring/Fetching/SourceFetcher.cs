@@ -19,8 +19,10 @@ internal sealed class SourceFetcher(
     public const int MaxBytes = 8 * 1024 * 1024;
     public const int MinBytes = 128 * 1024;
 
+    private const int FirstBytes = 1024 * 1024;
     private const int MaxWaitMs = 500;
     private const int MinWaitMs = 2;
+    private const int NearSourceMs = 5;
     private const int QuickResponseMs = 1000;
     private const int SlowResponseMs = 4000;
 
@@ -34,7 +36,8 @@ internal sealed class SourceFetcher(
     private readonly HashSet<MirroredPartition> _behindStart = [];
     private readonly SourceContact _contact = new();
     private SourceSession _session = new(maxVersion: 0);
-    private int _maxBytes = 8 * MinBytes;
+    private int _maxBytes = FirstBytes;
+    private long _fastestMs = long.MaxValue;
     private long _lastPauseMs;
     private volatile bool _isReviewDue;
 
@@ -331,16 +334,17 @@ internal sealed class SourceFetcher(
     }
 
     /// <summary>Fits the size of responses to the network: large ones hide its latency, but must arrive in time.
-    /// </summary>
+    /// From a near source they stay small, because that costs less CPU time.</summary>
     private void Resize(int asked, int received, long elapsedMs)
     {
+        _fastestMs = Math.Min(_fastestMs, elapsedMs);
         if (elapsedMs > SlowResponseMs)
         {
             _maxBytes = Math.Max(MinBytes, asked / 2);
         }
         else if (elapsedMs < QuickResponseMs && received > asked / 2)
         {
-            _maxBytes = Math.Min(MaxBytes, asked * 2);
+            _maxBytes = Math.Min(_fastestMs <= NearSourceMs ? FirstBytes : MaxBytes, asked * 2);
         }
     }
 }

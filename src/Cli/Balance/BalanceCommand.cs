@@ -139,11 +139,16 @@ internal sealed class BalanceCommand
 
     private static long ParseRate(string text)
     {
-        decimal? rate = decimal.TryParse(text.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var plain)
-            ? plain
-            : Amounts.ParseSize(text.EndsWith("/s", StringComparison.Ordinal) ? text[..^2] : text);
-        return rate is >= 1 and <= long.MaxValue
-            ? (long)rate
-            : throw new ArgumentException($"--throttle must be 1 or more bytes per second, such as 20MB, not '{text}'");
+        try
+        {
+            string number = ConfigUnits.Resolve(ReassignmentThrottle.LeaderRate, text);
+            return long.TryParse(number, CultureInfo.InvariantCulture, out long rate) && rate > 0
+                ? rate
+                : throw new FormatException();
+        }
+        catch (FormatException)
+        {
+            throw new ArgumentException($"--throttle must be 1 or more bytes per second, such as 20MB, not '{text}'");
+        }
     }
 }

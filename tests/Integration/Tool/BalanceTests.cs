@@ -14,6 +14,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 public sealed class BalanceTests : IAsyncLifetime, IDisposable
 {
     private const int Partitions = 12;
+    private const string ReportCarrier = "request=\"AssignReplicasToDirs\"";
 
     private static readonly (string, string) Endpoint = ("kraftsharp.admin.listeners", "http://127.0.0.1:0");
 
@@ -99,8 +100,10 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
     {
         AssertEnds(1, "for one broker", await ToolAsync($"configs alter broker 2 --set {BalanceConfigs.Enable}=true"));
         AssertEnds(1, "1000", await ToolAsync($"configs alter broker default --set {BalanceConfigs.IntervalMs}=999"));
+        Assert.DoesNotContain(ReportCarrier, await ControllerMetricsAsync());
         await EnableAsync(_admin);
         await UntilAsync("8 8 8");
+        Assert.Contains(ReportCarrier, await ControllerMetricsAsync());
 
         Assert.Equal(HttpStatusCode.OK, await PostAsync("""{"drain":[4]}"""));
         await UntilAsync("12 12 0");
@@ -108,9 +111,11 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
         await UntilAsync("8 8 8");
 
         Assert.Contains("broker 4 is cordoned", await _http.GetStringAsync("/v1/balance"));
-        Assert.Contains(
-            "kraftsharp_balance_plans_total{cause=\"drain\"} 1",
-            await _http.GetStringAsync(new Uri(_nodes[0].AdminAddress, "/metrics")));
+        Assert.Contains("kraftsharp_balance_plans_total{cause=\"drain\"} 1", await ControllerMetricsAsync());
+
+        Assert.Equal(HttpStatusCode.OK, await PostAsync("{}", "/v1/brokers/4:drain"));
+        await Wait.UntilAsync(async () =>
+            (await _http.GetStringAsync("/v1/balance/plan")).Contains("\"is_cordoned\":true"));
     }
 
     /// <summary>Creates the topic t with equal partitions, all on the same brokers.</summary>
@@ -144,12 +149,14 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
 
     private Task<ToolRun> ToolAsync(string line) => ToolCluster.RunLineAsync(line, Bootstrap);
 
-    private async Task<HttpStatusCode> PostAsync(string body)
+    private async Task<HttpStatusCode> PostAsync(string body, string path = "/v1/balance")
     {
         using StringContent content = new(body, Encoding.UTF8, "application/json");
-        using HttpResponseMessage response = await _http.PostAsync("/v1/balance", content);
+        using HttpResponseMessage response = await _http.PostAsync(path, content);
         return response.StatusCode;
     }
+
+    private Task<string> ControllerMetricsAsync() => _http.GetStringAsync(new Uri(_nodes[0].AdminAddress, "/metrics"));
 
     private Task UntilAsync(string counts) => Wait.UntilAsync(async () =>
         await CountsAsync(_admin, 2) == counts

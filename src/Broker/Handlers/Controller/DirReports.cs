@@ -28,17 +28,12 @@ internal sealed class DirReports
         public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
         {
             AssignReplicasToDirsRequest carrier = (AssignReplicasToDirsRequest)request;
-            if (TaggedFields.DataOf(carrier.UnknownTags, Tag) is not { IsEmpty: false } bytes)
+            if (TaggedMessages.Read<DescribeLogDirsResponse>(carrier.UnknownTags, Tag) is not { } dirs)
             {
                 return assignReplicas.HandleAsync(context, request);
             }
 
-            DescribeLogDirsResponse dirs = new();
-            if (VersionPrefixCodec.TryDecodeLenient(bytes.ToArray(), dirs, out _, out _))
-            {
-                reports.Received?.Invoke(carrier.BrokerId, dirs);
-            }
-
+            reports.Received?.Invoke(carrier.BrokerId, dirs);
             return new(new AssignReplicasToDirsResponse());
         }
     }

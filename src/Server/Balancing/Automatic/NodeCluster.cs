@@ -27,15 +27,17 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
         new BrokerRequests(node.Peers, "balance", Timeout).Send(
             broker, BrokerDisks.Request(partitions), DescribeLogDirsRequest.HighestVersion, done);
 
+    /// <summary>Returns the registered brokers. A cordon counts before its broker has reported it.</summary>
+    public static PlacementBroker[] BrokersOf(MetadataImage image) =>
+        [.. image.Cluster.Brokers.Values.Select(broker => new PlacementBroker(
+            broker.Id, broker.Rack, !broker.IsActive,
+            !broker.TakesReplicas || image.Configs.Written(ConfigResource.Broker(broker.Id))
+                .GetValueOrDefault(Survey.CordonKey) == Survey.AllDirs))];
+
     public Task<ClusterState> DescribeAsync(IReadOnlyCollection<string>? topics)
     {
         MetadataImage image = node.Image;
-        ClusterState state = new(
-            [.. image.Cluster.Brokers.Values.Select(broker => new PlacementBroker(
-                broker.Id, broker.Rack, !broker.IsActive,
-                !broker.TakesReplicas || image.Configs.Written(ConfigResource.Broker(broker.Id))
-                    .GetValueOrDefault(Survey.CordonKey) == Survey.AllDirs))],
-            [], []);
+        ClusterState state = new(BrokersOf(image), [], []);
         HashSet<string>? wanted = topics?.ToHashSet(StringComparer.Ordinal);
         foreach (TopicImage topic in image.Topics.InNameOrder)
         {

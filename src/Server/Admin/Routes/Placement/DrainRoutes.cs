@@ -3,6 +3,8 @@ using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Balancing.Automatic;
+using KRaftSharp.Server.Balancing.Planning;
 
 namespace KRaftSharp.Server.Admin.Routes.Placement;
 
@@ -22,6 +24,14 @@ internal sealed class DrainRoutes(AdminServices services)
         MetadataImage image = services.Image;
         int broker = V3.ClusterRoutes.Broker(call, image).Id;
         IReadOnlyList<DrainMove> plan = Plan(image, broker);
+        if (services.Balancer.Board.Options.IsEnabled && image.Cluster.IsActive(broker)
+            && plan.All(move => move.To is not null))
+        {
+            // The automatic mode would fill the empty broker again.
+            await services.Configs.AlterAsync(
+                ConfigResourceType.Broker, $"{broker}", [new(Survey.CordonKey, Survey.AllDirs)], call.IsDryRun);
+        }
+
         if (plan.Any(move => move.To is not null))
         {
             IReadOnlyList<PartitionOpResult> results = await services.Topics.ReassignAsync(
@@ -45,8 +55,7 @@ internal sealed class DrainRoutes(AdminServices services)
                           select (Key: (Topic: topic.Name, Id: partition.Key), State: partition.Value)).ToList();
         // A partition that is being reassigned only counts as load of the other brokers.
         var plan = Planner.Plan(
-            [.. image.Cluster.Brokers.Values.Select(
-                one => new PlacementBroker(one.Id, one.Rack, !one.IsActive, !one.TakesReplicas))],
+            NodeCluster.BrokersOf(image),
             partitions.ToDictionary(one => one.Key, IReadOnlyList<int> (one) =>
                 [.. one.State.Replicas.Where(id => id != broker || !one.State.IsReassigning)]),
             new Goal(Drained: broker));

@@ -1,5 +1,6 @@
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Client.Producer;
 
 namespace KRaftSharp.Chaos.Cluster;
 
@@ -8,10 +9,13 @@ namespace KRaftSharp.Chaos.Cluster;
 internal sealed class Growth(ChaosCluster cluster, ChaosOptions options, Action<string> say)
 {
     private const double Tolerance = 0.1;
+    private const string Ballast = "ballast";
+    private const int BallastPartitions = 24;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
         await using KafkaAdmin admin = KafkaAdmin.Create(new AdminOptions { BootstrapServers = cluster.Bootstrap });
+        await FillAsync(admin, cancellation);
         await admin.Configs.AlterAsync(
             ConfigResource.AllBrokers,
             [
@@ -32,6 +36,19 @@ internal sealed class Growth(ChaosCluster cluster, ChaosOptions options, Action<
 
     private static bool IsEven(double[] loads, double slack) =>
         loads.All(load => Math.Abs(load - loads.Average()) <= Math.Max(slack, Tolerance * loads.Average()));
+
+    /// <summary>Writes older data. Without it, the two partitions with the groups' commits are too large a part of
+    /// all bytes for any plan to be even.</summary>
+    private async Task FillAsync(KafkaAdmin admin, CancellationToken cancellation)
+    {
+        await admin.Topics.CreateAsync(
+            new NewTopic(Ballast) { Assignments = [.. Enumerable.Repeat<int[]>([1, 2, 3], BallastPartitions)] },
+            cancellation: cancellation);
+        await using KafkaProducer producer = KafkaProducer.Create(new() { BootstrapServers = cluster.Bootstrap });
+        await Task.WhenAll(Enumerable.Range(0, BallastPartitions).Select(async index => await producer.SendAsync(
+            new ProducerRecord { Topic = Ballast, Partition = index, Value = new byte[300_000 + (index * 25_000)] },
+            cancellation)));
+    }
 
     private async Task UntilEvenAsync(KafkaAdmin admin, int[] brokers, CancellationToken cancellation)
     {

@@ -14,6 +14,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 public sealed class BalanceTests : IAsyncLifetime, IDisposable
 {
     private const int Partitions = 12;
+    private const string SharedMemory = "/dev/shm";
     private const string ReportCarrier = "request=\"AssignReplicasToDirs\"";
 
     private static readonly (string, string) Endpoint = ("kraftsharp.admin.listeners", "http://127.0.0.1:0");
@@ -21,6 +22,7 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
     private readonly List<TestServer> _nodes = [];
     private readonly HttpClient _http = new();
     private readonly string _file = Path.GetTempFileName();
+    private readonly DirectoryInfo _data = Directory.CreateDirectory(Path.Combine(RoomyFolder(), $"{Guid.NewGuid()}"));
     private KafkaAdmin _admin = null!;
 
     private string Bootstrap => $"127.0.0.1:{_nodes[1].ClientPort}";
@@ -34,6 +36,7 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
         _nodes.AddRange(await Task.WhenAll(Enumerable.Range(2, 3).Select(id => TestServer.StartBrokerAsync(
             id, _nodes[0], voters, Endpoint, ("listeners", $"INSIDE://127.0.0.1:{TestServer.FreePort()}"),
             ("inter.broker.listener.name", "INSIDE"), ("replica.fetch.wait.max.ms", "50"),
+            ("log.dirs", _data.CreateSubdirectory($"{id}").FullName),
             ("listener.security.protocol.map", "INSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT")))));
         _http.BaseAddress = _nodes[1].AdminAddress;
         _admin = KafkaAdmin.Create(new() { BootstrapServers = Bootstrap });
@@ -47,6 +50,8 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
         {
             await node.DisposeAsync();
         }
+
+        _data.Delete(recursive: true);
     }
 
     public void Dispose()
@@ -143,6 +148,13 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
         return string.Join(
             ' ', Enumerable.Range(first, 3).Select(id => partitions.Count(one => one.Replicas.Contains(id))));
     }
+
+    /// <summary>The balancer moves nothing onto a disk that is 85 % full, as that of a developer can be.</summary>
+    private static string RoomyFolder() =>
+        new DriveInfo(Path.GetTempPath()) is var disk && disk.AvailableFreeSpace < disk.TotalSize / 5
+        && Directory.Exists(SharedMemory)
+            ? SharedMemory
+            : Path.GetTempPath();
 
     private static void AssertEnds(int code, string words, ToolRun run) =>
         Assert.True(run.Code == code && run.Error.Contains(words), $"{run.Code}: {run.Error}");

@@ -39,6 +39,13 @@ internal static class MoveLatency
             BatchBytes = 256 * 1024,
         }).ProduceAsync();
 
+        // Otherwise the kernel writes the data during the turns, and stalls all nodes, which share one disk.
+        foreach (string file in Directory.EnumerateFiles(cluster.DataOf(1), "*.log", SearchOption.AllDirectories))
+        {
+            using var handle = File.OpenHandle(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+            RandomAccess.FlushToDisk(handle);
+        }
+
         using Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         await socket.ConnectAsync(IPAddress.Loopback, cluster.PortOf(1));
         int seconds = options.Number("--seconds", 3);

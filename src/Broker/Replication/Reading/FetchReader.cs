@@ -137,7 +137,8 @@ internal sealed class FetchReader(
     private long ReadAll(FetchResult[] results, out bool isUrgent)
     {
         isUrgent = false;
-        long bytes = 0;
+        long bytes = 0, throttledBytes = 0;
+        int? share = null;
         for (int i = 0; i < Entries.Count; i++)
         {
             FetchEntry entry = Entries[i];
@@ -148,10 +149,19 @@ internal sealed class FetchReader(
                 continue;
             }
 
-            bool isThrottled = HasThrottle(partition) && !view.Isr.Contains(fetch.ReplicaId)
-                && services.Throttle.IsExceeded(services.NowMs);
-            int maxBytes = isThrottled ? 0 : (int)Math.Max(0, fetch.MaxBytes - bytes);
-            results[i] = EntryReader.Read(entry, fetch, maxBytes, minOneBatch: bytes == 0 && !isThrottled);
+            bool isThrottled = HasThrottle(partition) && !view.Isr.Contains(fetch.ReplicaId);
+            int maxBytes = (int)Math.Max(0, fetch.MaxBytes - bytes);
+            bool minOneBatch = bytes == 0;
+            if (isThrottled)
+            {
+                // A share can be smaller than a batch, and other partitions may always come first.
+                share ??= services.Throttle.TakeShare(services.NowMs);
+                maxBytes = (int)Math.Clamp(share.Value - throttledBytes, 0, maxBytes);
+                minOneBatch = share > 0 && throttledBytes == 0;
+            }
+
+            results[i] = EntryReader.Read(entry, fetch, maxBytes, minOneBatch);
+            throttledBytes += isThrottled ? results[i].Records.Length : 0;
             isUrgent |= results[i].IsUrgent || NeedsHighWatermark(entry);
             if (results[i].IsRemote)
             {

@@ -21,6 +21,7 @@ internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindow
     private volatile IReadOnlyDictionary<string, IReadOnlySet<int>?> _topics =
         new Dictionary<string, IReadOnlySet<int>?>(StringComparer.Ordinal);
     private long _bytesPerSecond = long.MaxValue;
+    private long _sharedAtMs;
 
     /// <summary>Returns the current rate of the throttled replicas in bytes per second.</summary>
     public double Rate(long nowMs)
@@ -76,6 +77,25 @@ internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindow
         lock (_lock)
         {
             return _measured.Rate(nowMs) > Volatile.Read(ref _bytesPerSecond);
+        }
+    }
+
+    /// <summary>Returns the bytes for the next response: those that the limit allows in the time since the last one,
+    /// or 0 while it is exceeded.</summary>
+    /// <remarks>A follower fetches its in-sync replicas with the same requests, and a large response would delay their
+    /// producers. A distant follower asks less often, and so gets more.</remarks>
+    public int TakeShare(long nowMs)
+    {
+        lock (_lock)
+        {
+            if (IsExceeded(nowMs))
+            {
+                return 0;
+            }
+
+            double bytes = Volatile.Read(ref _bytesPerSecond) / 1000.0 * Math.Max(1, nowMs - _sharedAtMs);
+            _sharedAtMs = nowMs;
+            return (int)Math.Clamp(bytes, 1, int.MaxValue);
         }
     }
 

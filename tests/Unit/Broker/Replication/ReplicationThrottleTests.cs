@@ -43,6 +43,18 @@ public sealed class ReplicationThrottleTests
         Assert.False(_throttle.IsExceeded(6_000));
     }
 
+    [Fact]
+    public void Share_GrowsWithThePauseBetweenResponses_AndIsZeroAboveTheRate()
+    {
+        Set(ConfigResource.Broker(2), "leader.replication.throttled.rate", "1000000");
+        _throttle.TakeShare(1_000);
+
+        Assert.Equal(1_000, _throttle.TakeShare(1_000));
+        Assert.Equal(30_000, _throttle.TakeShare(1_030));
+        _throttle.Record(2_000_000, 1_030);
+        Assert.Equal(0, _throttle.TakeShare(1_040));
+    }
+
     /// <summary>A caller that checks before each chunk exceeds the rate by at most one chunk.</summary>
     [Fact]
     public void Pieces_HeldBackWhileItIsExceeded_KeepToTheRate()

@@ -4,6 +4,9 @@ namespace KRaftSharp.Quorum.Placement;
 /// and can undo the moves of the current one.</summary>
 internal sealed class Draft
 {
+    /// <summary>The partitions that one step looks at, where racks or disks let hardly any of them move.</summary>
+    public const int MaxReach = 1024;
+
     private const int Sample = 16;
 
     /// <summary>The copied bytes for each byte that a broker has above the mean.</summary>
@@ -22,7 +25,6 @@ internal sealed class Draft
         int brokers = rules.Brokers.Length;
         Bytes = new long[brokers];
         _sole = new int[brokers];
-        Held = Array.ConvertAll(rules.Brokers, _ => new List<DraftPartition>());
         Dictionary<string, int[]?> spreads = partitions.CountBy(one => one.Id.Topic)
             .ToDictionary(topic => topic.Key, topic => topic.Value > 1 ? new int[brokers] : null);
 
@@ -30,6 +32,7 @@ internal sealed class Draft
         Partitions = [.. partitions.OrderBy(one => one.SizeBytes).ThenBy(one => one.Id.Partition)
             .ThenBy(one => one.Id.Topic, StringComparer.Ordinal)
             .Select((one, at) => new DraftPartition(one, at, rules.PositionsOf(one.Replicas), spreads[one.Id.Topic]))];
+        Held = Array.ConvertAll(rules.Brokers, _ => new PartitionList(Partitions));
         foreach (DraftPartition partition in Partitions)
         {
             foreach (int broker in partition.Chosen)
@@ -39,21 +42,21 @@ internal sealed class Draft
             }
         }
 
-        _leaders = Band.OfCounts((double)Partitions.Count / Math.Max(1, rules.Targets.Length));
+        _leaders = Band.OfCounts((double)Partitions.Length / Math.Max(1, rules.Targets.Length));
         _maxBytes = [.. rules.Brokers.Select((broker, at) => Bytes[at] + broker.RoomBytes)];
-        Topics = [.. Partitions.Reverse().Where(one => one.Spread is not null)
+        Topics = [.. Enumerable.Reverse(Partitions).Where(one => one.Spread is not null)
             .GroupBy(one => one.Source.Id.Topic, DraftPartition[] (_, topic) => [.. topic.Reverse()])];
     }
 
     public PlacementRules Rules { get; }
 
     /// <summary>All partitions, the smallest first. Every other list of partitions has this order too.</summary>
-    public IReadOnlyList<DraftPartition> Partitions { get; }
+    public DraftPartition[] Partitions { get; }
 
     /// <summary>The topics with several partitions, the one with the largest partition first.</summary>
     public IReadOnlyList<DraftPartition[]> Topics { get; }
 
-    public List<DraftPartition>[] Held { get; }
+    public PartitionList[] Held { get; }
 
     public long[] Bytes { get; }
 
@@ -71,7 +74,7 @@ internal sealed class Draft
     /// </summary>
     /// <param name="reach">The number of neighbours after which the search gives up.</param>
     public static List<DraftPartition> Candidates(
-        List<DraftPartition> held, double size, Func<DraftPartition, bool> fits, int reach = int.MaxValue)
+        PartitionList held, double size, Func<DraftPartition, bool> fits, int reach = MaxReach)
     {
         int up = 0;
         for (int end = held.Count; up < end;)
@@ -132,7 +135,7 @@ internal sealed class Draft
             needed += Math.Max(_sole[at], _leaders.Low);
         }
 
-        return above + Math.Max(0, needed - Partitions.Count);
+        return above + Math.Max(0, needed - Partitions.Length);
     }
 
     /// <summary>Returns the growth of the <see cref="LeaderExcess"/> by a move or a swap.</summary>
@@ -193,8 +196,8 @@ internal sealed class Draft
     {
         CopiedBytes += partition.CostOf(from, to);
         partition.Chosen[partition.Chosen.IndexOf(from)] = to;
-        Held[from].RemoveAt(Held[from].BinarySearch(partition, DraftPartition.BySize));
-        Held[to].Insert(~Held[to].BinarySearch(partition, DraftPartition.BySize), partition);
+        Held[from].Remove(partition);
+        Held[to].Add(partition);
         Count(partition, from, -1);
         Count(partition, to, 1);
     }

@@ -6,9 +6,6 @@ namespace KRaftSharp.Quorum.Placement;
 /// <param name="spread">Its topic's replicas on each broker. Null if the topic has no other partition.</param>
 internal sealed class DraftPartition(PlacementPartition source, int rank, List<int> current, int[]? spread)
 {
-    public static Comparer<DraftPartition> BySize { get; } =
-        Comparer<DraftPartition>.Create(static (one, other) => one.Rank.CompareTo(other.Rank));
-
     public PlacementPartition Source => source;
 
     public long Size { get; } = source.SizeBytes;

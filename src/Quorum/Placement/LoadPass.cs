@@ -58,7 +58,7 @@ internal sealed class LoadPass
         PlacementBroker[] brokers = draft.Rules.Brokers;
         double meanSize = 1 + draft.Partitions.Select(one => (double)one.Size).DefaultIfEmpty().Average();
         BalanceCause cause = BalanceCause.None;
-        foreach (DraftPartition partition in draft.Partitions.Reverse())
+        foreach (DraftPartition partition in Enumerable.Reverse(draft.Partitions))
         {
             List<int> now = partition.Chosen, chosen = [];
             bool mustLeave = now.Exists(at => brokers[at].IsCordoned);
@@ -175,7 +175,7 @@ internal sealed class LoadPass
 
     /// <param name="step">Gets the topic's replicas on a broker, that broker, another one, and the size that would even
     /// out the topic's bytes. Returns the replica that it has moved.</param>
-    private void LevelTopic(DraftPartition[] topic, Func<List<DraftPartition>, int, int, double, DraftPartition?> step)
+    private void LevelTopic(DraftPartition[] topic, Func<PartitionList, int, int, double, DraftPartition?> step)
     {
         int[] spread = topic[0].Spread!;
         Band band = Band.OfCounts(_targets.Average(at => spread[at]), share: 0);
@@ -184,7 +184,7 @@ internal sealed class LoadPass
             return;
         }
 
-        List<DraftPartition>[] held = Array.ConvertAll(spread, count => new List<DraftPartition>(count));
+        PartitionList[] held = Array.ConvertAll(spread, _ => new PartitionList(_draft.Partitions));
         double[] bytes = new double[spread.Length];
         foreach (DraftPartition partition in topic)
         {
@@ -195,15 +195,18 @@ internal sealed class LoadPass
             }
         }
 
+        bool staysInRacks = Array.TrueForAll(topic, one => _draft.Rules.FillsRacks(one.Chosen));
         Level(band, at => spread[at], (high, low) =>
         {
-            if (step(held[high], high, low, (bytes[high] - bytes[low]) / (spread[high] - spread[low])) is not { } moved)
+            double wanted = (bytes[high] - bytes[low]) / (spread[high] - spread[low]);
+            if ((staysInRacks && !_draft.Rules.HaveOneRack(high, low))
+                || step(held[high], high, low, wanted) is not { } moved)
             {
                 return false;
             }
 
-            held[high].RemoveAt(held[high].BinarySearch(moved, DraftPartition.BySize));
-            held[low].Insert(~held[low].BinarySearch(moved, DraftPartition.BySize), moved);
+            held[high].Remove(moved);
+            held[low].Add(moved);
             (bytes[high], bytes[low]) = (bytes[high] - moved.Size, bytes[low] + moved.Size);
             return true;
         });

@@ -12,10 +12,11 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
     private const double StepPrice = 0.1;
 
     private const int SwapReach = 256;
+    private const int EqualReach = 4;
 
     /// <summary>Moves the replica that best spreads its topic and evens out the bytes of the list.</summary>
     /// <param name="wanted">The size that would do so.</param>
-    public DraftPartition? Give(List<DraftPartition> held, int high, int low, double wanted)
+    public DraftPartition? Give(PartitionList held, int high, int low, double wanted)
     {
         DraftPartition? best = Draft.Candidates(held, wanted, one => draft.CanMove(one, high, low))
             .MaxBy(one => one.SpreadGain(high, low) + (1 / (2 + Math.Abs(one.Size - wanted))));
@@ -79,18 +80,28 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
     /// <param name="held">The topic's replicas on the broker that has too many.</param>
     /// <param name="maxCopiedBytes">The limit for the whole pass.</param>
     public DraftPartition? Spread(
-        List<DraftPartition> held, int high, int low, double wanted, (Band Bytes, Band Counts) bands,
-        double maxCopiedBytes)
+        PartitionList held, int high, int low, double wanted, (Band Bytes, Band Counts) bands, double maxCopiedBytes)
     {
+        int swapSearches = Draft.MaxReach / Math.Clamp(draft.Held[low].Count, 1, SwapReach);
+
+        // Two brokers beyond the same end of the band can swap only equal sizes, which are neighbours.
+        (long first, long second) = (draft.Bytes[high], draft.Bytes[low]);
+        bool needsEqualSizes = Math.Max(first, second) < bands.Bytes.Low || Math.Min(first, second) > bands.Bytes.High;
+        int reach = needsEqualSizes ? EqualReach : SwapReach;
         foreach (DraftPartition given in Draft.Candidates(held, wanted, one => draft.CanMove(one, high, low)))
         {
             DraftPartition? taken = null;
             if (!KeepsCounts(high, low, bands.Counts) || !IsAllowed(given, null))
             {
+                if (swapSearches-- <= 0)
+                {
+                    continue;
+                }
+
                 taken = Draft.Candidates(
                     draft.Held[low], given.Size,
                     one => one.SpreadGain(low, high) >= 0 && IsAllowed(given, one) && draft.CanMove(one, low, high),
-                    SwapReach).MaxBy(one => one.SpreadGain(low, high) + (0.5 / (1 + one.Size + one.CostOf(low, high))));
+                    reach).MaxBy(one => one.SpreadGain(low, high) + (0.5 / (1 + one.Size + one.CostOf(low, high))));
                 if (taken is null)
                 {
                     continue;

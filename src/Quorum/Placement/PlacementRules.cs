@@ -61,9 +61,15 @@ internal sealed class PlacementRules
     public bool LacksRacks(List<int> chosen) =>
         _targetRacks > 1 && chosen.DistinctBy(at => _racks[at]).Count() < Math.Min(chosen.Count, _targetRacks);
 
+    /// <summary>True if each rack has exactly one of the replicas, so that none can move to another rack.</summary>
+    public bool FillsRacks(List<int> chosen) =>
+        chosen.Count == _targetRacks && chosen.TrueForAll(at => Brokers[at].IsTarget && !SharesRack(chosen, at));
+
+    public bool HaveOneRack(int one, int other) => _racks[one] == _racks[other];
+
     /// <summary>True if the replicas use no fewer racks after one has moved.</summary>
     public bool KeepsRacks(List<int> chosen, int from, int to) =>
-        _racks[from] == _racks[to] || !SharesRack(chosen, to) || SharesRack(chosen, from);
+        HaveOneRack(from, to) || !SharesRack(chosen, to) || SharesRack(chosen, from);
 
     private bool SharesRack(List<int> chosen, int broker)
     {

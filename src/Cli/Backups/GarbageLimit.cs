@@ -5,7 +5,7 @@ namespace KRaftSharp.Cli.Backups;
 /// size of the file buffers. The heap has few objects, so a collection is short.</remarks>
 internal sealed class GarbageLimit
 {
-    private const long MinGarbageBytes = 16 << 20;
+    private const long MinGarbageBytes = 8 << 20;
 
     private long _limit = GC.GetTotalMemory(forceFullCollection: false) + MinGarbageBytes;
 

@@ -12,7 +12,7 @@ internal delegate Task PieceHandler(
 /// and different partitions side by side.</summary>
 internal sealed class PieceFeed
 {
-    private const int FilesAhead = 5;
+    private const int FilesAhead = 4;
     private const int MaxHandlers = 16;
 
     private readonly SemaphoreSlim _handlers = new(MaxHandlers);

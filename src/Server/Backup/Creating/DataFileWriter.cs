@@ -9,8 +9,8 @@ namespace KRaftSharp.Server.Backup.Creating;
 /// <param name="readers">The number of readers, each of which fills one buffer at a time.</param>
 internal sealed class DataFileWriter(BackupArchive archive, string run, TaskGroup group, int readers)
 {
-    // One for the small pieces, and two for writes while all readers are busy.
-    private const int SpareBuffers = 3;
+    // One for the small pieces, and one for a write while all readers are busy.
+    private const int SpareBuffers = 2;
 
     private readonly FileBuffers _buffers = new(readers + SpareBuffers, archive.Services);
     private readonly List<DataFile> _files = [];

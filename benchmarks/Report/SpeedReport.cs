@@ -1,6 +1,9 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using KRaftSharp.Benchmarks.Backup;
+using KRaftSharp.Benchmarks.Mirror;
+using KRaftSharp.Benchmarks.Tiered;
 using KRaftSharp.Client;
 
 namespace KRaftSharp.Benchmarks.Report;
@@ -9,7 +12,13 @@ namespace KRaftSharp.Benchmarks.Report;
 /// <param name="options">The options that scripts/bench/report.sh passes.</param>
 internal sealed class SpeedReport(ILookup<string, string> options)
 {
+    private const int CopyRounds = 3;
+
     private readonly string _root = options["--root"].Single();
+
+    private string ClusterScript => Path.Combine(_root, "scripts/cluster.sh");
+
+    private int Port => int.Parse(options["--port"].Single(), CultureInfo.InvariantCulture);
 
     public async Task<int> RunAsync()
     {
@@ -18,7 +27,8 @@ internal sealed class SpeedReport(ILookup<string, string> options)
             await ReportAsync();
             return 0;
         }
-        catch (Exception error) when (error is IOException or KafkaException or InvalidDataException or Win32Exception)
+        catch (Exception error) when (error is IOException or KafkaException or InvalidDataException or Win32Exception
+            or TimeoutException)
         {
             await Console.Error.WriteLineAsync($"report: {error.Message}");
             return 1;
@@ -42,6 +52,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     {
         bool isQuick = options.Contains("--quick");
         Turns turns = new(isQuick ? 1 : 5, isQuick);
+        Figures copies = await MeasureCopiesAsync(turns, isQuick);
         Side[] sides = [NewSide("KRaftSharp", "ours", 0), NewSide("Apache Kafka", "kafka", 400, "--kafka")];
         BrokerFigures brokers = new(sides, turns);
         await brokers.MeasureStartAsync(options.Contains("--native")
@@ -51,7 +62,8 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         await brokers.MeasureClustersAsync(3);
         Figures[] clients = await ClientFigures.MeasureAsync(sides[0], options["--client"], turns);
 
-        Figures[] tables = [brokers.Throughput, brokers.Latency, brokers.Start, brokers.Failover, .. clients];
+        Figures[] tables =
+            [brokers.Throughput, brokers.Latency, brokers.Start, brokers.Failover, copies, .. clients];
         (string Name, string Text)[] parts =
             [("machine", Machine(turns)), .. tables.Select(table => (table.Name, table.ToString()))];
         Console.Write(string.Join('\n', parts.Select(part => part.Text)));
@@ -66,6 +78,22 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         turns.Say("done");
     }
 
+    private async Task<Figures> MeasureCopiesAsync(Turns turns, bool isQuick)
+    {
+        string[] tool = [.. options["--tool"]];
+        int rounds = Math.Min(turns.Rounds, CopyRounds);
+        turns.Say("Tiered storage, a mirror and a backup");
+        CopyRate[] rates =
+        [
+            .. await ColdReads.RatesAsync(tool, rounds, isQuick),
+            .. await MirrorBench.RatesAsync(ClusterScript, options["--data"].Single(), Port, rounds, isQuick),
+            .. await BackupBench.RatesAsync(tool, rounds, isQuick),
+        ];
+        Figures copies = new("copies", "MB/s", "KRaftSharp", "the plain tool");
+        Array.ForEach(rates, rate => copies.Add(rate.Row, [rate.Ours, rate.Plain]));
+        return copies;
+    }
+
     private static string Table(Headline[] headlines) =>
         Figures.Line([$"on {Environment.ProcessorCount} cores", "KRaftSharp", "Apache Kafka"]) + "|---|--:|--:|\n"
         + string.Concat(headlines.Select(line => Figures.Line([line.Name, line.Cell(0), line.Cell(1)])));
@@ -78,9 +106,8 @@ internal sealed class SpeedReport(ILookup<string, string> options)
             : text + $"Not fully warm when the time for the warm-up had passed: {string.Join("; ", turns.NotWarm)}.\n";
     }
 
-    private Side NewSide(string name, string folder, int portOffset, params string[] flags) => new(
-        name, Path.Combine(_root, "scripts/cluster.sh"), Path.Combine(options["--data"].Single(), folder),
-        int.Parse(options["--port"].Single(), CultureInfo.InvariantCulture) + portOffset, flags);
+    private Side NewSide(string name, string folder, int portOffset, params string[] flags) =>
+        new(name, ClusterScript, Path.Combine(options["--data"].Single(), folder), Port + portOffset, flags);
 
     /// <summary>Replaces the text between each part's two marks in a page.</summary>
     private async Task ReplaceAsync(string page, (string Name, string Text)[] parts)

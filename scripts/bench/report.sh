@@ -4,7 +4,7 @@
 #   --native   also measures the start and the memory of the native binary, which is built first
 #   --write    puts the tables into docs/speed.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
-# It takes about half an hour, and needs Linux, Java and an otherwise idle machine.
+# It takes about half an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a folder of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the folder for the nodes' data).
 set -euo pipefail
@@ -23,10 +23,12 @@ for option in "$@"; do
 done
 [[ $* != *--quick* || $* != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
 [ -r /proc/loadavg ] || fail "the benchmarks need Linux"
+command -v kcat >/dev/null || fail "kcat is missing"
 require_kafka
 build_benchmarks
 [[ $* != *--native* ]] || build_native
 build_tool
+for word in "${tool_command[@]}"; do options+=(--tool "$word"); done
 
 kafka_version=$(compgen -G "${kafka_jars%\*}kafka-raft-*.jar" | sed 's/.*kafka-raft-//; s/\.jar$//')
 java_version=$(java -version 2>&1 | sed -n '1s/.*"\(.*\)".*/\1/p')
@@ -38,7 +40,8 @@ stop() {
   remove_sides
 }
 
-sides=(ours kafka native)
+against=$root # the source of the mirror
+sides=(ours other kafka native)
 make_sides report
 trap stop EXIT
 trap 'exit 130' INT TERM HUP

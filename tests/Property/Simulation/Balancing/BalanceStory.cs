@@ -104,7 +104,7 @@ internal sealed class BalanceStory : IClusterWorkload, IMetadataSubscriber
         await SetAsync(ConfigResource.Broker(0), (ReassignmentThrottle.LeaderRate, OwnRate));
         await SetAsync(
             ConfigResource.DefaultBroker, (BalanceConfigs.Enable, "true"), (BalanceConfigs.IntervalMs, "1000"),
-            (BalanceConfigs.ThrottleBytes, $"{_operator.Rng.Between(10, 100) * 1000}"),
+            (BalanceConfigs.ThrottleBytes, $"{_operator.Rng.Between(40, 130) * 1000}"),
             (BalanceConfigs.HealAfterMs, _neverHeals ? "-1" : $"{_operator.Rng.Between(0, 3000)}"));
         await _operator.WaitAsync(2000, 5000);
         _brokers[^1].Start();

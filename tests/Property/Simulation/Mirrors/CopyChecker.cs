@@ -66,6 +66,10 @@ internal sealed class CopyChecker(MirrorSites sites, MirrorPlan plan, Violations
         select $"{name} has {copy?.LogStartOffset} to {copy?.HighWatermark} here, and {source?.LogStartOffset} to "
             + $"{source?.HighWatermark} at the source").FirstOrDefault();
 
+    /// <summary>True if each partition of the source is at least as long as its copy.</summary>
+    public bool IsSourceAhead() => Partitions.All(name => MirrorSites.LeaderOf(sites.Source, name)?.Log.HighWatermark
+        >= (MirrorSites.LeaderOf(sites.Ours, name)?.Log.LogEndOffset ?? 0));
+
     /// <summary>Checks a partition when all replicas of both sides are in sync.</summary>
     public void Conclude(TopicPartition name, SourceWriter writer, MirrorOperator operatorOfRun)
     {

@@ -67,7 +67,7 @@ internal sealed class MirrorRun
         faults.HealAll();
 
         // A source that has lost records writes others at their offsets.
-        RunUntil(_world.Scheduler.NowMs + (_plan.LosesRecords ? 3000 : 0), () => false);
+        RunUntil(_world.Scheduler.NowMs + (_plan.LosesRecords ? 20_000 : 0), _checker.IsSourceAhead);
         _writers.ForEach(writer => writer.IsStopping = true);
         long untilMs = _world.Scheduler.NowMs + HealedMs;
         RunUntil(untilMs, () => FindMissing() is null);
@@ -126,11 +126,26 @@ internal sealed class MirrorRun
                 machine.KillMachine((CrashLoss)random.Below(Enum.GetValues<CrashLoss>().Length));
                 _world.After(random.Between(10, 300), machine.Start);
             }
+
+            if (random.Below(4) > 0)
+            {
+                CutUntilSourceIsAhead();
+            }
         }
         else if (fault.Kind == FaultKind.LoseFolder && _plan is { IsOldSource: false, Ending: MirrorEnding.None })
         {
             _checker.HasDeletion = true;
             CreateAtSource(replaced: SourceIdOf(MirrorPlan.Plain));
+        }
+    }
+
+    /// <summary>Hides a loss, which a short log would give away.</summary>
+    private void CutUntilSourceIsAhead()
+    {
+        if (!_writers[0].IsStopping && !_checker.IsSourceAhead())
+        {
+            _sites.CutBetween(2 * SampleMs);
+            _world.After(SampleMs, CutUntilSourceIsAhead);
         }
     }
 

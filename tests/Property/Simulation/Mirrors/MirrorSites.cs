@@ -16,6 +16,7 @@ internal sealed class MirrorSites : IFaultTarget
     private readonly SimWorld _world;
     private readonly ClusterMachine[] _all;
     private int _nextClientId = 100;
+    private int _cuts;
 
     public MirrorSites(SimWorld world, MirrorPlan plan)
     {
@@ -89,8 +90,9 @@ internal sealed class MirrorSites : IFaultTarget
 
     public void CutBetween(int durationMs)
     {
+        _cuts++;
         Block(true);
-        _world.After(durationMs, () => Block(false));
+        _world.After(durationMs, () => Block(--_cuts > 0));
 
         void Block(bool isBlocked)
         {

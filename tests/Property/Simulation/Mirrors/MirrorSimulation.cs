@@ -31,7 +31,7 @@ internal sealed class MirrorSimulation : ISimulation
             (0, var fault) => fault with { Kind = FaultKind.LoseFolder },
             (1 or 2, var fault) => fault with { Kind = FaultKind.Blackout, DurationMs = random.Between(3000, 9000) },
             (3, var fault) => fault with { Kind = FaultKind.KillMachine },
-            (> 5, { Kind: not FaultKind.FlipBits } fault) => fault,
+            ( > 5, { Kind: not FaultKind.FlipBits } fault) => fault,
             (_, var fault) => fault with { Kind = FaultKind.CutGroups },
         };
 }

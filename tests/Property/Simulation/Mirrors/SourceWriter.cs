@@ -103,7 +103,7 @@ internal sealed class SourceWriter(SimClient client, ClusterView view, TopicPart
             Topics = [new() { Name = partition.Topic, PartitionIndexes = [partition.Partition] }],
         };
         return await CallAsync(new WriteTxnMarkersRequest { Markers = [marker] }, 1) is WriteTxnMarkersResponse
-            { Markers: [{ Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] }] };
+        { Markers: [{ Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] }] };
     }
 
     private async Task DeleteAsync()

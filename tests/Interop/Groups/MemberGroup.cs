@@ -101,7 +101,18 @@ internal sealed class MemberGroup(GroupClient client, string bootstrap, string n
     private static int CountOf(IEnumerable<MemberProcess> members) =>
         members.SelectMany(member => member.Records.Keys).Distinct().Count();
 
-    private long Committed(IConsumer<string, string> reader) => reader
-        .Committed(Enumerable.Range(0, Partitions).Select(index => new TopicPartition(name, index)), Wait.Patience)
-        .Sum(offset => Math.Max(0, offset.Offset.Value));
+    /// <summary>Returns 0 while the coordinator changes, because librdkafka does not retry this call.</summary>
+    private long Committed(IConsumer<string, string> reader)
+    {
+        try
+        {
+            IEnumerable<TopicPartition> all = Enumerable.Range(0, Partitions).Select(i => new TopicPartition(name, i));
+            return reader.Committed(all, Wait.Patience).Sum(offset => Math.Max(0, offset.Offset.Value));
+        }
+        catch (KafkaException error) when (error.Error.Code is ErrorCode.NotCoordinatorForGroup
+            or ErrorCode.GroupLoadInProgress or ErrorCode.GroupCoordinatorNotAvailable)
+        {
+            return 0;
+        }
+    }
 }

@@ -68,7 +68,7 @@ condition_of() {
   elif [ "$1" = Interop.Groups ]; then
     echo 'Category=Groups'
   elif [ "$1" = Interop ] && has_part Interop.Groups; then
-    echo 'Category!=Groups'
+    echo 'Category!=Groups&Category!=Long'
   fi
 }
 

@@ -14,6 +14,7 @@ public sealed class KafkaAndS3FactAttribute : FactAttribute
 }
 
 /// <summary>A backup of Apache Kafka in S3, and its restore into KRaftSharp and into Kafka.</summary>
+[Trait("Category", "Long")]
 public sealed class BackupTests : IAsyncLifetime
 {
     private const string Topic = "orders";

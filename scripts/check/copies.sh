@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# Mirrors a running Apache Kafka, and restores a backup of it, with Java clients. A full test.sh leaves both out.
+#   check.sh copies
+# It needs Java, kcat, SeaweedFS (which it installs with micromamba) and KRAFTSHARP_KAFKA_HOME.
+set -euo pipefail
+# shellcheck source=scripts/lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+
+case ${1:-} in
+  '') ;;
+  -h | --help) usage; exit 0 ;;
+  *) fail "unknown option $1 (see --help)" ;;
+esac
+"$root/scripts/test.sh" --filter Interop.MirrorTests
+"$root/scripts/test.sh" --filter Interop.BackupTests

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Mirrors a running Apache Kafka, and restores a backup of it, with Java clients. A full test.sh leaves both out.
+# Mirrors a running Apache Kafka, and restores a backup of it, with Java clients. Then follows docs/mirror.md.
+# A full test.sh leaves these tests out.
 #   check.sh copies
 # It needs Java, kcat, SeaweedFS (which it installs with micromamba) and KRAFTSHARP_KAFKA_HOME.
 set -euo pipefail
@@ -13,3 +14,4 @@ case ${1:-} in
 esac
 "$root/scripts/test.sh" --filter Interop.MirrorTests
 "$root/scripts/test.sh" --filter Interop.BackupTests
+"$root/scripts/test.sh" --filter MirrorGuideTests

@@ -5,6 +5,7 @@ using KRaftSharp.Benchmarks.Balance;
 using KRaftSharp.Benchmarks.Clients;
 using KRaftSharp.Benchmarks.Greedy;
 using KRaftSharp.Benchmarks.Http;
+using KRaftSharp.Benchmarks.Idle;
 using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Benchmarks.Mirror;
 using KRaftSharp.Benchmarks.Partitions;
@@ -102,6 +103,13 @@ if (args is ["registry", ..])
 if (args is ["mirror", ..])
 {
     await new MirrorBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
+    return 0;
+}
+
+// "idle OPTION VALUE...": nodes without clients, for scripts/bench.sh idle.
+if (args is ["idle", ..])
+{
+    await new IdleBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
     return 0;
 }
 

@@ -8,6 +8,7 @@
 #   client       our client compared with Confluent.Kafka and the Java client
 #   cost         CPU per GB beside the least possible or another checkout; flush.messages=1
 #   http         a producer's p99 beside the heaviest HTTP requests, on a node with a heap of 256 MB
+#   idle         the CPU time, memory and start of nodes without clients, beside another checkout
 #   mirror       the first copy beside kcat and a producer; the lag; 1,000 and 10,000 partitions
 #   registry     the schema registry: lookups, registrations, failover, memory and start
 #   scale        very many partitions, groups and connections: memory, failover and start

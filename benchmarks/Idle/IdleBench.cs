@@ -1,0 +1,66 @@
+using System.Globalization;
+using KRaftSharp.Benchmarks.Report;
+
+namespace KRaftSharp.Benchmarks.Idle;
+
+/// <summary>Measures nodes without clients, for scripts/bench.sh idle. Prints Markdown tables.</summary>
+internal sealed class IdleBench(ILookup<string, string> options)
+{
+    private const int PortsPerSide = 200;
+
+    public async Task RunAsync()
+    {
+        string[] parts = options["--parts"].LastOrDefault("cpu,start").Split(',');
+        Side[] sides =
+        [
+            .. options["--script"].Zip(["ours", "other"]).Select((side, index) => new Side(
+                side.Second, side.First, Path.Combine(options["--data"].Single(), side.Second),
+                Number("--port", 0) + (index * PortsPerSide))),
+        ];
+        Turns turns = new(Number("--rounds", 3), isQuick: false);
+        if (parts.Contains("cpu"))
+        {
+            await MeasureCpuAsync(sides, turns);
+        }
+
+        if (parts.Contains("start"))
+        {
+            BrokerFigures figures = new(sides, turns);
+            await figures.MeasureStartAsync(sides);
+            Console.WriteLine($"\n{figures.Start}");
+        }
+    }
+
+    // Idle clusters leave each other the cores, so they share each round, and with it the state of the machine.
+    private async Task MeasureCpuAsync(Side[] sides, Turns turns)
+    {
+        int nodes = Number("--nodes", 3);
+        foreach (Side side in sides)
+        {
+            await side.UpAsync(nodes);
+            await side.CreateTopicAsync();
+        }
+
+        turns.Say("the nodes settle");
+        await Task.Delay(TimeSpan.FromSeconds(Number("--settle", 300)));
+        List<double[]> rounds = [];
+        while (rounds.Count < turns.Rounds)
+        {
+            rounds.Add(await Task.WhenAll(
+                sides.Select(side => IdleCpu.ShareAsync(side.Pids, TimeSpan.FromSeconds(Number("--seconds", 20))))));
+        }
+
+        Figures shares = new("idle", $"{nodes} nodes, % of a core", "median", "least", "most");
+        foreach ((int index, Side side) in sides.Index())
+        {
+            double[] percents = [.. rounds.Select(round => 100 * round[index])];
+            shares.Add(side.Name, [percents.Median(), percents.Min(), percents.Max()]);
+            await side.DownAsync();
+        }
+
+        Console.WriteLine($"\n{shares}");
+    }
+
+    private int Number(string name, int otherwise) =>
+        int.Parse(options[name].LastOrDefault($"{otherwise}"), CultureInfo.InvariantCulture);
+}

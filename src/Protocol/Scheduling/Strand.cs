@@ -52,6 +52,15 @@ public sealed class Strand
         }
     }
 
+    /// <summary>Posts from a thread that has nothing else to do, and so needs no <see cref="Dispatcher"/>.</summary>
+    public void PostAndRun(Action callback)
+    {
+        if (!TryRun(static (state, _) => ((Action)state!)(), callback, null))
+        {
+            Post(callback);
+        }
+    }
+
     /// <summary>Posts a callback that may wait for a flush. A thread that avoids flushes never runs it, but passes
     /// the strand on.</summary>
     public void PostFlushing(Action callback)

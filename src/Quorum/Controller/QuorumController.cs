@@ -61,7 +61,7 @@ public sealed class QuorumController : IQuorumListener
         _schedule = new ControllerSchedule(options);
         _early = new EarlyFencing(_state, _sessions, transport, time, _strand, () => _isActive, Fence);
         _committed = new CommittedState(options.BootstrapRecords);
-        _timer = time.CreateTimer(_ => _strand.Post(OnTimer), null, Never, Never);
+        _timer = time.CreateTimer(_ => _strand.PostAndRun(OnTimer), null, Never, Never);
     }
 
     /// <summary>True while this node is the active controller. Any thread.</summary>

@@ -53,7 +53,7 @@ internal sealed class GroupFlush(MetadataLog log, Strand strand, Action<long> fl
             return;
         }
 
-        strand.Post(() => OnFlushed(endOffset, truncations));
+        strand.PostAndRun(() => OnFlushed(endOffset, truncations));
     }
 
     private void OnFlushed(long endOffset, int truncations)

@@ -75,6 +75,22 @@ public sealed class StrandTests
     }
 
     [Fact]
+    public void PostAndRun_WithADispatcher_RunsHereButOvertakesNothing()
+    {
+        Queue<Action> elsewhere = [];
+        Strand strand = new() { Dispatcher = elsewhere.Enqueue };
+        List<int> ran = [];
+
+        strand.PostAndRun(() => ran.Add(1));
+        strand.Post(() => ran.Add(2));
+        strand.PostAndRun(() => ran.Add(3));
+
+        Assert.Equal([1], ran);
+        Assert.Single(elsewhere).Invoke();
+        Assert.Equal([1, 2, 3], ran);
+    }
+
+    [Fact]
     public void Post_FromManyThreads_RunsOneCallbackAtATimeAndEachOnce()
     {
         const int Threads = 6;

@@ -25,6 +25,8 @@ public sealed class DiskStorage : IStorage
     internal DiskStorage(int maxOpenFiles, int maxWithSockets = int.MaxValue) =>
         _files = new OpenFiles(maxOpenFiles, maxWithSockets);
 
+    public DiskCalls Calls => _files.Calls;
+
     internal int OpenFileCount => _files.Count;
 
     /// <summary>Makes room for a socket. Returns false if too few descriptors would be left for the logs.</summary>
@@ -45,9 +47,9 @@ public sealed class DiskStorage : IStorage
         return new DiskFile(path, fileMode, access, _files);
     });
 
-    public bool FileExists(string path) => File.Exists(path);
+    public bool FileExists(string path) => Guard(path, () => File.Exists(path));
 
-    public bool DirectoryExists(string path) => Directory.Exists(path);
+    public bool DirectoryExists(string path) => Guard(path, () => Directory.Exists(path));
 
     public string? LinkTarget(string path) => Guard(path, () => new DirectoryInfo(path).LinkTarget);
 
@@ -165,6 +167,7 @@ public sealed class DiskStorage : IStorage
     public void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true)
     {
         string temporary = path + TemporarySuffix;
+        Calls.Announce();
         try
         {
             using (SafeFileHandle handle = DiskFile.OpenHandle(temporary, FileMode.Create, FileAccess.Write))
@@ -204,8 +207,9 @@ public sealed class DiskStorage : IStorage
         return sorted;
     }
 
-    private static T Guard<T>(string path, Func<T> action)
+    private T Guard<T>(string path, Func<T> action)
     {
+        Calls.Announce();
         try
         {
             return action();

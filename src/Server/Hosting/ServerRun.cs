@@ -3,6 +3,7 @@ using System.Text;
 using KRaftSharp.Broker;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Scheduling;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Server.Stores;
@@ -27,10 +28,11 @@ public static class ServerRun
     {
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
         RaiseMinThreads(MinThreads);
-        using ThreadWatch threads = new();
+        DiskStorage disk = new();
+        using ThreadWatch threads = new(disk.Calls);
         TextWriter output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Utf8));
         LogLevels levels = new(level);
-        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System);
+        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System) { DiskCalls = disk.Calls };
         ILogger logger = loggers.CreateLogger("kraftsharp.server");
         HostingLogMessages.SocketThreads(logger, threads.IsInline);
         ServiceNotifier service = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
@@ -41,7 +43,7 @@ public static class ServerRun
         {
             KafkaServer server = new(
                 config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels,
-                ServerServices.None with { Stores = stores ?? new() })
+                ServerServices.None with { Storage = disk, Stores = stores ?? new() })
             {
                 UsesBothLoopbacks = usesBothLoopbacks,
             };
@@ -67,7 +69,7 @@ public static class ServerRun
             BrokerLogMessages.ServerStopped(logger, config.NodeId);
             return 0;
         }
-        catch (Exception error) when (error is NodeConfigException or Log.Storage.StorageException)
+        catch (Exception error) when (error is NodeConfigException or StorageException)
         {
             BrokerLogMessages.StartFailed(logger, error.Message);
             return Failed;

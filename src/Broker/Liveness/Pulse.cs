@@ -18,10 +18,14 @@ internal sealed record Pulse(int NodeId, long BrokerEpoch, int LeaderEpoch, int 
     public const short Version = 1;
 
     private const int ConnectedTag = Tag + 1;
+    private const int RespondedTag = Tag + 2;
     private const int HeaderBytes = 20;
 
     /// <summary>The nodes that the sender hears on an open connection. Older nodes send none.</summary>
     public int[] Connected { get; init; } = [];
+
+    /// <summary>The voters whose response to the sender's previous pulse has arrived. Older nodes send none.</summary>
+    public int[] Responded { get; init; } = [];
 
     /// <summary>Returns null if the fields hold no valid pulse.</summary>
     public static Pulse? Read(TaggedFields? fields)
@@ -38,6 +42,7 @@ internal sealed record Pulse(int NodeId, long BrokerEpoch, int LeaderEpoch, int 
             ReadIds(bytes[HeaderBytes..]))
         {
             Connected = ReadIds(TaggedFields.DataOf(fields, ConnectedTag)),
+            Responded = ReadIds(TaggedFields.DataOf(fields, RespondedTag)),
         };
     }
 
@@ -49,9 +54,17 @@ internal sealed record Pulse(int NodeId, long BrokerEpoch, int LeaderEpoch, int 
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(12), LeaderEpoch);
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(16), TimeoutMs);
         WriteIds(Suspects, bytes.AsSpan(HeaderBytes));
-        byte[] connected = new byte[Connected.Length * sizeof(int)];
-        WriteIds(Connected, connected);
-        return new TaggedFields { { Tag, bytes }, { ConnectedTag, connected } };
+        return new TaggedFields
+        {
+            { Tag, bytes }, { ConnectedTag, BytesOf(Connected) }, { RespondedTag, BytesOf(Responded) },
+        };
+    }
+
+    private static byte[] BytesOf(int[] ids)
+    {
+        byte[] bytes = new byte[ids.Length * sizeof(int)];
+        WriteIds(ids, bytes);
+        return bytes;
     }
 
     private static int[] ReadIds(ReadOnlySpan<byte> bytes)

@@ -12,31 +12,59 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
 {
     private const int RetryTicks = 4;
     private const int UnsupportedTicks = 240;
+
+    // The voter needs this connection open, to see at once when this process ends.
+    private const int MaxRestTicks = SilenceTimeout.TicksPerTimeout;
+
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private int _inFlight;
     private int _skippedTicks;
+    private int _restedTicks;
     private bool _isEstablished;
+    private bool _wasHeardInTick;
+    private (long ConnectionId, long AtMs)? _lastOwnResponse;
 
     public PeerEndpoint Target => channel.Target;
 
-    /// <summary>The time of the last response, or null if the voter is not known to take pulses.</summary>
-    public long? RespondedAtMs { get; private set; }
+    /// <summary>The last time at which the voter has heard this node, or null if it is not known to take pulses.
+    /// </summary>
+    public long? ContactMs { get; private set; }
+
+    /// <summary>True if the response to the last pulse has arrived.</summary>
+    public bool HasResponse => _isEstablished && _inFlight == 0;
 
     /// <summary>Ends the backoff, because the voter has sent a pulse itself.</summary>
     public void Resume() => _skippedTicks = 0;
 
+    /// <summary>Notes that this node responds to a pulse of the voter.</summary>
+    /// <param name="hasLastResponse">True if the pulse confirms the previous response. Without that it proves nothing:
+    /// pulses still arrive for a while when the other direction is cut.</param>
+    public void OnRequest(long connectionId, bool hasLastResponse)
+    {
+        if (hasLastResponse && _lastOwnResponse is { } last && last.ConnectionId == connectionId)
+        {
+            ContactMs = Math.Max(ContactMs ?? last.AtMs, last.AtMs);
+            _wasHeardInTick = true;
+        }
+
+        _lastOwnResponse = (connectionId, time.MonotonicMs());
+    }
+
     /// <summary>Sends a pulse. It does not wait for earlier responses: the thread that reads them may be blocked.
     /// </summary>
-    public void OnTick(BeginQuorumEpochRequest request)
+    /// <param name="mayRest">True to send none while the voter hears the responses to its own.</param>
+    public void OnTick(Func<BeginQuorumEpochRequest> request, bool mayRest)
     {
+        _restedTicks = mayRest && _wasHeardInTick && HasResponse ? (_restedTicks + 1) % MaxRestTicks : 0;
+        _wasHeardInTick = false;
         if (_skippedTicks > 0)
         {
             _skippedTicks--;
         }
-        else
+        else if (_restedTicks == 0)
         {
-            Send(request);
+            Send(request());
         }
     }
 
@@ -61,7 +89,7 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
             if (Pulse.Read(response?.UnknownTags) is { } pulse)
             {
                 _isEstablished = true;
-                RespondedAtMs = time.MonotonicMs();
+                ContactMs = time.MonotonicMs();
                 ended(Target.NodeId, pulse);
                 return;
             }
@@ -71,7 +99,7 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
             int retryTicks = _isEstablished ? 0 : RetryTicks;
             _skippedTicks = isUnsupported ? UnsupportedTicks : retryTicks;
             _isEstablished &= _inFlight > 0;
-            RespondedAtMs = isUnsupported ? null : RespondedAtMs;
+            ContactMs = isUnsupported ? null : ContactMs;
             ended(Target.NodeId, null);
         }
     }

@@ -32,6 +32,9 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     /// <summary>The nodes that this node hears, on a connection that is open or should soon be again.</summary>
     public int[] Connected => [.. _entries.Values.Where(IsConnected).Select(static entry => entry.Id)];
 
+    /// <summary>True if no node has lost its connections or missed several pulses.</summary>
+    public bool HearsAll => !_entries.Values.Any(entry => IsAbsent(entry, entry));
+
     private IEnumerable<Entry> Brokers => _entries.Values.Where(static entry => entry.Pulse.BrokerEpoch >= 0);
 
     /// <summary>Records a pulse. Returns the silence that it ends, in milliseconds.</summary>

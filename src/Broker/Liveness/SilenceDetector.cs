@@ -88,10 +88,12 @@ internal sealed class SilenceDetector : IDisposable
                 .Select(static voter => voter.Endpoint with { NodeId = voter.Id })]);
         }
 
-        BeginQuorumEpochRequest request = NewRequest();
+        // One exchange carries the pulses of two voters. News of a missing node must not wait for it.
+        BeginQuorumEpochRequest? request = null;
+        bool hearsAll = _table.HearsAll;
         foreach (PulseLink link in _links.Values)
         {
-            link.OnTick(request);
+            link.OnTick(() => request ??= NewRequest(), mayRest: hearsAll && link.Target.NodeId < NodeId);
         }
 
         Report();
@@ -130,6 +132,7 @@ internal sealed class SilenceDetector : IDisposable
             _links.Count > 0 && leader.IsLeader(NodeId) ? leader.Epoch : -1, _timeout.CurrentMs, _table.Suspects)
         {
             Connected = _table.Connected,
+            Responded = [.. _links.Where(static link => link.Value.HasResponse).Select(static link => link.Key)],
         }.ToFields();
     }
 
@@ -199,8 +202,7 @@ internal sealed class SilenceDetector : IDisposable
         }
     }
 
-    // Only a response counts: a voter's own pulses still arrive for a while when the other direction is cut.
-    private long? ContactMs(VoterSet voters) => _links.Values.Select(static link => link.RespondedAtMs)
+    private long? ContactMs(VoterSet voters) => _links.Values.Select(static link => link.ContactMs)
         .Where(static atMs => atMs is not null).Order().ElementAtOrDefault(PulseTable.Witnesses(voters) - 1);
 
     private sealed class Handler(SilenceDetector detector, IRequestHandler quorum) : IRequestHandler
@@ -216,6 +218,8 @@ internal sealed class SilenceDetector : IDisposable
             TaskCompletionSource<IApiMessage?> response = new();
             detector._strand.Post(() =>
             {
+                detector._links.GetValueOrDefault(pulse.NodeId)
+                    ?.OnRequest(context.ConnectionId, pulse.Responded.Contains(detector.NodeId));
                 detector.OnPulse(pulse, context.ConnectionId);
                 response.SetResult(new BeginQuorumEpochResponse { UnknownTags = detector.OwnPulse() });
             });

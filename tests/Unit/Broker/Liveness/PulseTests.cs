@@ -65,8 +65,26 @@ public sealed class PulseTests
     }
 
     [Fact]
-    public void Read_ListOfConnectedNodes_ComesBack() =>
-        Assert.Equal([4, 5], Pulse.Read(new Pulse(1, 2, 3, 1000, []) { Connected = [4, 5] }.ToFields())!.Connected);
+    public void Read_ListsOfNodes_ComeBack()
+    {
+        Pulse pulse = Pulse.Read(new Pulse(1, 2, 3, 1000, []) { Connected = [4, 5], Responded = [6] }.ToFields())!;
+
+        Assert.Equal([4, 5], pulse.Connected);
+        Assert.Equal([6], pulse.Responded);
+    }
+
+    [Fact]
+    public void HearsAll_ThreePulsesOrAConnectionMissing_IsFalse()
+    {
+        PulseTable table = WithThreeBrokers();
+        Repeat(2, () => TickWith(table, 12, 13));
+        Assert.True(table.HearsAll);
+        TickWith(table, 12, 13);
+        Assert.False(table.HearsAll);
+        TickWith(table, 11, 12, 13);
+        table.OnClosed(12);
+        Assert.False(table.HearsAll);
+    }
 
     [Theory]
     [InlineData(0, 0, false)]

@@ -65,7 +65,7 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
         PartitionQueue queue, in ProducerRecord record, int recordBytes, int taken, in AppendRequest request,
         out AppendedRecord added)
     {
-        bool wakes;
+        bool wakes, endsRound;
         lock (queue.Gate)
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(KafkaProducer));
@@ -83,6 +83,7 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
                 (batch, taken) = (NewBatch(queue, needed), 0);
             }
 
+            endsRound = Schedule.Rounds.Add();
             added = Add(batch, record, request);
             wakes = (batch.Count == 1 || batch.IsSealed) && Schedule.OnChanged(queue);
         }
@@ -92,7 +93,11 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
             Memory.Release(taken);
         }
 
-        if (wakes)
+        if (endsRound && Schedule.Rounds.IsSerial && request is { WantsTask: true, Callback: null })
+        {
+            Schedule.Signal.SetOnCallersThread(); // the caller would only wait for the thread that it wakes
+        }
+        else if (wakes || endsRound)
         {
             Schedule.Signal.Set();
         }

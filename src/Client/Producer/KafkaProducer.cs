@@ -94,7 +94,7 @@ public sealed class KafkaProducer : IAsyncDisposable
             return SendAsync(record, cancellation).AsTask();
         }
 
-        if (_accumulator.Schedule.IsSerial)
+        if (_accumulator.Schedule.Rounds.IsSerial)
         {
             // The task below resumes on the thread pool, which would spin between the sends.
             return Unobserved.Wrap(record.Topic, SendAsync(record, cancellation).AsTask());

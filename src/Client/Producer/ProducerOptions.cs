@@ -34,7 +34,7 @@ public sealed record ProducerOptions : ClientOptions
     public int BatchSize { get; init; } = 16 * 1024;
 
     /// <summary><c>linger.ms</c>: the time that a partial batch waits for more records. Default: 5 ms.</summary>
-    /// <remarks>It is skipped while the only caller keeps awaiting each record before it sends the next.</remarks>
+    /// <remarks>It ends early in a loop that sends one record, or a fixed number, and awaits them all.</remarks>
     public TimeSpan Linger { get; init; } = TimeSpan.FromMilliseconds(5);
 
     /// <summary><c>buffer.memory</c>: the limit for pending batches, in bytes. Sends wait when it is reached. Default:

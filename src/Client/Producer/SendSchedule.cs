@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Client.Network;
 
 namespace KRaftSharp.Client.Producer;
 
@@ -6,21 +7,17 @@ namespace KRaftSharp.Client.Producer;
 /// <remarks>Any thread reports changes. Only the sender scans.</remarks>
 internal sealed class SendSchedule(ClientRuntime runtime, MemoryBudget memory) : IDisposable
 {
-    private const int MinSerialSends = 8;
-
     private readonly ConcurrentQueue<PartitionQueue> _added = new();
     private readonly List<PartitionQueue> _scanned = [];
+    private readonly bool _hasTimerThread = runtime.Time == TimeProvider.System;
     private ITimer? _timer;
     private long _timerMs = long.MaxValue; // a scan starts no later than this
     private int _flushes;
-    private int _serialSends; // a hint, so races are harmless
-    private long _completedAtMs;
 
     /// <summary>Starts a scan. Never set it under the lock of a queue.</summary>
     public AsyncSignal Signal { get; } = new(runtime);
 
-    /// <summary>True while the only caller awaits each record before it sends the next.</summary>
-    public bool IsSerial => _serialSends >= MinSerialSends;
+    public SendRounds Rounds { get; } = new();
 
     /// <summary>Suspends lingering until <see cref="EndFlush"/>.</summary>
     public void BeginFlush()
@@ -32,17 +29,24 @@ internal sealed class SendSchedule(ClientRuntime runtime, MemoryBudget memory) :
     public void EndFlush() => Interlocked.Decrement(ref _flushes);
 
     /// <summary>Returns the time at which a new batch is due.</summary>
-    /// <remarks>A serial caller can add nothing to a batch, so lingering only delays it. Each of its batches is the
-    /// only one pending, and starts when the previous one has completed.</remarks>
     public long StartLinger(int reservedBytes, long nowMs, long lingerMs)
     {
-        int step = nowMs - _completedAtMs <= 1 ? 1 : -1; // one pause, as for a commit, does not end the series
-        _serialSends = memory.Used > reservedBytes ? 0 : Math.Clamp(_serialSends + step, 0, MinSerialSends + 1);
-        return IsSerial || lingerMs == 0 ? 0 : nowMs + lingerMs;
+        if (memory.Used <= reservedBytes)
+        {
+            Rounds.Begin(nowMs);
+        }
+
+        return lingerMs == 0 ? 0 : nowMs + lingerMs;
     }
 
-    public void OnCompleted(int records) =>
-        (_completedAtMs, _serialSends) = (runtime.NowMs, records > 1 || _flushes > 0 ? 0 : _serialSends);
+    public void OnCompleted(int records)
+    {
+        Rounds.OnCompleted(records, runtime.NowMs);
+        if (_flushes > 0)
+        {
+            Rounds.EndSeries();
+        }
+    }
 
     /// <summary>Reports a batch that was added or sealed. Under the queue's lock.</summary>
     /// <returns>True if the caller must set <see cref="Signal"/>.</returns>
@@ -106,7 +110,8 @@ internal sealed class SendSchedule(ClientRuntime runtime, MemoryBudget memory) :
         {
             Volatile.Write(ref _timerMs, nextMs);
             TimeSpan never = Timeout.InfiniteTimeSpan;
-            _timer ??= runtime.Time.CreateTimer(OnTimer, null, never, never);
+            _timer ??= (_hasTimerThread ? new DedicatedTimers() : runtime.Time)
+                .CreateTimer(OnTimer, null, never, never);
             _timer.Change(TimeSpan.FromMilliseconds(Math.Clamp(nextMs - nowMs, 0, int.MaxValue)), never);
         }
 
@@ -116,13 +121,13 @@ internal sealed class SendSchedule(ClientRuntime runtime, MemoryBudget memory) :
     public void Dispose() => _timer?.Dispose();
 
     private long DueMs(ProducerBatch batch) =>
-        batch.IsSealed || memory.IsExhausted || Volatile.Read(ref _flushes) > 0
+        batch.IsSealed || memory.IsExhausted || Volatile.Read(ref _flushes) > 0 || Rounds.IsComplete
             ? batch.RetryAtMs
             : batch.LingersUntilMs;
 
     private void OnTimer(object? state)
     {
         Interlocked.Exchange(ref _timerMs, long.MaxValue);
-        Signal.Set();
+        Signal.Set(inline: _hasTimerThread);
     }
 }

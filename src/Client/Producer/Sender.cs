@@ -76,6 +76,10 @@ internal sealed class Sender
 
                 SendReady(_runtime.NowMs);
                 await _schedule.Signal.WaitAsync();
+                if (AsyncSignal.IsOnCallersThread && (!_schedule.Rounds.IsSerial || _accumulator.IsClosed))
+                {
+                    await Task.Yield(); // that caller may hold locks, so no code of another caller may run here
+                }
             }
         }
         finally

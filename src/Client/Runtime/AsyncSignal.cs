@@ -13,6 +13,20 @@ internal sealed class AsyncSignal(ClientRuntime runtime) : IValueTaskSource
     private ManualResetValueTaskSourceCore<bool> _core;
     private int _state;
 
+    /// <summary>True within <see cref="SetOnCallersThread"/>.</summary>
+    [field: ThreadStatic]
+    public static bool IsOnCallersThread { get; private set; }
+
+    /// <summary>Runs the waiter within this call of the application, unless its awaits would capture a context.
+    /// </summary>
+    public void SetOnCallersThread()
+    {
+        IsOnCallersThread = !runtime.RunsContinuationsInline && SynchronizationContext.Current is null
+            && TaskScheduler.Current == TaskScheduler.Default;
+        Set(inline: IsOnCallersThread);
+        IsOnCallersThread = false;
+    }
+
     /// <param name="inline">True to run the waiter within this call. The caller must hold no lock and have no other
     /// work.</param>
     public void Set(bool inline = false)

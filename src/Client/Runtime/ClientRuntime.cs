@@ -26,7 +26,7 @@ public sealed record ClientRuntime(
     internal long NowMs => (long)(Time.GetTimestamp() * (1000.0 / Time.TimestampFrequency));
 
     /// <summary>True when continuations run within the call that completes their task.</summary>
-    private bool RunsContinuationsInline => !Completion.HasFlag(TaskCreationOptions.RunContinuationsAsynchronously);
+    internal bool RunsContinuationsInline => !Completion.HasFlag(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Runs the continuation of a caller that awaited the client.</summary>
     /// <param name="caller">The callback that completes the task and runs its continuation.</param>

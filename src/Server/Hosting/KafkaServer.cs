@@ -9,6 +9,7 @@ using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Broker.Security;
+using KRaftSharp.Client.Network;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;

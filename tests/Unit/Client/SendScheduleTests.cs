@@ -8,7 +8,7 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Tests.Unit.Client;
 
 /// <summary>A producer on one thread and a manual clock, with brokers that respond when the test says so.</summary>
-public sealed class SendScheduleTests : IConnector
+public sealed class SendScheduleTests
 {
     private const int Partitions = 6;
     private const int LingerMs = 20;
@@ -25,7 +25,7 @@ public sealed class SendScheduleTests : IConnector
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(GeneratedValues.First(1), 20)];
 
-    private ClientRuntime Runtime => new(this, _time, 5, TaskCreationOptions.None, static loop => loop());
+    private ClientRuntime Runtime => new CallbackConnector(ReceiveAsync).RuntimeOn(_time);
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -68,28 +68,45 @@ public sealed class SendScheduleTests : IConnector
         bufferBytes: 2 * BatchBytes);
 
     [Theory]
-    [InlineData(1, 0, 12)]
-    [InlineData(1, 2, 0)]
-    [InlineData(2, 0, 0)]
-    public Task Send_AfterEachResponse_SkipsLingerOnlyForPromptSingleRecords(int records, int pauseMs, int skipped) =>
+    [InlineData(1, 1, 0, 12)]
+    [InlineData(1, 1, 2, 0)]
+    [InlineData(2, 2, 0, 12)]
+    [InlineData(2, 2, 2, 0)]
+    [InlineData(1, 2, 0, 0)]
+    public Task Send_InRounds_SkipsLingerOnlyIfTheyAreEqualAndPrompt(int odd, int even, int pauseMs, int skipped) =>
         RunAsync(producer =>
         {
-            for (int i = 1; i <= 20 * records; i++)
+            for (int round = 1; round <= 20; round++)
             {
-                Send(producer, 0);
-                if (i % records == 0)
-                {
-                    _time.Advance(LingerMs);
-                    Respond(1);
-                    _time.Advance(pauseMs);
-                }
+                SendRound(producer, round % 2 == 1 ? odd : even, pauseMs);
             }
 
             Assert.Equal(skipped, _sentEarly);
-            Send(producer, 0);
-            Send(producer, 1);
-            Assert.Single(_unsentSinceMs[1]);
         });
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public Task Send_RoundOfAnotherSize_LingersAgainButNoLonger(int records) => RunAsync(producer =>
+    {
+        for (int round = 1; round <= 10; round++)
+        {
+            SendRound(producer, 2, pauseMs: 0);
+        }
+
+        for (int partition = 0; partition < records; partition++)
+        {
+            Send(producer, partition);
+        }
+
+        Assert.Equal(records - 1, _inFlight.Count);
+        _time.Advance(LingerMs);
+        Assert.Equal(records, _inFlight.Count);
+        Array.ForEach([1, 2, 3], Respond);
+        _sentEarly = 0;
+        SendRound(producer, 2, pauseMs: 0);
+        Assert.Equal(0, _sentEarly);
+    });
 
     [Fact]
     public void Scan_EmptiedQueue_IsSkippedUntilItsNextBatch()
@@ -125,8 +142,6 @@ public sealed class SendScheduleTests : IConnector
         }
     }
 
-    IBrokerChannel IConnector.Open(BrokerAddress address) => new Channel(this, address);
-
     // Without the test runner's synchronization context, every continuation runs inline.
     private Task RunAsync(Action<KafkaProducer> test, int bufferBytes = 1 << 20) => Task.Run(() => test(
         KafkaProducer.Create(
@@ -149,6 +164,18 @@ public sealed class SendScheduleTests : IConnector
         _unsentSinceMs[partition].Add(_time.NowMs);
         _ = producer.SendAsync(new() { Topic = ModelCluster.Topic, Partition = partition, Value = new byte[100] })
             .AsTask();
+    }
+
+    private void SendRound(KafkaProducer producer, int records, int pauseMs)
+    {
+        for (int i = 0; i < records; i++)
+        {
+            Send(producer, 0);
+        }
+
+        _time.Advance(LingerMs);
+        Respond(1);
+        _time.Advance(pauseMs);
     }
 
     private async Task FlushAsync(KafkaProducer producer)
@@ -183,18 +210,5 @@ public sealed class SendScheduleTests : IConnector
         TaskCompletionSource<BrokerResponse> pending = new();
         _inFlight.Add((broker, () => pending.SetResult(response)));
         return pending.Task;
-    }
-
-    private sealed class Channel(SendScheduleTests test, BrokerAddress address) : IBrokerChannel
-    {
-        public BrokerAddress Address => address;
-
-        public int InFlight => 0;
-
-        public Task<BrokerResponse> SendAsync(
-            IApiMessage request, VersionRange versions, TimeSpan timeout, bool expectsResponse = true,
-            bool endsInline = false) => test.ReceiveAsync(address.Port, request);
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

@@ -1,15 +1,16 @@
 using System.Diagnostics;
 
-namespace KRaftSharp.Server.Hosting;
+namespace KRaftSharp.Client.Network;
 
 /// <summary>The system clock with a thread for each timer, which fires even while the thread pool is blocked.</summary>
+/// <remarks>Its timers are exact to a millisecond. Those of the runtime follow the kernel's tick, often 4 ms.</remarks>
 internal sealed class DedicatedTimers : TimeProvider
 {
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         ThreadTimer timer = new(callback, state);
         timer.Change(dueTime, period);
-        new Thread(timer.Run) { IsBackground = true, Name = "kraftsharp timer" }.Start();
+        new Thread(timer.Run) { IsBackground = true, Name = "kraftsharp timer" }.UnsafeStart();
         return timer;
     }
 

@@ -13,7 +13,8 @@
 #   --only      runs only the workloads with a matching name
 #   --client    adds a client: a command that behaves like benchmarks/Clients/ClientWorker.cs
 # Environment: KRAFTSHARP_KAFKA_HOME (needed for the Java client), KRAFTSHARP_BENCH_PORT (default: 21000),
-# KRAFTSHARP_BENCH_DATA (the folder for the brokers' data).
+# KRAFTSHARP_BENCH_DATA (the folder for the brokers' data), KRAFTSHARP_DEKAF_HOME (adds the Dekaf client: a folder with
+# the assemblies of its package and of its dependencies).
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
@@ -49,6 +50,10 @@ clients=(--client "ours='$bench' worker ours" --client "confluent='$bench' worke
 if has_kafka; then
   require_kafka
   clients+=(--client "java=java -Xmx1G -cp '$kafka_jars' '$root/benchmarks/Clients/JavaClient.java'")
+fi
+if [ -n "${KRAFTSHARP_DEKAF_HOME:-}" ]; then
+  KRAFTSHARP_DEKAF_HOME=$(realpath -e "$KRAFTSHARP_DEKAF_HOME") build_project benchmarks/DekafWorker
+  clients+=(--client "dekaf=dotnet '$root/benchmarks/DekafWorker/bin/Release/net10.0/DekafWorker.dll'")
 fi
 
 make_sides client

@@ -11,12 +11,19 @@ using KRaftSharp.Benchmarks.Mirror;
 using KRaftSharp.Benchmarks.Partitions;
 using KRaftSharp.Benchmarks.Registry;
 using KRaftSharp.Benchmarks.Report;
+using KRaftSharp.Benchmarks.Tail;
 using KRaftSharp.Benchmarks.Tiered;
 
 // "load LOAD ...": the load generator, for scripts/bench.sh.
 if (args is ["load", ..])
 {
     return await LoadCommand.RunAsync(args[1..]);
+}
+
+// "loads": the same, for each line of the standard input.
+if (args is ["loads"])
+{
+    return await LoadProcess.ServeAsync();
 }
 
 // "report OPTION VALUE...": the figures of docs/speed.md, for scripts/bench.sh report.
@@ -111,6 +118,12 @@ if (args is ["idle", ..])
 {
     await new IdleBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
     return 0;
+}
+
+// "tail OPTION VALUE...": the latency beside other work, for scripts/bench.sh tail.
+if (args is ["tail", ..])
+{
+    return await new TailBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
 }
 
 // "floor MB KEPT-MB BATCH-KB": the send cost of the operating system alone.

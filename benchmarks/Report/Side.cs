@@ -66,7 +66,7 @@ internal sealed class Side(string name, string script, string data, int portBase
         await Task.Delay(TimeSpan.FromSeconds(0.6));
     }
 
-    private async Task RunScriptAsync(string[] arguments)
+    public async Task RunScriptAsync(string[] arguments)
     {
         using Process command = Process.Start(
             new ProcessStartInfo(script, [.. arguments, "--data", data]) { RedirectStandardOutput = true })!;

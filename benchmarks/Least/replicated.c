@@ -166,6 +166,7 @@ int main(int argc, char **argv) {
   printf("{\"mb_s\":%.3f,\"cpu_s_per_gb\":%.3f", gigabytes * 1e3 / (seconds(CLOCK_MONOTONIC) - start), cpu / gigabytes);
   qsort(latencies, total, sizeof(double), compare);
   if (rate > 0) {
+    printf(",\"cpu_us_per_record\":%.3f", cpu * 1e6 / total);
     printf(",\"ack_p50_ms\":%.3f,\"ack_p99_ms\":%.3f,\"ack_p999_ms\":%.3f", latencies[total / 2] * 1e3,
            latencies[total * 99 / 100] * 1e3, latencies[total * 999 / 1000] * 1e3);
   }

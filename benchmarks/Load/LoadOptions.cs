@@ -31,7 +31,11 @@ internal sealed record LoadOptions
 
     public int Rounds { get; init; } = 3;
 
+    public bool HasReaders { get; init; } = true;
+
     public int[] Pids { get; init; } = [];
+
+    public string[] Admins { get; init; } = [];
 
     public string? Control { get; init; }
 
@@ -63,6 +67,8 @@ internal sealed record LoadOptions
             "--seconds" => this with { Seconds = Number(value) },
             "--warmup" => this with { WarmupSeconds = Number(value, min: 0) },
             "--rounds" => this with { Rounds = Number(value) },
+            "--readers" => this with { HasReaders = Number(value, min: 0, max: 1) == 1 },
+            "--admins" => this with { Admins = value.Split(',', StringSplitOptions.TrimEntries) },
             "--pids" => this with { Pids = [.. value.Split(',').Select(pid => Number(pid))] },
             "--control" => this with { Control = value },
             "--pid-file" => this with { PidFile = value },

@@ -23,13 +23,16 @@ internal sealed class OpenLoopLoad(LoadOptions options)
             partition => (Id: partition.Leader, Connection: new LoadConnection(partition.Address))).ToList();
         Action[] workers =
         [
-            .. _partitions.Select(Action (partition) => () => Read(partition)),
+            .. _partitions.Where(_ => options.HasReaders).Select(Action (partition) => () => Read(partition)),
             .. leaders.Select(Action (leader) => () => Acknowledge(leader.Connection, leader.Id)),
             .. leaders.Select(Action (leader) => () => Send(leader.Connection, leader.Id, frames)),
         ];
         try
         {
-            return await _meter.RunAsync(workers, _warmup);
+            AllocationMeter allocations = await AllocationMeter.StartAsync(options.Admins);
+            JsonObject result = await _meter.RunAsync(workers, _warmup);
+            await allocations.AddToAsync(result, Batches * _topic.RecordsPerBatch);
+            return result;
         }
         finally
         {
@@ -60,6 +63,10 @@ internal sealed class OpenLoopLoad(LoadOptions options)
             if (Due(batch) >= _warmup)
             {
                 _meter.Record("ack", _meter.Now - Due(batch));
+                if (!options.HasReaders)
+                {
+                    _meter.Count(_topic.Batch.Length, _topic.RecordsPerBatch);
+                }
             }
         }
     }

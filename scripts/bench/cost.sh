@@ -4,6 +4,8 @@
 #     --against FOLDER   also measures another checkout of KRaftSharp
 #     --durable          sets log.flush.interval.messages=1, and also measures this checkout without it
 #     --rate N           measures the latency of N single records per second instead; "least" is the fsync alone
+#     --readers 0        with --rate and --nodes 3: no consumer waits. Compares CPU, latency and allocations for each
+#                        record with "replicated"
 # Records have 1,000 bytes, with acks=all and a replica on each node. Batches below 16 KB get a tenth of the data.
 # "least" is one copy in C. With three nodes, "replicated" is the whole job in C, without Kafka's protocol.
 # Prints the median and the range of the rounds.
@@ -13,12 +15,12 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=scripts/lib/sides.sh
 source "$root/scripts/lib/sides.sh"
 
-nodes=1 batches='1100 65536 1000000' mb=300 rounds=5 warmup=3 durable='' rate='' keys='cpu_s_per_gb mb_s'
+nodes=1 batches='1100 65536 1000000' mb=300 rounds=5 warmup=3 durable='' rate='' readers=1 keys='cpu_s_per_gb mb_s'
 while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --durable) durable=fsync; shift ;;
-    --nodes | --batches | --mb | --rounds | --warmup | --against | --rate)
+    --nodes | --batches | --mb | --rounds | --warmup | --against | --rate | --readers)
       need_value "$@"; printf -v "${1#--}" %s "$2"; shift 2 ;;
     *) fail "unknown option $1 (see --help)" ;;
   esac
@@ -29,18 +31,24 @@ command -v cc >/dev/null || fail "a C compiler (cc) is missing"
 sides+=(${durable:+unflushed})
 programs=(least)
 [ "$nodes$rate" != 3 ] || programs+=(replicated ${durable:+replicated-unflushed})
+if [ "$readers" = 0 ]; then
+  [ -n "$rate" ] && [ "$nodes$durable" = 3 ] || fail "--readers 0 needs --rate and --nodes 3, without --durable"
+  programs=(replicated) keys='cpu_us_per_record ack_p50_ms ack_p99_ms allocated_bytes_per_record'
+fi
 
 measure() { # measure NAME BATCH -> JSON
   local size=$(($2 < 16384 ? (mb + 9) / 10 : mb)) what
   # A virtual machine pays for its first use of a page. Pages that were just freed spare every side that cost.
   dd if=/dev/zero of="$data/pages" bs=1M count=$((size * nodes)) status=none
   rm "$data/pages"
+  if [ "$1$readers" = replicated0 ]; then "$data/$1" "$data/pages" "$2" "$((rate * 3 * $2))e-6" "$rate"; return; fi
   case $1 in
     least | replicated) "$data/$1" "$data/pages" "$2" "$size" $durable; return ;;
     replicated-unflushed) "$data/replicated" "$data/pages" "$2" "$size"; return ;;
   esac
   what=(produce --batch "$2" --mb "$size")
   [ -z "$rate" ] || what=(latency --rate "$rate" --seconds 3 --warmup 1)
+  [ "$readers" != 0 ] || what+=(--readers 0 --admins "$(addresses "$1" "$nodes" 2)")
   load "${what[@]}" --servers "$(addresses "$1" "$nodes")" --topic cost --replicas "$nodes" --record 1000 \
     --pids "$(cat "$data/$1"/*.pid | paste -sd, -)"
 }

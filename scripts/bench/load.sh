@@ -4,6 +4,8 @@
 # Loads, with their options and defaults:
 #   latency    --rate 1000 --seconds 10 --warmup 2   open loop: records per second on a fixed schedule, timed from
 #                                                    when they were due until acknowledged (ack) and fetched (e2e)
+#              --readers 1                           0 fetches nothing
+#              --admins HOST:PORT[,...]              admin endpoints of our nodes, for the bytes that they allocate
 #   producer   the options of latency                the same schedule through our client; survives leader changes
 #   produce    --mb 100 --in-flight 5                as fast as possible, with one connection per leader
 #   fetch      --topic NAME                          reads every partition from offset 0 to its end

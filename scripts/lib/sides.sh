@@ -49,12 +49,12 @@ down_all() {
   for name in "${sides[@]}"; do side "$name" down >/dev/null 2>&1 || true; done
 }
 
-address() { # address NAME NODE
-  echo "127.0.0.1:$(($(port_base "$1") + $2 * 10))"
+address() { # address NAME NODE [OFFSET]: the admin endpoint has the offset 2
+  echo "127.0.0.1:$(($(port_base "$1") + $2 * 10 + ${3:-0}))"
 }
-addresses() { # addresses NAME COUNT
+addresses() { # addresses NAME COUNT [OFFSET]
   local id list=''
-  for id in $(seq "$2"); do list+="${list:+,}$(address "$1" "$id")"; done
+  for id in $(seq "$2"); do list+="${list:+,}$(address "$1" "$id" "${3:-0}")"; done
   echo "$list"
 }
 

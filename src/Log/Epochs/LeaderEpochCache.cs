@@ -77,12 +77,13 @@ public sealed class LeaderEpochCache
             return;
         }
 
-        // Entries that are not lower in both epoch and offset belong to truncated history.
-        Replace([
-            .. entries.Where(entry => entry.Epoch < epoch && entry.StartOffset < startOffset),
-            new EpochEntry(epoch, startOffset),
-        ]);
+        Replace(EndingWith(entries, new EpochEntry(epoch, startOffset)));
     }
+
+    // Entries that are not lower in both epoch and offset belong to truncated history.
+    // A method of its own, so that an append does not allocate its closure.
+    private static EpochEntry[] EndingWith(EpochEntry[] entries, EpochEntry last) =>
+        [.. entries.Where(entry => entry.Epoch < last.Epoch && entry.StartOffset < last.StartOffset), last];
 
     /// <summary>Like <see cref="Assign"/>, for a batch on disk. Removes conflicting entries, which a truncation left
     /// behind.</summary>

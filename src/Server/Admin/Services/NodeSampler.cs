@@ -28,13 +28,14 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
         }
 
         double seconds = Math.Max(time.GetElapsedTime(_at, now).TotalSeconds, 0.001);
-        Totals totals = Read();
+        RequestStats[] requests = [.. node.RequestStats];
+        Totals totals = Read(requests);
         TimeSpan cpu = Environment.CpuUsage.TotalTime;
         _taken = new NodeSample(
             node.Config.NodeId, time.GetUtcNow().ToUnixTimeMilliseconds(), (totals.BytesIn - _last.BytesIn) / seconds,
             (totals.BytesOut - _last.BytesOut) / seconds, (totals.MessagesIn - _last.MessagesIn) / seconds,
-            (totals.Requests - _last.Requests) / seconds, Latency(ApiKey.Produce, stats => stats.Total),
-            Latency(ApiKey.Fetch, stats => stats.Local),
+            (totals.Requests - _last.Requests) / seconds, Latency(requests, ApiKey.Produce, stats => stats.Total),
+            Latency(requests, ApiKey.Fetch, stats => stats.Local),
             (cpu - _cpu).TotalSeconds / seconds, Environment.WorkingSet, node.Quorum.LogEndOffset,
             node.Image.Provenance.EndOffset, node.IsLoadingCoordinators, node.IsOperatorFenced,
             listeners.Sum(listener => listener.ConnectionCount),
@@ -44,7 +45,7 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
         return _taken;
     }
 
-    private Totals Read()
+    private Totals Read(RequestStats[] requests)
     {
         Totals totals = default;
         foreach (TopicTraffic topic in node.Replicas?.Traffic ?? [])
@@ -54,15 +55,15 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
             totals.MessagesIn += topic.MessagesIn;
         }
 
-        totals.Requests = node.RequestStats.Sum(stats => stats.Total.Count);
+        totals.Requests = requests.Sum(stats => stats.Total.Count);
         return totals;
     }
 
     /// <summary>Returns the latency of the most used version of an API.</summary>
-    private LatencyData Latency(ApiKey key, Func<RequestStats, LatencyHistogram> part)
+    private LatencyData Latency(RequestStats[] requests, ApiKey key, Func<RequestStats, LatencyHistogram> part)
     {
         LatencyData busiest = default;
-        foreach (RequestStats stats in node.RequestStats.Where(stats => stats.Key == key))
+        foreach (RequestStats stats in requests.Where(stats => stats.Key == key))
         {
             long[] counts = part(stats).Snapshot();
             long[]? before = _before.GetValueOrDefault((key, stats.Version));

@@ -150,7 +150,9 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         }
     }
 
-    internal FetchOperation Fetch(FetchPlan plan, FetchParameters parameters, long receivedAtMs)
+    internal FetchOperation NewFetch(Action completed) => new(Sessions, _services, completed);
+
+    internal void Fetch(FetchOperation operation, in FetchPlan plan, in FetchParameters parameters, long receivedAtMs)
     {
         List<FetchEntry> active = plan.ActiveEntries(parameters.ReplicaId, _services);
         foreach (FetchEntry entry in active)
@@ -167,13 +169,10 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             FetchFilter.Apply(plan.Entries, mayRead, _image.Topics);
         }
 
-        var operation = new FetchOperation(plan, parameters, Sessions, _services, receivedAtMs);
-        if (operation.Start(active))
+        if (operation.Start(plan, parameters, active, receivedAtMs))
         {
-            Deadlines.Add(operation.Waiter, operation.DeadlineMs);
+            Deadlines.Add(operation.Waiter!, operation.DeadlineMs);
         }
-
-        return operation;
     }
 
     /// <summary>Advances a partition's log start and waits for the other replicas.</summary>

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol;
@@ -20,7 +21,8 @@ internal sealed class MarkerWriter(
     public async Task<WriteTxnMarkersResponse> WriteAsync(WriteTxnMarkersRequest request)
     {
         var response = new WriteTxnMarkersResponse();
-        var operation = new ProduceOperation(-1);
+        TaskCompletionSource replicated = new();
+        var operation = new ProduceOperation(-1, new WakeList(), replicated.SetResult);
         List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots = [];
         List<(Task<ErrorCode> End, WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult Result)> offsets = [];
         foreach (WriteTxnMarkersRequest.WritableTxnMarker marker in
@@ -70,7 +72,7 @@ internal sealed class MarkerWriter(
             }
         }
 
-        await AppendAsync(operation, slots);
+        await AppendAsync(operation, replicated.Task, slots);
         foreach ((Task<ErrorCode> end, WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult result) in offsets)
         {
             result.ErrorCode = await end;
@@ -90,7 +92,8 @@ internal sealed class MarkerWriter(
     };
 
     private async Task AppendAsync(
-        ProduceOperation operation, List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots)
+        ProduceOperation operation, Task replicated,
+        List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots)
     {
         if (operation.Appends.Count == 0)
         {
@@ -99,7 +102,7 @@ internal sealed class MarkerWriter(
 
         operation.Start();
         replicas.Run(operation, options.RequestTimeoutMs);
-        await operation.Completion;
+        await replicated;
         foreach (PartitionAppend append in operation.Appends)
         {
             slots[append.Slot].ErrorCode = append.Error;

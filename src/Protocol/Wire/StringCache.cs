@@ -2,8 +2,8 @@ using System.Text;
 
 namespace KRaftSharp.Protocol;
 
-/// <summary>Caches the strings that a connection repeats, such as topic names and client ids. Not
-/// thread-safe.</summary>
+/// <summary>Caches the strings that a connection repeats, such as topic names and client ids.</summary>
+/// <remarks>Thread-safe: a slot is read once, and its text is compared before it is used.</remarks>
 public sealed class StringCache
 {
     private const int Slots = 256;

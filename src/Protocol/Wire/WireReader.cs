@@ -31,6 +31,9 @@ public ref struct WireReader(ReadOnlyMemory<byte> buffer, StringCache? strings =
     /// <summary>The estimated memory for the arrays, strings and unknown tags read so far.</summary>
     public long DecodedBytes { get; private set; }
 
+    /// <summary>True once an unknown tag was kept. Its data is a slice of the buffer.</summary>
+    public bool HasUnknownTags { get; private set; }
+
     public readonly bool HasError => _error.Fault != WireErrorKind.None;
 
     public readonly WireError Error => _error;
@@ -250,6 +253,7 @@ public ref struct WireReader(ReadOnlyMemory<byte> buffer, StringCache? strings =
             return kept;
         }
 
+        HasUnknownTags = true;
         kept ??= new TaggedFields();
         kept.Add(tag, ReadRaw(end - _position));
         return kept;

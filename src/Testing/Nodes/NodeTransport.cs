@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Testing.Nodes;
@@ -31,8 +32,11 @@ internal sealed class NodeTransport(
     {
         public PeerEndpoint Target => inner.Target;
 
+        public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
+            Send(request, null, maxVersion, timeout, completion);
+
         public void Send(
-            Protocol.IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
+            IApiMessage request, IApiMessage? reused, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
         {
             if (owner.Life.IsDead)
             {
@@ -45,7 +49,7 @@ internal sealed class NodeTransport(
                 return;
             }
 
-            inner.Send(request, maxVersion, timeout, response => owner.Life.Run(() =>
+            inner.Send(request, reused, maxVersion, timeout, response => owner.Life.Run(() =>
             {
                 if (!owner.IsCut(Target))
                 {

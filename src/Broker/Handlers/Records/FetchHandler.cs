@@ -6,7 +6,6 @@ using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
-using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Records;
@@ -22,17 +21,16 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
     private const short FirstVersionWithFollowerReads = 11;
     private const short FirstVersionWithIds = 13;
     private const short FirstVersionWithReplicaState = 15;
-    private const short FirstVersionWithHints = 16;
     private const sbyte ReadUncommitted = 0;
     private const sbyte ReadCommitted = 1;
 
-    public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
+    public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var fetch = (FetchRequest)request;
         short version = context.Version;
         if (fetch.IsolationLevel is not (ReadUncommitted or ReadCommitted) && HasKnownPartition(fetch, context))
         {
-            return ErrorResponses.Create(fetch, ErrorCode.UnknownServerError, version: version);
+            return new(ErrorResponses.Create(fetch, ErrorCode.UnknownServerError, version: version));
         }
 
         bool hasReplicaState = version >= FirstVersionWithReplicaState;
@@ -58,34 +56,25 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
         }
         else if (quotas is { Fetch.IsActive: true })
         {
-            parameters = parameters with
-            {
-                MaxBytes = Math.Min(parameters.MaxBytes, quotas.MaxFetchBytes(context)),
-                Admit = bytes => quotas.AdmitFetch(context, bytes),
-            };
+            parameters = WithQuota(parameters, quotas, context);
         }
 
         FetchPlan plan = replicas.Sessions.Plan(fetch, version, context.ReceivedAtMs);
         if (plan.Error != ErrorCode.None)
         {
-            return new FetchResponse { ErrorCode = plan.Error };
+            return new(new FetchResponse { ErrorCode = plan.Error });
         }
 
-        FetchOperation operation = replicas.Fetch(plan, parameters, context.ReceivedAtMs);
-        context.OnAbandoned = operation.Completion.IsCompleted ? null : operation.Waiter.Expire;
-        FetchResponse response = await operation.Completion;
-        foreach (IDisposable lease in operation.Leases)
-        {
-            context.OnResponseSent(lease);
-        }
-
-        if (version >= FirstVersionWithHints)
-        {
-            AddHints(context, response, parameters.IsFollower);
-        }
-
-        return response;
+        return ((FetchCall)(context.Call ??= new FetchCall(replicas, context))).ReadAsync(plan, parameters);
     }
+
+    // A method of its own, so that other fetches do not allocate its closure.
+    private static FetchParameters WithQuota(FetchParameters parameters, ClientQuotas quotas, RequestContext context) =>
+        parameters with
+        {
+            MaxBytes = Math.Min(parameters.MaxBytes, quotas.MaxFetchBytes(context)),
+            Admit = bytes => quotas.AdmitFetch(context, bytes),
+        };
 
     private bool HasKnownPartition(FetchRequest fetch, RequestContext context) => fetch.Topics.Exists(topic =>
         (context.Version >= FirstVersionWithIds
@@ -93,42 +82,4 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
             : replicas.Image.Topics.TryGet(topic.Topic, out image))
         && context.TopicFilter?.Invoke(image.Name) != false
         && topic.Partitions.Exists(partition => image.Partitions.ContainsKey(partition.Partition)));
-
-    private void AddHints(RequestContext context, FetchResponse response, bool isFollower)
-    {
-        var hints = new LeaderHints(replicas, context.ListenerName);
-        foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
-        {
-            foreach (FetchResponse.PartitionData data in topic.Partitions)
-            {
-                if (data.ErrorCode is not (ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch)
-                    || !replicas.Image.Topics.TryGet(topic.TopicId, out TopicImage? image))
-                {
-                    continue;
-                }
-
-                (int leader, int epoch) = hints.LeaderOf(new TopicPartition(image.Name, data.PartitionIndex));
-                data.CurrentLeader.LeaderId = leader;
-                data.CurrentLeader.LeaderEpoch = epoch;
-                if (!isFollower)
-                {
-                    AddEndpoint(response, hints, leader);
-                }
-            }
-        }
-    }
-
-    private static void AddEndpoint(FetchResponse response, LeaderHints hints, int leader)
-    {
-        if (!response.NodeEndpoints.Exists(node => node.NodeId == leader) && hints.EndpointOf(leader) is { } found)
-        {
-            response.NodeEndpoints.Add(new FetchResponse.NodeEndpoint
-            {
-                NodeId = leader,
-                Host = found.Endpoint.Host,
-                Port = found.Endpoint.Port,
-                Rack = found.Broker.Rack,
-            });
-        }
-    }
 }

@@ -25,10 +25,12 @@ internal sealed class OpenPipelines
         List<RequestPipeline> stuck = [];
         foreach ((RequestPipeline pipeline, Sighting? last) in _open)
         {
-            Sighting? now = pipeline.Oldest is { } oldest ? new Sighting(oldest, pipeline.RunningCallback) : null;
+            Sighting? now = pipeline.Oldest is { } oldest
+                ? new Sighting(oldest.Number, oldest.Entry.Key, pipeline.RunningCallback)
+                : null;
             _open.TryUpdate(pipeline, now, last);
             if (now is not null && now.Request == last?.Request && ShouldClose(
-                now.Request.Entry.Key, isBlocked: now.Callback is not null && now == last, hasLeaderMoved))
+                now.Key, isBlocked: now.Callback is not null && now == last, hasLeaderMoved))
             {
                 stuck.Add(pipeline);
             }
@@ -45,5 +47,5 @@ internal sealed class OpenPipelines
         _ => hasLeaderMoved,
     };
 
-    private sealed record Sighting(PendingRequest Request, int? Callback);
+    private sealed record Sighting(long Request, ApiKey Key, int? Callback);
 }

@@ -55,12 +55,10 @@ public sealed class RequestContext(
     /// <summary>The limit for the records of a fetch, from the memory that is free.</summary>
     public int MaxFetchBytes => connection.Memory?.Total.MaxFetchBytes ?? int.MaxValue;
 
-    /// <summary>Ends the wait of a parked request when its connection closes. Set before the first await.</summary>
-    public Action? OnAbandoned { get; set; }
+    /// <summary>The handler's state, which is still here when a later request reuses this context.</summary>
+    internal ReusedCall? Call { get; set; }
 
-    /// <summary>Returns true when the handler no longer waits and is about to complete. Earlier responses then wait
-    /// for this one, to share its send.</summary>
-    internal Func<bool>? IsCompleting { get; set; }
+    internal ResponseHeader ResponseHeader => field ??= new ResponseHeader();
 
     /// <summary>Counts a part of the response. For handlers in which one element of the request, which a client can
     /// repeat, produces a part of any size.</summary>
@@ -101,21 +99,26 @@ public sealed class RequestContext(
     /// knows. Null if all are allowed.</summary>
     internal TopicFilter? TopicFilter { get; set; }
 
+    /// <summary>Forgets what belongs to an earlier request.</summary>
+    internal void Begin(short nextVersion, long nextReceivedAtMs)
+    {
+        (version, receivedAtMs) = (nextVersion, nextReceivedAtMs);
+        (ClosesConnection, IsExemptFromQuotas, IsDenied, TopicFilter) = (false, false, false, null);
+    }
+
     internal void Hold(IDisposable? requestBuffer) => _requestBuffer = requestBuffer;
 
     /// <summary>Transfers ownership of the buffers to the response.</summary>
-    internal IReadOnlyList<IDisposable> TakeBuffers()
+    internal IDisposable[] TakeBuffers()
     {
-        IReadOnlyList<IDisposable> buffers = _afterSend ?? (IReadOnlyList<IDisposable>)[];
-        _afterSend = null;
+        IDisposable[] buffers = _afterSend?.ToArray() ?? [];
+        _afterSend?.Clear();
         return buffers;
     }
 
     internal void ReturnBuffers()
     {
-        foreach (IDisposable buffer in TakeBuffers())
-        {
-            buffer.Dispose();
-        }
+        _afterSend?.ForEach(static buffer => buffer.Dispose());
+        _afterSend?.Clear();
     }
 }

@@ -63,7 +63,7 @@ internal sealed class ChannelSession(
                 return false;
             }
 
-            (call.Version, call.Frame) = (version, RequestFrame.Encode(body!, version, call.CorrelationId, clientId));
+            call.Encode(body!, version);
         }
 
         _requests.Add(call.TakeFrame());
@@ -98,12 +98,11 @@ internal sealed class ChannelSession(
             _plain = new SocketStream(socket);
             _versions = channel.Security is { } security ? await LogInAsync(security) : await NegotiateAsync();
             channel.OnWritable(this, isNew: true);
-            while (true)
+            await ReceiveAsync((frame, owner) =>
             {
-                (ReadOnlyMemory<byte> frame, IDisposable owner) = await NextFrameAsync();
                 channel.OnFrame(this, frame, owner);
-                _turns.EndTurn();
-            }
+                return true;
+            });
         }
         catch (SocketException error)
         {
@@ -185,22 +184,32 @@ internal sealed class ChannelSession(
     {
         _requests.Add(RequestFrame.Encode(request, version, NegotiatedVersions.HandshakeCorrelationId, clientId));
         await WriteAsync();
-        (ReadOnlyMemory<byte> frame, IDisposable owner) = await NextFrameAsync();
-        using (owner)
+        byte[] response = [];
+        await ReceiveAsync((frame, owner) =>
         {
-            return frame.ToArray();
-        }
+            using (owner)
+            {
+                response = frame.ToArray();
+                return false;
+            }
+        });
+        return response;
     }
 
-    private async ValueTask<(ReadOnlyMemory<byte> Frame, IDisposable Owner)> NextFrameAsync()
+    /// <param name="take">Becomes the owner of a frame, and returns true if it wants the next.</param>
+    private async Task ReceiveAsync(Func<ReadOnlyMemory<byte>, IDisposable, bool> take)
     {
         while (true)
         {
-            if (_frames.TryTake(out ReadOnlyMemory<byte> frame, out IDisposable? owner))
+            while (_frames.TryTake(out ReadOnlyMemory<byte> frame, out IDisposable? owner))
             {
-                return (frame, owner!);
+                if (!take(frame, owner!))
+                {
+                    return;
+                }
             }
 
+            _turns.EndTurn();
             if (_frames.InvalidLength is { } length)
             {
                 throw new IOException(ResponseFrame.DescribeInvalidLength(length, MaxResponseBytes));

@@ -1,29 +1,39 @@
 using KRaftSharp.Broker.Replication.Waiting;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Primitives;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
 /// <summary>Applies one fetch response to its partitions, and ends when all of them are done.</summary>
-internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response) : IDisposable
+/// <remarks>A fetcher has one. From <see cref="Run"/> until <paramref name="ended"/>, the steps belong to the strands
+/// of their partitions.</remarks>
+internal sealed class FetchRound(Action ended, ILogger logger)
 {
-    private readonly List<FollowerStep> _steps = [];
-    private int _open = 1;
+    private readonly WakeList _wakes = new();
+    private readonly Spares<FollowerStep> _spares = new();
+    private IDisposable? _buffer;
+    private int _open;
 
-    public IReadOnlyList<FollowerStep> Steps => _steps;
+    public List<FollowerStep> Steps { get; } = [];
 
     /// <summary>The local consumer fetches to wake for new high watermarks.</summary>
-    public WakeScope Wakes { get; } = WakeList.Open();
+    public WakeScope Wakes { get; private set; }
 
     /// <summary>Adds a step. Must be called before <see cref="Run"/>.</summary>
-    public void Add(FollowerStep step)
+    public void Add(FetchedPartition fetched, FetchResponse.PartitionData data)
     {
-        _steps.Add(step);
-        _open++;
+        FollowerStep step = _spares.Take() ?? new FollowerStep(this, logger);
+        step.Begin(fetched, data);
+        Steps.Add(step);
     }
 
     /// <summary>Runs all steps, each on its partition's strand.</summary>
-    public void Run(Action<Action> offload)
+    /// <param name="buffer">The owner of the records, which <see cref="Reset"/> disposes.</param>
+    public void Run(IDisposable buffer, Action<Action> offload)
     {
-        if (_steps.Exists(static step => step.Truncates))
+        (_buffer, _open, Wakes) = (buffer, Steps.Count + 1, _wakes.OpenScope());
+        if (Steps.Exists(static step => step.Truncates))
         {
             // A truncation flushes its segment. On a socket thread, all clients of that thread would wait for the disk.
             offload(RunSteps);
@@ -39,16 +49,21 @@ internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response)
         if (Interlocked.Decrement(ref _open) == 0)
         {
             Wakes.Dispose();
-            ended(this);
+            ended();
         }
     }
 
-    /// <summary>Releases the response buffer.</summary>
-    public void Dispose() => response.Dispose();
+    /// <summary>Releases the records and the steps of a round that has ended.</summary>
+    public void Reset()
+    {
+        _buffer!.Dispose();
+        Steps.ForEach(static step => step.Reset());
+        _spares.Collect(Steps);
+    }
 
     private void RunSteps()
     {
-        foreach (FollowerStep step in _steps)
+        foreach (FollowerStep step in Steps)
         {
             step.Fetched.Partition.Follow(step);
         }

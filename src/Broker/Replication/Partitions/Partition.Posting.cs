@@ -12,6 +12,7 @@ public sealed partial class Partition
     internal void Inspect(Action action) => _strand.Post(action);
 
     /// <summary>Records the progress of a validated follower fetch.</summary>
+    /// <param name="update">Borrowed for the call. A busy strand gets a copy.</param>
     internal void Fetched(FollowerUpdate update)
     {
         if (!_strand.TryRun(
@@ -19,7 +20,7 @@ public sealed partial class Partition
         {
             _strand.Post(
                 static (partition, update) => ((Partition)partition!).OnFetchedLate((FollowerUpdate)update!),
-                this, update);
+                this, update with { });
         }
     }
 
@@ -44,7 +45,8 @@ public sealed partial class Partition
     private void OnFetchedLate(FollowerUpdate update)
     {
         using WakeScope wakes = WakeList.Open();
-        OnFetched(update with { Wakes = wakes });
+        update.Wakes = wakes;
+        OnFetched(update);
     }
 
     // A method of its own, so that appends do not allocate its closure.

@@ -8,11 +8,14 @@ namespace KRaftSharp.Broker.Replication.Reading;
 
 /// <summary>Reports the offsets of a follower's fetch to the partitions, which derive high watermark and ISR from them.
 /// </summary>
-internal static class FollowerReports
+internal sealed class FollowerReports(PartitionServices services)
 {
     private const int ReportsPerLagTime = 4;
 
-    public static void Send(List<FetchEntry> entries, in FetchParameters fetch, long nowMs, PartitionServices services)
+    private readonly WakeList _wakes = new();
+    private readonly FollowerUpdate _update = new();
+
+    public void Send(List<FetchEntry> entries, in FetchParameters fetch, long nowMs)
     {
         if (services.Lease.OnFetch(fetch.ReplicaId, nowMs, fetch.MaxWaitMs))
         {
@@ -20,7 +23,7 @@ internal static class FollowerReports
         }
 
         long lagTimeMaxMs = services.Options.ReplicaLagTimeMaxMs;
-        using WakeScope wakes = WakeList.Open();
+        using WakeScope wakes = _wakes.OpenScope();
         foreach (FetchEntry entry in entries)
         {
             if (entry.Partition is not { View: var view } partition)
@@ -44,9 +47,10 @@ internal static class FollowerReports
             entry.LastReport = (view, nowMs);
             if (EntryReader.Check(entry, fetch, view, out var diverging) == ErrorCode.None && diverging is null)
             {
-                var progress = new FollowerFetch(
+                _update.Fetch = new FollowerFetch(
                     fetch.ReplicaId, fetch.ReplicaEpoch, entry.FetchOffset, entry.LogStartOffset, nowMs);
-                partition.Fetched(new FollowerUpdate(view.LeaderEpoch, progress, wakes));
+                (_update.LeaderEpoch, _update.Wakes) = (view.LeaderEpoch, wakes);
+                partition.Fetched(_update);
             }
         }
     }

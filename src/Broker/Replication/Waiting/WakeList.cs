@@ -2,15 +2,18 @@ namespace KRaftSharp.Broker.Replication.Waiting;
 
 /// <summary>Defers wake-ups until an operation on several partitions is complete. A woken fetch then returns all of
 /// those partitions instead of only the first.</summary>
-/// <remarks>Only a <see cref="WakeScope"/> refers to a list. Thread-safe.</remarks>
+/// <remarks>Thread-safe. Operations that follow each other can share a list: at worst, a waiter wakes early.</remarks>
 internal sealed class WakeList
 {
-    private Entry? _top;
-    private int _scopes = 1;
+    private const int KeptCapacity = 16;
 
-    public static WakeScope Open() => new(new WakeList());
+    private readonly Queue<IWaiter> _waiters = new();
+    private int _scopes;
 
-    public WakeScope OpenAnother()
+    /// <summary>Returns the first scope of a new list.</summary>
+    public static WakeScope Open() => new WakeList().OpenScope();
+
+    public WakeScope OpenScope()
     {
         Interlocked.Increment(ref _scopes);
         return new WakeScope(this);
@@ -18,43 +21,34 @@ internal sealed class WakeList
 
     public void Add(IWaiter waiter)
     {
-        var entry = new Entry(waiter);
-        Entry? top;
-        do
+        lock (_waiters)
         {
-            top = Volatile.Read(ref _top);
-            entry.Next = top;
+            _waiters.Enqueue(waiter);
         }
-        while (Interlocked.CompareExchange(ref _top, entry, top) != top);
     }
 
     /// <summary>Ends one scope. The last call wakes all waiters in the order in which they were added.</summary>
     public void Close()
     {
-        if (Interlocked.Decrement(ref _scopes) != 0)
+        if (Interlocked.Decrement(ref _scopes) == 0)
         {
-            return;
-        }
-
-        Entry? first = null;
-        for (Entry? entry = Interlocked.Exchange(ref _top, null); entry is not null;)
-        {
-            Entry? next = entry.Next;
-            entry.Next = first;
-            first = entry;
-            entry = next;
-        }
-
-        for (; first is not null; first = first.Next)
-        {
-            first.Waiter.Wake();
+            while (Take() is { } waiter)
+            {
+                waiter.Wake();
+            }
         }
     }
 
-    private sealed class Entry(IWaiter waiter)
+    private IWaiter? Take()
     {
-        public IWaiter Waiter => waiter;
+        lock (_waiters)
+        {
+            if (!_waiters.TryDequeue(out IWaiter? waiter) && _waiters.Capacity > KeptCapacity)
+            {
+                _waiters.TrimExcess();
+            }
 
-        public Entry? Next { get; set; }
+            return waiter;
+        }
     }
 }

@@ -36,10 +36,11 @@ internal static class SimFrames
         return (request, version, header.CorrelationId);
     }
 
-    public static IApiMessage DecodeResponse(byte[] frame, ApiKey key, short version, int correlationId)
+    public static IApiMessage DecodeResponse(
+        byte[] frame, ApiKey key, short version, int correlationId, IApiMessage? reused = null)
     {
         var header = new ResponseHeader();
-        IApiMessage response = MessageFactory.NewResponse(key)
+        IApiMessage response = reused ?? MessageFactory.NewResponse(key)
             ?? throw new InvalidOperationException($"no response has the key {key}");
         Decode(frame, header, ApiTable.Get(key)!.ResponseHeaderVersion(version), response, version);
         return header.CorrelationId == correlationId

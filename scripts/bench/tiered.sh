@@ -19,9 +19,4 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-case ${1:-} in
-  -h | --help) usage; exit 0 ;;
-esac
-KRAFTSHARP_PRECOMPILE="wait" build_tool
-build_benchmarks
-exec dotnet "$benchmarks" tiered "${tool_command[*]}" "$@"
+run_on_tool tiered "$@"

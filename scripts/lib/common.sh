@@ -216,6 +216,16 @@ build_benchmarks() {
   benchmarks=$root/benchmarks/bin/Release/net10.0/KRaftSharp.Benchmarks.dll
 }
 
+# run_on_tool NAME ARGUMENTS...: execs a benchmark that starts its own nodes from the precompiled tool.
+run_on_tool() {
+  case ${2:-} in
+    -h | --help) usage; exit 0 ;;
+  esac
+  KRAFTSHARP_PRECOMPILE="wait" build_tool
+  build_benchmarks
+  exec dotnet "$benchmarks" "$1" "${tool_command[*]}" "${@:2}"
+}
+
 # The load generator. Without tiers, no recompilation competes with the servers during a run.
 load() { DOTNET_TieredCompilation=0 dotnet "$benchmarks" load "$@"; }
 

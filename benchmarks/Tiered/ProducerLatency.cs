@@ -15,6 +15,7 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
 {
     private const double MaxGrowth = 2;
     private const string CopyLag = "remote.copy.lag.ms";
+    private const string Headings = "   p50 ms  p99 ms  max ms";
     private const double RecordMegabytes = 1010 / 1e6;
 
     public static async Task<bool> RunAsync(TieredOptions options)
@@ -24,6 +25,7 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
         new TieredTopic(cluster, ProducerProbe.Topic).Create("remote.storage.enable=true");
         TieredTopic history = new(cluster, "history");
         long historyEnd = await history.CreateHistoryAsync(options);
+        (string[] urls, _) = await new PlainDownload(cluster).ListAsync();
         TieredTopic backlog = new TieredTopic(cluster, "backlog").Create(
             "remote.storage.enable=true", $"{CopyLag}=-1", "retention.ms=-1", "segment.bytes=67108864");
         await backlog.FillAsync(options.Megabytes);
@@ -33,7 +35,7 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
         }
 
         return new ProducerLatency(cluster, history, historyEnd, backlog)
-            .Compare(options.Rounds, options.Number("--seconds", 5), options.Megabytes);
+            .Compare(options.Rounds, options.Number("--seconds", 5), options.Megabytes, urls);
     }
 
     private static void Run(string program, params string[] arguments)
@@ -42,30 +44,48 @@ internal sealed class ProducerLatency(TieredCluster cluster, TieredTopic history
         process.WaitForExit();
     }
 
-    private bool Compare(int rounds, int seconds, int megabytes)
+    private static string Cells(params List<double>[] turns) => string.Join(' ', turns.Select(ProducerProbe.Summary));
+
+    private bool Compare(int rounds, int seconds, int megabytes, string[] urls)
     {
         using Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         socket.Connect(IPAddress.Loopback, cluster.PortOf(1));
         Loaded(socket, seconds: 2);
-        (List<double> allCalm, List<double> allLoaded) = ([], []);
-        Console.WriteLine("       calm                     loaded");
-        Console.WriteLine("round   p50 ms  p99 ms  max ms   p50 ms  p99 ms  max ms  upload MB/s  read MB/s");
+        (List<double> allCalm, List<double> allPlain, List<double> allLoaded) = ([], [], []);
+        Console.WriteLine("       calm                     beside curl              loaded");
+        Console.WriteLine($"round{string.Concat(Enumerable.Repeat(Headings, 3))}  upload MB/s  read MB/s");
         for (int round = 1; round <= rounds; round++)
         {
             Refill(megabytes);
             WaitUntilIdle();
             List<double> calm = ProducerProbe.Measure(socket, seconds);
+            List<double> plain = BesideDownloads(socket, seconds, urls);
             (List<double> loaded, double uploaded, double read) = Loaded(socket, seconds);
             allCalm.AddRange(calm);
+            allPlain.AddRange(plain);
             allLoaded.AddRange(loaded);
-            Console.WriteLine($"{round,-6}{ProducerProbe.Summary(calm)} {ProducerProbe.Summary(loaded)}"
-                + $"{uploaded / seconds,13:F0}{read / seconds,11:F0}");
+            Console.WriteLine(
+                $"{round,-6}{Cells(calm, plain, loaded)}{uploaded / seconds,13:F0}{read / seconds,11:F0}");
         }
 
         double growth = ProducerProbe.Percentile(allLoaded, 0.99) / ProducerProbe.Percentile(allCalm, 0.99);
-        Console.WriteLine($"{"all",-6}{ProducerProbe.Summary(allCalm)} {ProducerProbe.Summary(allLoaded)}"
+        Console.WriteLine($"{"all",-6}{Cells(allCalm, allPlain, allLoaded)}"
             + $"  p99 times {growth:F1}{(growth > MaxGrowth ? "  MISSED" : "")}");
         return growth <= MaxGrowth;
+    }
+
+    /// <summary>Measures the machine's own part: another program downloads, and the node transfers nothing.</summary>
+    private List<double> BesideDownloads(Socket socket, int seconds, string[] urls)
+    {
+        Task<List<double>> probe = Task.Factory.StartNew(
+            () => ProducerProbe.Measure(socket, seconds), default, TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+        while (!probe.IsCompleted)
+        {
+            new PlainDownload(cluster).RunAsync(urls).GetAwaiter().GetResult();
+        }
+
+        return probe.GetAwaiter().GetResult();
     }
 
     private (List<double> Ms, double UploadedMegabytes, double ReadMegabytes) Loaded(Socket socket, int seconds)

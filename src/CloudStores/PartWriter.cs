@@ -79,7 +79,7 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
         try
         {
             ArraySegment<byte> part = new(ArrayPool<byte>.Shared.Rent(count), 0, count);
-            content.Read(position, part);
+            Pieces.Read(content, position, part);
             return part;
         }
         catch
@@ -96,13 +96,28 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
         try
         {
             // After a failure, a connection may still read the buffer, so only a success returns it to the pool.
-            Stream body = new MemoryStream(part.Array!, 0, part.Count, writable: false);
+            Stream body = new PartStream(part);
             await send(part.Count, limit => request(body, limit), cancellation);
             ArrayPool<byte>.Shared.Return(part.Array!);
         }
         finally
         {
             _buffers.Release();
+        }
+    }
+
+    /// <summary>Pauses between pieces, because an SDK hashes a whole part in one go.</summary>
+    private sealed class PartStream(ArraySegment<byte> part) : MemoryStream(part.Array!, 0, part.Count, writable: false)
+    {
+        // The other reads of blocks from a derived MemoryStream end here.
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            if (Position / Pieces.Bytes != (Position + count) / Pieces.Bytes)
+            {
+                Pieces.Pause();
+            }
+
+            return base.Read(buffer, offset, count);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Amazon.Runtime;
+using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.CloudStores;
 
@@ -54,8 +55,13 @@ internal sealed class StoreConnections : HttpClientFactory
             {
                 await Task.Yield();
             }
+            else
+            {
+                Pieces.Pause();
+            }
 
-            return buffer.IsEmpty ? 0 : await base.ReadAsync(buffer, cancellationToken);
+            Memory<byte> piece = buffer[..Math.Min(buffer.Length, Pieces.Bytes)];
+            return piece.IsEmpty ? 0 : await base.ReadAsync(piece, cancellationToken);
         }
 
         public override async ValueTask WriteAsync(

@@ -5,9 +5,6 @@ namespace KRaftSharp.Log.Remote.Reading;
 /// <summary>Checks a local segment before its copy replaces the segments of all replicas.</summary>
 public static class CopyCheck
 {
-    // The thread also serves producers.
-    private const int BytesPerTurn = 512 * 1024;
-
     /// <summary>Returns the position of the first batch that a remote read would reject, or null.</summary>
     /// <param name="copy">The description that the copy gets.</param>
     /// <exception cref="OperationCanceledException">The log was truncated.</exception>
@@ -15,7 +12,7 @@ public static class CopyCheck
         SealedSegment source, RemoteSegment copy, CancellationToken cancellation)
     {
         using BatchScanner scanner = source.Scan();
-        (long nextOffset, long turnEnd) = (0, BytesPerTurn);
+        (long nextOffset, long turnEnd) = (0, Pieces.Bytes);
         while (scanner.MoveNext())
         {
             if (BatchHeader.Parse(scanner.Header, (int)scanner.BatchPosition, copy) is not { } batch
@@ -28,8 +25,9 @@ public static class CopyCheck
             nextOffset = batch.LastOffset + 1;
             if (scanner.Position >= turnEnd)
             {
-                turnEnd = scanner.Position + BytesPerTurn;
-                await Task.Yield();
+                turnEnd = scanner.Position + Pieces.Bytes;
+                Pieces.Pause();
+                await Task.Yield(); // the thread also serves producers
                 cancellation.ThrowIfCancellationRequested();
             }
         }

@@ -8,7 +8,6 @@ namespace KRaftSharp.Log.Remote.Stores;
 /// <remarks>Several nodes share the folder, so any file and any empty folder can vanish at any moment.</remarks>
 internal sealed class FolderFiles(IStorage storage, string root, Prng random)
 {
-    private const int CopyBytes = 1 << 20;
     private const int MaxAttempts = 8;
 
     // One flush of a whole segment would hold up the logs on the same disk.
@@ -70,7 +69,14 @@ internal sealed class FolderFiles(IStorage storage, string root, Prng random)
         try
         {
             using IStorageFile file = storage.Open(Root + path, StorageOpenMode.Read);
-            return new ObjectRead(file.Read(buffer.Span, position), file.Length);
+            int done = 0;
+            for (int count = Pieces.Bytes; count == Pieces.Bytes && done < buffer.Length; done += count)
+            {
+                count = file.Read(buffer.Span.Slice(done, Math.Min(count, buffer.Length - done)), position + done);
+                Pieces.Pause();
+            }
+
+            return new ObjectRead(done, file.Length);
         }
         catch (StorageException error) when (error.Kind == StorageErrorKind.NotFound)
         {
@@ -124,16 +130,17 @@ internal sealed class FolderFiles(IStorage storage, string root, Prng random)
 
     private static void Copy(IObjectContent content, IStorageFile file, CancellationToken cancellation)
     {
-        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(content.Length, CopyBytes));
+        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(content.Length, Pieces.Bytes));
         try
         {
-            for (long position = 0; position < content.Length; position += CopyBytes)
+            for (long position = 0; position < content.Length; position += Pieces.Bytes)
             {
                 cancellation.ThrowIfCancellationRequested();
-                Span<byte> piece = buffer.AsSpan(0, (int)Math.Min(content.Length - position, CopyBytes));
-                content.Read(position, piece);
+                Span<byte> piece = buffer.AsSpan(0, (int)Math.Min(content.Length - position, Pieces.Bytes));
+                Pieces.Read(content, position, piece);
                 file.Write(piece, position);
-                if ((position + CopyBytes) % FlushBytes == 0)
+                Pieces.Pause();
+                if ((position + Pieces.Bytes) % FlushBytes == 0)
                 {
                     file.Flush();
                 }

@@ -9,6 +9,7 @@ internal static class PlanTimes
 {
     private const int Brokers = 30;
     private const int PartitionsPerTopic = 100;
+    private const int Scale = 10;
     private const double MaxSeconds = 5;
     private const double MaxGrowth = 15;
 
@@ -22,12 +23,17 @@ internal static class PlanTimes
     /// <summary>Prints the medians, and returns false if one is too slow.</summary>
     public static bool Run(int partitions, int rounds)
     {
-        Console.WriteLine($"{"case",-24}{partitions / 10,9:N0}{partitions,9:N0}  times  changes  copied / excess");
+        Console.WriteLine($"{"case",-24}{partitions / Scale,9:N0}{partitions,9:N0}  times  changes  copied / excess");
         bool hasPassed = true;
         foreach (Case one in Cases)
         {
-            (double large, BalancePlan plan) = Time(one, partitions, rounds);
-            (double small, _) = Time(one, partitions / 10, 3 * rounds);
+            Func<BalancePlan> many = PlanOf(one, partitions), few = PlanOf(one, partitions / Scale);
+            BalancePlan plan = many();
+
+            // A single small plan often ends before a garbage collection, so each turn plans equally many partitions.
+            (double Large, double Small)[] turns =
+                [.. Enumerable.Range(0, rounds).Select(_ => (SecondsOf(many, 1), SecondsOf(few, Scale)))];
+            double large = turns.Select(turn => turn.Large).Median(), small = turns.Select(turn => turn.Small).Median();
             double mean = Measure.Bytes.MeanOf(plan.After);
             double above = plan.Before.Sum(load => Math.Max(0, load.Bytes - (load.Broker.IsTarget ? mean : 0)));
             bool isFast = large < MaxSeconds && large <= MaxGrowth * small;
@@ -39,7 +45,19 @@ internal static class PlanTimes
         return hasPassed;
     }
 
-    private static (double Seconds, BalancePlan Plan) Time(Case one, int count, int rounds)
+    private static double SecondsOf(Func<BalancePlan> plan, int repeats)
+    {
+        GC.Collect();
+        long start = Stopwatch.GetTimestamp();
+        for (int i = 0; i < repeats; i++)
+        {
+            plan();
+        }
+
+        return Stopwatch.GetElapsedTime(start).TotalSeconds / repeats;
+    }
+
+    private static Func<BalancePlan> PlanOf(Case one, int count)
     {
         Prng random = new(1);
         PlacementBroker[] brokers = [.. Enumerable.Range(0, Brokers).Select(
@@ -56,16 +74,7 @@ internal static class PlanTimes
         }
 
         brokers = [.. brokers.Select(broker => broker with { IsCordoned = broker.Id < one.Drained })];
-        (List<double> seconds, BalancePlan? plan) = ([], null);
-        while (seconds.Count < rounds)
-        {
-            GC.Collect();
-            long start = Stopwatch.GetTimestamp();
-            plan = Planner.Balance(brokers, partitions);
-            seconds.Add(Stopwatch.GetElapsedTime(start).TotalSeconds);
-        }
-
-        return (seconds.Median(), plan!);
+        return () => Planner.Balance(brokers, partitions);
     }
 
     /// <param name="Old">The number of brokers on which the topics were created.</param>

@@ -18,7 +18,7 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     // Kafka's timeouts have long taken over by then.
     private const int ForgottenTicks = 160;
 
-    private readonly SortedDictionary<int, Entry> _entries = [];
+    private readonly SortedList<int, Entry> _entries = [];
 
     // Silence is counted in ticks, not by the clock, so that a pause of this node is not blamed on the others.
     private long _ticks;

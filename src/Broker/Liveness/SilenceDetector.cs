@@ -21,7 +21,7 @@ internal sealed class SilenceDetector : IDisposable
     private readonly PulseTable _table;
     private readonly Strand _strand;
     private readonly Strand _reports;
-    private readonly SortedDictionary<int, PulseLink> _links = [];
+    private readonly SortedList<int, PulseLink> _links = [];
     private ITimer? _timer;
     private VoterSet? _voters;
     private int[] _running = [];

@@ -31,7 +31,6 @@ internal sealed class IdleBench(ILookup<string, string> options)
         }
     }
 
-    // Idle clusters leave each other the cores, so they share each round, and with it the state of the machine.
     private async Task MeasureCpuAsync(Side[] sides, Turns turns)
     {
         int nodes = Number("--nodes", 3);
@@ -43,17 +42,11 @@ internal sealed class IdleBench(ILookup<string, string> options)
 
         turns.Say("the nodes settle");
         await Task.Delay(TimeSpan.FromSeconds(Number("--settle", 300)));
-        List<double[]> rounds = [];
-        while (rounds.Count < turns.Rounds)
-        {
-            rounds.Add(await Task.WhenAll(
-                sides.Select(side => IdleCpu.ShareAsync(side.Pids, TimeSpan.FromSeconds(Number("--seconds", 20))))));
-        }
-
+        List<double>[] runs =
+            await IdleCpu.PercentsAsync(sides, turns.Rounds, TimeSpan.FromSeconds(Number("--seconds", 20)));
         Figures shares = new("idle", $"{nodes} nodes, % of a core", "median", "least", "most");
-        foreach ((int index, Side side) in sides.Index())
+        foreach ((Side side, List<double> percents) in sides.Zip(runs))
         {
-            double[] percents = [.. rounds.Select(round => 100 * round[index])];
             shares.Add(side.Name, [percents.Median(), percents.Min(), percents.Max()]);
             await side.DownAsync();
         }

@@ -23,6 +23,8 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
 
     public Figures Start { get; } = new("start", "one node", "start until the first record, ms", "idle memory, MB");
 
+    public Figures Idle { get; } = new("idle", "% of a core", "KRaftSharp", "Kafka");
+
     public Figures Failover { get; } = new("failover", "three nodes", "KRaftSharp, ms", "Kafka, ms");
 
     public static string Row(int nodes, string load) => $"{(nodes == 1 ? "One node" : "Three nodes")}, {load}";
@@ -43,6 +45,9 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
         await MeasureThroughputAsync(Row(nodes, SingleRecords), side => ProduceForAWhileAsync(side, 1), 240);
         await MeasureReadsAsync(nodes);
         await MeasureLatencyAsync(nodes);
+        turns.Say(Row(nodes, "idle"));
+        List<double>[] idle = await IdleCpu.PercentsAsync(sides, turns.Rounds, TimeSpan.FromSeconds(2 * turns.Seconds));
+        Idle.Add(Row(nodes, "idle"), idle.Select(percents => percents.Median()));
         if (nodes > 1)
         {
             List<JsonObject>[] runs =

@@ -63,7 +63,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         Figures[] clients = await ClientFigures.MeasureAsync(sides[0], options["--client"], turns);
 
         Figures[] tables =
-            [brokers.Throughput, brokers.Latency, brokers.Start, brokers.Failover, copies, .. clients];
+            [brokers.Throughput, brokers.Latency, brokers.Start, brokers.Idle, brokers.Failover, copies, .. clients];
         (string Name, string Text)[] parts =
             [("machine", Machine(turns)), .. tables.Select(table => (table.Name, table.ToString()))];
         Console.Write(string.Join('\n', parts.Select(part => part.Text)));

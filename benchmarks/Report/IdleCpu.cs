@@ -2,20 +2,28 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace KRaftSharp.Benchmarks.Idle;
+namespace KRaftSharp.Benchmarks.Report;
 
 /// <summary>The CPU time of processes that use very little, from their clocks in Linux.</summary>
 /// <remarks><see cref="Process.TotalProcessorTime"/> counts in steps of 10 ms, which last an idle node seconds.
 /// </remarks>
 internal static class IdleCpu
 {
-    /// <summary>Waits, and returns the share of one core that the processes have used together, from 0 to 1.</summary>
-    public static async Task<double> ShareAsync(int[] pids, TimeSpan time)
-    {
-        (double before, long begun) = (pids.Sum(SecondsOf), Stopwatch.GetTimestamp());
-        await Task.Delay(time);
-        return (pids.Sum(SecondsOf) - before) / Stopwatch.GetElapsedTime(begun).TotalSeconds;
-    }
+    /// <summary>Returns, for each side and round, the percent of one core that its nodes have used together.</summary>
+    /// <remarks>Idle clusters leave each other the cores, so they share each round.</remarks>
+    public static Task<List<double>[]> PercentsAsync(Side[] sides, int rounds, TimeSpan time) =>
+        Task.WhenAll(sides.Select(async side =>
+        {
+            (int[] pids, List<double> percents) = (side.Pids, []);
+            while (percents.Count < rounds)
+            {
+                (double before, long begun) = (pids.Sum(SecondsOf), Stopwatch.GetTimestamp());
+                await Task.Delay(time);
+                percents.Add(100 * (pids.Sum(SecondsOf) - before) / Stopwatch.GetElapsedTime(begun).TotalSeconds);
+            }
+
+            return percents;
+        }));
 
     private static double SecondsOf(int pid) =>
         FindClock(pid, out int clock) == 0 && ReadClock(clock, out TimeSpec used) == 0

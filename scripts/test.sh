@@ -49,11 +49,11 @@ may_match() {
   done
 }
 
-# A part is one test runner. The tests of groups in tests/Interop mostly wait for session timeouts, so a full run has
+# A part is one test runner. Some tests in tests/Interop mostly wait, as for session timeouts, so a full run has
 # them beside the others.
 parts=()
 if [ -z "$quick$filter" ]; then
-  parts=(Unit Property Integration Interop Interop.Groups)
+  parts=(Unit Property Integration Interop Interop.Waiting)
 else
   candidates=(Unit Property)
   [ -n "$quick" ] || candidates+=(Integration Interop)
@@ -65,10 +65,10 @@ has_part() { [[ " ${parts[*]} " == *" $1 "* ]]; }
 condition_of() {
   if [ -n "$quick" ]; then
     echo 'Category!=Slow'
-  elif [ "$1" = Interop.Groups ]; then
-    echo 'Category=Groups'
-  elif [ "$1" = Interop ] && has_part Interop.Groups; then
-    echo 'Category!=Groups&Category!=Long'
+  elif [ "$1" = Interop.Waiting ]; then
+    echo 'Category=Waiting'
+  elif [ "$1" = Interop ] && has_part Interop.Waiting; then
+    echo 'Category!=Waiting&Category!=Long'
   fi
 }
 
@@ -133,7 +133,7 @@ set -m # a process group of its own, which ends with this script
     check_format || echo format >>"$logs/failed-checks"
     nice scripts/check.sh lint || echo lint >>"$logs/failed-checks"
   fi
-  run Interop.Groups
+  run Interop.Waiting
 } </dev/null &
 computing=$!
 set +m

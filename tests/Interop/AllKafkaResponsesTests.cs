@@ -6,6 +6,7 @@ namespace KRaftSharp.Tests.Interop;
 
 /// <summary>All differential cases recorded from Apache Kafka 4.4. They need a fresh node, because a broker remembers
 /// some of their clients.</summary>
+[Trait("Category", "Waiting")]
 public sealed class AllKafkaResponsesTests(OneNode node) : IClassFixture<OneNode>
 {
     [PeersFact]

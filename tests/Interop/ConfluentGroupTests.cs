@@ -6,7 +6,7 @@ namespace KRaftSharp.Tests.Interop;
 
 /// <summary>Live migration of a librdkafka group from the classic to the consumer protocol and back.</summary>
 [Collection(ThreeNodesGroup.Name)]
-[Trait("Category", "Groups")]
+[Trait("Category", "Waiting")]
 public sealed class ConfluentGroupTests(ThreeNodes cluster)
 {
     [Fact]

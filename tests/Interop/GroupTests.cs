@@ -7,7 +7,7 @@ namespace KRaftSharp.Tests.Interop;
 
 /// <summary>Consumer groups of the classic protocol, by three clients.</summary>
 [Collection(ThreeNodesGroup.Name)]
-[Trait("Category", "Groups")]
+[Trait("Category", "Waiting")]
 public sealed class GroupTests(ThreeNodes cluster)
 {
     [KcatFact]

@@ -6,7 +6,7 @@ namespace KRaftSharp.Tests.Interop;
 
 /// <summary>Groups of Kafka's Java client, of both protocols, and of both at once.</summary>
 [Collection(ThreeNodesGroup.Name)]
-[Trait("Category", "Groups")]
+[Trait("Category", "Waiting")]
 public sealed class JavaGroupTests(ThreeNodes cluster)
 {
     [JavaTheory]

@@ -5,7 +5,7 @@ using KRaftSharp.Tests.Interop.Groups;
 namespace KRaftSharp.Tests.Interop;
 
 [Collection(ThreeNodesGroup.Name)]
-[Trait("Category", "Groups")]
+[Trait("Category", "Waiting")]
 public sealed class KcatGroupTests(ThreeNodes cluster)
 {
     [KcatFact]

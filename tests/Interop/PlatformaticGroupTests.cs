@@ -6,7 +6,7 @@ namespace KRaftSharp.Tests.Interop;
 
 /// <summary>Groups of @platformatic/kafka, of both protocols.</summary>
 [Collection(ThreeNodesGroup.Name)]
-[Trait("Category", "Groups")]
+[Trait("Category", "Waiting")]
 public sealed class PlatformaticGroupTests(ThreeNodes cluster)
 {
     [PlatformaticTheory]

@@ -6,7 +6,7 @@ namespace KRaftSharp.Tests.Interop;
 
 /// <summary>A group of confluent-kafka for Python (librdkafka).</summary>
 [Collection(ThreeNodesGroup.Name)]
-[Trait("Category", "Groups")]
+[Trait("Category", "Waiting")]
 public sealed class PythonGroupTests(ThreeNodes cluster)
 {
     [PythonFact]

@@ -8,7 +8,7 @@ using Received = Confluent.Kafka.ConsumeResult<string, string>;
 namespace KRaftSharp.Tests.Interop;
 
 /// <summary>Confluent.Kafka writes to the Retries sample and reads its retry and dead letter topics.</summary>
-[Trait("Category", "Groups")]
+[Trait("Category", "Waiting")]
 public sealed class RetryTopicTests : IDisposable
 {
     private const int Rounds = 3;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using KRaftSharp.Client.Network;
+using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Client.Producer;
 

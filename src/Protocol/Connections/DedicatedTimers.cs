@@ -1,10 +1,10 @@
 using System.Diagnostics;
 
-namespace KRaftSharp.Client.Network;
+namespace KRaftSharp.Protocol.Connections;
 
 /// <summary>The system clock with a thread for each timer, which fires even while the thread pool is blocked.</summary>
 /// <remarks>Its timers are exact to a millisecond. Those of the runtime follow the kernel's tick, often 4 ms.</remarks>
-internal sealed class DedicatedTimers : TimeProvider
+public sealed class DedicatedTimers : TimeProvider
 {
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

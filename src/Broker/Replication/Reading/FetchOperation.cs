@@ -70,6 +70,7 @@ internal sealed class FetchOperation(FetchSessionCache sessions, PartitionServic
         _mayWait = waitMs > 0 && plan.Entries.Exists(static entry => entry.Partition is not null);
         Run();
         waitMs = Math.Min(waitMs, _followerGate?.MaxPollMs(services.NowMs, partitions) ?? waitMs);
+        waitMs = Math.Min(waitMs, _reader.PauseMs ?? waitMs);
         DeadlineMs = receivedAtMs + (_reader.Remote?.MaxWaitMs ?? waitMs);
         return _state != State.Done;
     }

@@ -17,6 +17,10 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
     private readonly List<FetchEntry> _changed = [];
     private FetchPlan _plan;
     private FetchParameters _fetch;
+    private long? _pauseMs;
+
+    /// <summary>The time after which a throttled replica may be read, if it has to pause only briefly.</summary>
+    public long? PauseMs => _pauseMs;
 
     /// <summary>The partitions in the order of reading. The list of a consumer never changes.</summary>
     public List<FetchEntry> Entries { get; private set; } = null!;
@@ -33,7 +37,7 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
 
     public void Begin(in FetchPlan plan, in FetchParameters fetch)
     {
-        (_plan, _fetch) = (plan, fetch);
+        (_plan, _fetch, _pauseMs) = (plan, fetch, null);
         Entries = plan.IsIncremental switch
         {
             false => UnknownLast(plan.Entries),
@@ -191,7 +195,7 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
             if (isThrottled)
             {
                 // A share can be smaller than a batch, and other partitions may always come first.
-                share ??= services.Throttle.TakeShare(services.NowMs);
+                share ??= services.Throttle.TakeShare(services.NowMs, out _pauseMs);
                 maxBytes = (int)Math.Clamp(share.Value - throttledBytes, 0, maxBytes);
                 minOneBatch = share > 0 && throttledBytes == 0;
             }

@@ -14,6 +14,9 @@ internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindow
 {
     private const string All = "*";
 
+    // The credit and the debt of the shares. They only smooth: the limit itself is Kafka's, over its windows.
+    private const int MaxCarriedMs = 20;
+
     private readonly string _rateKey = side + ".replication.throttled.rate";
     private readonly string _replicasKey = side + ".replication.throttled.replicas";
     private readonly Lock _lock = new();
@@ -22,6 +25,7 @@ internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindow
         new Dictionary<string, IReadOnlySet<int>?>(StringComparer.Ordinal);
     private long _bytesPerSecond = long.MaxValue;
     private long _sharedAtMs;
+    private double _creditBytes;
 
     /// <summary>Returns the current rate of the throttled replicas in bytes per second.</summary>
     public double Rate(long nowMs)
@@ -80,22 +84,21 @@ internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindow
         }
     }
 
-    /// <summary>Returns the bytes for the next response: those that the limit allows in the time since the last one,
-    /// or 0 while it is exceeded.</summary>
-    /// <remarks>A follower fetches its in-sync replicas with the same requests, and a large response would delay their
-    /// producers. A distant follower asks less often, and so gets more.</remarks>
-    public int TakeShare(long nowMs)
+    /// <summary>Returns the bytes for the next response: those that the limit allows in the time since the last one.
+    /// Returns 0 while it is exceeded, or while a batch that was larger than its share is paid off.</summary>
+    /// <remarks>A follower fetches its in-sync replicas with the same requests, so large responses, or one after the
+    /// other, would delay their producers. A distant follower asks less often, and so gets more.</remarks>
+    /// <param name="pauseMs">The time until that batch is paid off, or null.</param>
+    public int TakeShare(long nowMs, out long? pauseMs)
     {
         lock (_lock)
         {
-            if (IsExceeded(nowMs))
-            {
-                return 0;
-            }
-
-            double bytes = Volatile.Read(ref _bytesPerSecond) / 1000.0 * Math.Max(1, nowMs - _sharedAtMs);
+            double perMs = Volatile.Read(ref _bytesPerSecond) / 1000.0, carried = perMs * MaxCarriedMs;
+            _creditBytes = Math.Clamp(_creditBytes, -carried, carried) + (perMs * Math.Max(0, nowMs - _sharedAtMs));
             _sharedAtMs = nowMs;
-            return (int)Math.Clamp(bytes, 1, int.MaxValue);
+            bool isExceeded = IsExceeded(nowMs);
+            pauseMs = isExceeded || _creditBytes >= 0 ? null : (long)Math.Ceiling(-_creditBytes / perMs);
+            return isExceeded || _creditBytes < 0 ? 0 : (int)Math.Clamp(_creditBytes, 1, int.MaxValue);
         }
     }
 
@@ -104,6 +107,7 @@ internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindow
         lock (_lock)
         {
             _measured.Record(bytes, nowMs);
+            _creditBytes -= bytes;
         }
     }
 

@@ -47,12 +47,60 @@ public sealed class ReplicationThrottleTests
     public void Share_GrowsWithThePauseBetweenResponses_AndIsZeroAboveTheRate()
     {
         Set(ConfigResource.Broker(2), "leader.replication.throttled.rate", "1000000");
-        _throttle.TakeShare(1_000);
+        _throttle.Record(_throttle.TakeShare(100, out _), 100);
 
-        Assert.Equal(1_000, _throttle.TakeShare(1_000));
-        Assert.Equal(30_000, _throttle.TakeShare(1_030));
-        _throttle.Record(2_000_000, 1_030);
-        Assert.Equal(0, _throttle.TakeShare(1_040));
+        Assert.Equal(1_000, _throttle.TakeShare(101, out _));
+        Assert.Equal(31_000, _throttle.TakeShare(131, out _));
+        _throttle.Record(20_000_000, 131);
+        Assert.Equal(0, _throttle.TakeShare(140, out long? pauseMs));
+        Assert.Null(pauseMs);
+    }
+
+    [Fact]
+    public void Share_AfterABatchThatWasLarger_IsZeroUntilItIsPaidOffOrFor20Ms()
+    {
+        Set(ConfigResource.Broker(2), "leader.replication.throttled.rate", "1000000");
+        _throttle.Record(_throttle.TakeShare(100, out _) + 5_000, 100);
+
+        Assert.Equal((0, 3L), (_throttle.TakeShare(102, out long? pauseMs), pauseMs));
+        Assert.Equal((2_000, null), (_throttle.TakeShare(107, out pauseMs), pauseMs));
+        _throttle.Record(500_000, 107);
+        Assert.Equal((0, 20L), (_throttle.TakeShare(107, out pauseMs), pauseMs));
+    }
+
+    [Fact]
+    public void NewReplica_WithoutOtherTraffic_IsCopiedEvenlyAtTheRate()
+    {
+        ManualCluster cluster = new ManualCluster("replica.fetch.max.bytes=10000")
+            .WithOrders("leader.replication.throttled.replicas=*", replicas: 1);
+        ManualConnection producer = cluster.Connect();
+        for (int i = 0; i < 200; i++)
+        {
+            producer.Produce(Orders.Batch(10_000)).Result();
+        }
+
+        cluster.Call<IncrementalAlterConfigsResponse>(new IncrementalAlterConfigsRequest
+        {
+            Resources =
+            [
+                new()
+                {
+                    ResourceType = (sbyte)ConfigResourceType.Broker,
+                    ResourceName = "1",
+                    Configs = [new() { Name = "leader.replication.throttled.rate", Value = "1000000" }],
+                },
+            ],
+        });
+        cluster.Call<AlterPartitionReassignmentsResponse>(new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = Orders.Name, Partitions = [new() { Replicas = [1, 2] }] }],
+        });
+        cluster.AdvanceUntil(() => cluster.Nodes[2].Replicas!.Get(new(Orders.Name, 0))?.Log.LogEndOffset > 0);
+        long before = cluster.Log(2).LogEndOffset;
+
+        cluster.Advance(300);
+
+        Assert.InRange(cluster.Log(2).LogEndOffset - before, 27, 33);
     }
 
     /// <summary>A caller that checks before each chunk exceeds the rate by at most one chunk.</summary>

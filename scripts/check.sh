@@ -10,6 +10,7 @@
 #   platforms         a node, the test cluster and the log's tests on win-x64 (Wine) and linux-arm64 (qemu)
 #   kafka-tools       Apache Kafka's command-line tools against our cluster
 #   copies            a mirror and a backup of a running Apache Kafka, with Java clients
+#   pages             the console's pages in each theme and width; the guide on adding and removing brokers
 #   commands          our commands with Kafka's names against all recordings of Kafka's tools
 #   lint              shellcheck for the scripts, and the TypeScript compiler for the console's JavaScript
 #   rooms             prints the folders of each project in the order of their dependencies

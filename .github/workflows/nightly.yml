@@ -24,6 +24,8 @@ jobs:
             command: sudo --preserve-env env "PATH=$PATH" scripts/check.sh chaos --minutes 30
           - name: platforms
             command: scripts/check.sh platforms
+          - name: pages
+            command: scripts/check.sh pages
     runs-on: ubuntu-latest
     timeout-minutes: 240
     steps:

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# Audits the console's pages in each theme and width, and follows docs/brokers.md. A full test.sh leaves these tests out.
+#   check.sh pages
+# It needs Chromium.
+set -euo pipefail
+# shellcheck source=scripts/lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+
+case ${1:-} in
+  '') ;;
+  -h | --help) usage; exit 0 ;;
+  *) fail "unknown option $1 (see --help)" ;;
+esac
+"$root/scripts/test.sh" --filter Pages_EachThemeAndWidth
+"$root/scripts/test.sh" --filter Brokers_AddedReplacedAndRemoved

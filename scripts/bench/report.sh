@@ -4,7 +4,7 @@
 #   --native   also measures the start and the memory of the native binary, which is built first
 #   --write    puts the tables into docs/speed.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
-# It takes about half an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.
+# It takes about 40 minutes, and needs Linux, Java, kcat, curl and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a folder of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the folder for the nodes' data).
 set -euo pipefail

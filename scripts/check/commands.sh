@@ -6,11 +6,7 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-case ${1:-} in
-  '') ;;
-  -h | --help) usage; exit 0 ;;
-  *) fail "unknown option $1 (see --help)" ;;
-esac
+no_options "$@"
 build_project tests/Integration
 cd "$root"
 KRAFTSHARP_COMMANDS=all exec dotnet test tests/Integration/bin/Release/net10.0/KRaftSharp.Tests.Integration.dll \

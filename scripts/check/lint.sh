@@ -6,11 +6,7 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-case ${1:-} in
-  '') ;;
-  -h | --help) usage; exit 0 ;;
-  *) fail "unknown option $1 (see --help)" ;;
-esac
+no_options "$@"
 PATH=$PATH:$artifacts/shellcheck/bin:$artifacts/typescript/node_modules/.bin
 list=scripts/check/unchecked.txt
 work=$(mktemp -d)

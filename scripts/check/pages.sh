@@ -6,10 +6,6 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-case ${1:-} in
-  '') ;;
-  -h | --help) usage; exit 0 ;;
-  *) fail "unknown option $1 (see --help)" ;;
-esac
+no_options "$@"
 "$root/scripts/test.sh" --filter Pages_EachThemeAndWidth
 "$root/scripts/test.sh" --filter Brokers_AddedReplacedAndRemoved

@@ -17,6 +17,15 @@ fail() {
 usage() { sed -n '1d; /^#/!q; s/^# \{0,1\}//p' "$0"; }
 need_value() { [ "$#" -ge 2 ] && [ -n "$2" ] || fail "$1 needs a value"; }
 
+# no_options ARGUMENTS...: for a script that takes only --help.
+no_options() {
+  case ${1:-} in
+    '') ;;
+    -h | --help) usage; exit 0 ;;
+    *) fail "unknown option $1 (see --help)" ;;
+  esac
+}
+
 # node_addresses COUNT: the bootstrap addresses of the first COUNT nodes of cluster.sh.
 node_addresses() {
   local id list=''

@@ -20,10 +20,16 @@ internal readonly struct LeaderHints(ReplicaManager replicas, string listenerNam
             : (-1, -1);
     }
 
-    /// <summary>Returns the endpoint of an unfenced broker on this listener, or null.</summary>
-    public (BrokerRegistration Broker, ListenerEndpoint Endpoint)? EndpointOf(int brokerId) =>
-        replicas.Image.Cluster.Broker(brokerId) is { IsFenced: false } broker
-            && broker.Listeners.TryGetValue(listenerName, out ListenerEndpoint? endpoint)
-            ? (broker, endpoint)
-            : null;
+    /// <summary>Adds the endpoint of an unfenced broker on this listener to the list of a response, once.</summary>
+    /// <param name="create">Builds an element from id, host, port and rack. Each response has its own type.</param>
+    public void AddEndpoint<T>(
+        List<T> endpoints, int brokerId, Func<T, int> idOf, Func<int, string, int, string?, T> create)
+    {
+        if (!endpoints.Exists(node => idOf(node) == brokerId)
+            && replicas.Image.Cluster.Broker(brokerId) is { IsFenced: false } broker
+            && broker.Listeners.TryGetValue(listenerName, out ListenerEndpoint? endpoint))
+        {
+            endpoints.Add(create(brokerId, endpoint.Host, endpoint.Port, broker.Rack));
+        }
+    }
 }

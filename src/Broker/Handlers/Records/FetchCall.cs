@@ -72,23 +72,11 @@ internal sealed class FetchCall : ReusedCall
                 data.CurrentLeader.LeaderEpoch = epoch;
                 if (!_isFollower)
                 {
-                    AddEndpoint(response, hints, leader);
+                    hints.AddEndpoint(
+                        response.NodeEndpoints, leader, static node => node.NodeId,
+                        static (id, host, port, rack) => new() { NodeId = id, Host = host, Port = port, Rack = rack });
                 }
             }
-        }
-    }
-
-    private static void AddEndpoint(FetchResponse response, LeaderHints hints, int leader)
-    {
-        if (!response.NodeEndpoints.Exists(node => node.NodeId == leader) && hints.EndpointOf(leader) is { } found)
-        {
-            response.NodeEndpoints.Add(new FetchResponse.NodeEndpoint
-            {
-                NodeId = leader,
-                Host = found.Endpoint.Host,
-                Port = found.Endpoint.Port,
-                Rack = found.Broker.Rack,
-            });
         }
     }
 }

@@ -184,22 +184,10 @@ internal sealed class ProduceCall(ReplicaManager replicas, RequestContext contex
             if (result.ErrorCode == ErrorCode.NotLeaderOrFollower)
             {
                 (result.CurrentLeader.LeaderId, result.CurrentLeader.LeaderEpoch) = hints.LeaderOf(name);
-                AddEndpoint(_response, hints, result.CurrentLeader.LeaderId);
+                hints.AddEndpoint(
+                    _response.NodeEndpoints, result.CurrentLeader.LeaderId, static node => node.NodeId,
+                    static (id, host, port, rack) => new() { NodeId = id, Host = host, Port = port, Rack = rack });
             }
-        }
-    }
-
-    private static void AddEndpoint(ProduceResponse response, LeaderHints hints, int leader)
-    {
-        if (!response.NodeEndpoints.Exists(node => node.NodeId == leader) && hints.EndpointOf(leader) is { } found)
-        {
-            response.NodeEndpoints.Add(new ProduceResponse.NodeEndpoint
-            {
-                NodeId = leader,
-                Host = found.Endpoint.Host,
-                Port = found.Endpoint.Port,
-                Rack = found.Broker.Rack,
-            });
         }
     }
 }

@@ -84,24 +84,12 @@ internal sealed class ShareAcknowledgeHandler(
             {
                 (data.CurrentLeader.LeaderId, data.CurrentLeader.LeaderEpoch) =
                     hints.LeaderOf(new TopicPartition(known.Name, partition.Partition));
-                AddEndpoint(response, hints, data.CurrentLeader.LeaderId);
+                hints.AddEndpoint(
+                    response.NodeEndpoints, data.CurrentLeader.LeaderId, static node => node.NodeId,
+                    static (id, host, port, rack) => new() { NodeId = id, Host = host, Port = port, Rack = rack });
             }
         }
 
         return response;
-    }
-
-    private static void AddEndpoint(ShareAcknowledgeResponse response, LeaderHints hints, int leader)
-    {
-        if (!response.NodeEndpoints.Exists(node => node.NodeId == leader) && hints.EndpointOf(leader) is { } found)
-        {
-            response.NodeEndpoints.Add(new ShareAcknowledgeResponse.NodeEndpoint
-            {
-                NodeId = leader,
-                Host = found.Endpoint.Host,
-                Port = found.Endpoint.Port,
-                Rack = found.Broker.Rack,
-            });
-        }
     }
 }

@@ -142,22 +142,10 @@ internal sealed class ShareFetchHandler(
             {
                 (data.CurrentLeader.LeaderId, data.CurrentLeader.LeaderEpoch) =
                     hints.LeaderOf(new TopicPartition(topic.Name, part.Partition.Partition));
-                AddEndpoint(response, hints, data.CurrentLeader.LeaderId);
+                hints.AddEndpoint(
+                    response.NodeEndpoints, data.CurrentLeader.LeaderId, static node => node.NodeId,
+                    static (id, host, port, rack) => new() { NodeId = id, Host = host, Port = port, Rack = rack });
             }
-        }
-    }
-
-    private static void AddEndpoint(ShareFetchResponse response, LeaderHints hints, int leader)
-    {
-        if (!response.NodeEndpoints.Exists(node => node.NodeId == leader) && hints.EndpointOf(leader) is { } found)
-        {
-            response.NodeEndpoints.Add(new ShareFetchResponse.NodeEndpoint
-            {
-                NodeId = leader,
-                Host = found.Endpoint.Host,
-                Port = found.Endpoint.Port,
-                Rack = found.Broker.Rack,
-            });
         }
     }
 

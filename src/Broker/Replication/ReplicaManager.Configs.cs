@@ -10,6 +10,11 @@ public sealed partial class ReplicaManager
 {
     private void ApplyConfigs(MetadataDelta delta, MetadataImage image)
     {
+        if (delta.ChangedConfigs.Count == 0 && ReferenceEquals(delta.Before.Mirrors, image.Mirrors))
+        {
+            return;
+        }
+
         if (delta.ChangedConfigs.Any(resource => resource.Type == ConfigResourceType.Broker
             && (resource.IsDefault || resource == ConfigResource.Broker(Options.BrokerId))))
         {

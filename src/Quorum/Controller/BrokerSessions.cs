@@ -6,7 +6,7 @@ namespace KRaftSharp.Quorum.Controller;
 /// <summary>The sessions of registered brokers, by id.</summary>
 internal sealed class BrokerSessions(int sessionTimeoutMs)
 {
-    private readonly SortedDictionary<int, BrokerSession> _sessions = [];
+    private readonly SortedList<int, BrokerSession> _sessions = [];
 
     /// <summary>Resets the sessions, which gives every broker a full session timeout.</summary>
     public void Activate(ClusterImage cluster, long nowMs)
@@ -57,7 +57,7 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
     }
 
     /// <summary>Returns the unfenced brokers whose sessions have expired.</summary>
-    public List<int> Expired(ClusterImage cluster, long nowMs) =>
+    public List<int> Expired(ClusterImage cluster, long nowMs) => NextExpiryMs(cluster) > nowMs ? [] :
     [
         .. Unfenced(cluster).Where(session => nowMs - session.LastContactMs >= sessionTimeoutMs)
             .Select(session => session.BrokerId),

@@ -13,6 +13,11 @@ internal sealed class DynamicConfigWarnings(NodeConfig config, ILogger logger) :
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
+        if (delta.ChangedConfigs.Count == 0)
+        {
+            return;
+        }
+
         foreach (ConfigResource resource in _resources)
         {
             foreach ((string key, string value) in image.Configs.Written(resource))

@@ -25,7 +25,9 @@ internal static partial class StartupPages
             return;
         }
 
-        foreach ((nuint start, nuint end) in UnchangedRanges(File.ReadAllLines(MapsFile), Environment.ProcessPath))
+        // All are found first, or the code that finds them would be mapped again.
+        (nuint, nuint)[] ranges = [.. UnchangedRanges(File.ReadLines(MapsFile), Environment.ProcessPath ?? "")];
+        foreach ((nuint start, nuint end) in ranges)
         {
             _ = Advise(start, end - start, AdviseDontNeed);
         }
@@ -33,26 +35,31 @@ internal static partial class StartupPages
 
     /// <summary>Returns the read-only mappings of a file that the system can read from that file again.</summary>
     /// <remarks>The loader changes some pages before it makes them read-only. Those count as anonymous.</remarks>
-    internal static IEnumerable<(nuint Start, nuint End)> UnchangedRanges(IEnumerable<string> maps, string? file)
+    internal static IEnumerable<(nuint Start, nuint End)> UnchangedRanges(IEnumerable<string> maps, string file)
     {
         string[]? range = null;
         foreach (string line in maps)
         {
-            switch (line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+            // Only these few lines are split. The garbage of all would stay in memory until the first collection.
+            if (line.EndsWith(file, StringComparison.Ordinal)
+                && Fields(line) is [string addresses, "r--p" or "r-xp", _, _, _, string path] && path == file)
             {
-                case [string addresses, "r--p" or "r-xp", _, _, _, string path] when path == file:
-                    range = addresses.Split('-');
-                    break;
-                case ["Anonymous:", "0", _] when range is not null:
+                range = addresses.Split('-');
+            }
+            else if (range is not null && line.StartsWith("Anonymous:", StringComparison.Ordinal))
+            {
+                if (Fields(line) is [_, "0", _])
+                {
                     yield return (Address(range[0]), Address(range[1]));
-                    range = null;
-                    break;
-                case [string first, ..] when first == "Anonymous:" || !first.EndsWith(':'):
-                    range = null;
-                    break;
+                }
+
+                range = null;
             }
         }
     }
+
+    private static string[] Fields(string line) =>
+        line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     private static nuint Address(string text) =>
         nuint.Parse(text, NumberStyles.HexNumber, CultureInfo.InvariantCulture);

@@ -9,6 +9,8 @@ namespace KRaftSharp.Log;
 /// <summary>Finds records by offset or timestamp. Any thread; takes no lock.</summary>
 internal sealed class LogReader(LogState log)
 {
+    private const int PreloadPieceBytes = 256 * 1024;
+
     public LogReadResult Read(
         long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch, int deferFromBytes = int.MaxValue)
     {
@@ -52,6 +54,23 @@ internal sealed class LogReader(LogState log)
             log.Fail(error);
             return new LogSlice { Error = ErrorCode.KafkaStorageError };
         }
+    }
+
+    public int? Preload(long startOffset, int maxBytes)
+    {
+        using LogSlice slice = Locate(startOffset, maxBytes, long.MaxValue, minOneBatch: true);
+        for (int done = 0; done < slice.Length; done += PreloadPieceBytes)
+        {
+            int length = Math.Min(PreloadPieceBytes, slice.Length - done);
+            using LogReadResult piece = ReadAll(slice with { Position = slice.Position + done, Length = length });
+            if (piece.Error != ErrorCode.None)
+            {
+                return null;
+            }
+        }
+
+        bool isAtEnd = slice.Length < maxBytes && slice.SegmentBaseOffset == log.Segments.Active.BaseOffset;
+        return isAtEnd || slice.Length == 0 ? null : slice.Length;
     }
 
     public TimestampedOffset? FindOffsetByTimestamp(long timestampMs) => log.Guard(() =>

@@ -177,6 +177,10 @@ public sealed class PartitionLog : IDisposable
     public LogSlice Locate(long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch) =>
         _reader.Locate(startOffset, maxBytes, upperBoundOffset, minOneBatch);
 
+    /// <summary>Reads records of one segment only to bring them into the page cache.</summary>
+    /// <returns>Their size. Null if they reach the end of the log, or cannot be read.</returns>
+    public int? Preload(long startOffset, int maxBytes) => _reader.Preload(startOffset, maxBytes);
+
     /// <summary>The first record whose timestamp is at least <paramref name="timestampMs"/>; null if none.</summary>
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
     public TimestampedOffset? FindOffsetByTimestamp(long timestampMs) => _reader.FindOffsetByTimestamp(timestampMs);

@@ -68,6 +68,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             IsrChanges = _isrChanges,
             Fetchers = _fetchers,
             Throttle = _throttles.Leader,
+            Offload = settings.Offload,
             OnStorageError = settings.OnStorageError,
         };
         _assigner = new DirectoryAssigner(

@@ -32,6 +32,9 @@ internal sealed class PartitionServices
     /// <summary>Takes a failed log directory offline. Any other error ends the node.</summary>
     public required Action<Exception> OnStorageError { get; init; }
 
+    /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
+    public Action<Action>? Offload { get; init; }
+
     /// <summary>Null on a node without tiered storage. Set before the node serves.</summary>
     public IRemoteReads? RemoteReads { get; set; }
 

@@ -198,6 +198,12 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
                 share ??= services.Throttle.TakeShare(services.NowMs, out _pauseMs);
                 maxBytes = (int)Math.Clamp(share.Value - throttledBytes, 0, maxBytes);
                 minOneBatch = share > 0 && throttledBytes == 0;
+                if (maxBytes > 0 && IsFollowerSession && !Preloads.IsReady(entry, _fetch.ReplicaId, services))
+                {
+                    // Its part of the share stays unused, so that the throttle limits the loads too.
+                    throttledBytes += Math.Min(maxBytes, entry.MaxBytes);
+                    (maxBytes, minOneBatch) = (0, false);
+                }
             }
 
             results[i] = EntryReader.Read(entry, _fetch, maxBytes, minOneBatch);
@@ -275,6 +281,7 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
             if (HasThrottle(entry.Partition))
             {
                 services.Throttle.Record(result.Records.Length, services.NowMs);
+                Preloads.Use(entry, result.Records.Length);
             }
         }
     }

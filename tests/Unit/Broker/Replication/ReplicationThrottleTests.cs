@@ -1,8 +1,11 @@
+using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.Replication.Throttling;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication;
 
@@ -71,36 +74,53 @@ public sealed class ReplicationThrottleTests
     [Fact]
     public void NewReplica_WithoutOtherTraffic_IsCopiedEvenlyAtTheRate()
     {
-        ManualCluster cluster = new ManualCluster("replica.fetch.max.bytes=10000")
-            .WithOrders("leader.replication.throttled.replicas=*", replicas: 1);
-        ManualConnection producer = cluster.Connect();
-        for (int i = 0; i < 200; i++)
-        {
-            producer.Produce(Orders.Batch(10_000)).Result();
-        }
-
-        cluster.Call<IncrementalAlterConfigsResponse>(new IncrementalAlterConfigsRequest
-        {
-            Resources =
-            [
-                new()
-                {
-                    ResourceType = (sbyte)ConfigResourceType.Broker,
-                    ResourceName = "1",
-                    Configs = [new() { Name = "leader.replication.throttled.rate", Value = "1000000" }],
-                },
-            ],
-        });
-        cluster.Call<AlterPartitionReassignmentsResponse>(new AlterPartitionReassignmentsRequest
-        {
-            Topics = [new() { Name = Orders.Name, Partitions = [new() { Replicas = [1, 2] }] }],
-        });
+        ManualCluster cluster = new("replica.fetch.max.bytes=10000");
+        StartThrottledMove(cluster);
         cluster.AdvanceUntil(() => cluster.Nodes[2].Replicas!.Get(new(Orders.Name, 0))?.Log.LogEndOffset > 0);
         long before = cluster.Log(2).LogEndOffset;
 
         cluster.Advance(300);
 
         Assert.InRange(cluster.Log(2).LogEndOffset - before, 27, 33);
+    }
+
+    [Fact]
+    public void NewReplica_WhileTheLeadersDiskIsSlow_DelaysNoProducerOfAnotherPartition()
+    {
+        (Queue<Action> slowReads, int loads) = (new(), 0);
+        ManualCluster cluster = new(NullLoggerFactory.Instance, ["replica.fetch.max.bytes=20000"], work =>
+        {
+            if (work.Method.DeclaringType?.DeclaringType == typeof(Preloads))
+            {
+                slowReads.Enqueue(work);
+            }
+            else
+            {
+                work();
+            }
+        });
+        StartThrottledMove(cluster);
+        cluster.AdvanceUntil(() => slowReads.Count > 0);
+        cluster.Advance(1000);
+        long stopped = cluster.Log(2).LogEndOffset;
+
+        Assert.Equal(ErrorCode.None, cluster.Connect().Produce(partition: 1).Result().ErrorCode);
+        Assert.Equal(1, cluster.Log(2, partition: 1).LogEndOffset);
+        Assert.Equal((stopped, 1), (cluster.Log(2).LogEndOffset, slowReads.Count));
+
+        // The end of a load wakes the fetch, without a timer.
+        cluster.Run(slowReads.Dequeue());
+        Assert.InRange(cluster.Log(2).LogEndOffset - stopped, 1, 4);
+        cluster.AdvanceUntil(() =>
+        {
+            for (; slowReads.TryDequeue(out Action? read); loads++)
+            {
+                cluster.Run(read);
+            }
+
+            return cluster.Log(2).LogEndOffset == 200;
+        });
+        Assert.InRange(loads, 45, 100);
     }
 
     /// <summary>A caller that checks before each chunk exceeds the rate by at most one chunk.</summary>
@@ -122,6 +142,42 @@ public sealed class ReplicationThrottleTests
 
         Assert.InRange(moved, 0.8 * 60 * Rate, (60 * Rate * 1.1) + Rate + Piece);
     }
+
+    /// <summary>Copies 200 records of partition 0 to broker 2, which is in sync for the empty partition 1.</summary>
+    private static void StartThrottledMove(ManualCluster cluster)
+    {
+        cluster.WithOrders("leader.replication.throttled.replicas=*", partitions: 2, replicas: 1);
+        AddReplica(cluster, partition: 1);
+        cluster.Advance(2500);
+        ManualConnection producer = cluster.Connect();
+        for (int i = 0; i < 200; i++)
+        {
+            producer.Produce(Orders.Batch(10_000)).Result();
+        }
+
+        cluster.Call<IncrementalAlterConfigsResponse>(new IncrementalAlterConfigsRequest
+        {
+            Resources =
+            [
+                new()
+                {
+                    ResourceType = (sbyte)ConfigResourceType.Broker,
+                    ResourceName = "1",
+                    Configs = [new() { Name = "leader.replication.throttled.rate", Value = "1000000" }],
+                },
+            ],
+        });
+        AddReplica(cluster, partition: 0);
+    }
+
+    private static void AddReplica(ManualCluster cluster, int partition) =>
+        cluster.Call<AlterPartitionReassignmentsResponse>(new AlterPartitionReassignmentsRequest
+        {
+            Topics =
+            [
+                new() { Name = Orders.Name, Partitions = [new() { PartitionIndex = partition, Replicas = [1, 2] }] },
+            ],
+        });
 
     private void Set(ConfigResource resource, string key, string? value)
     {

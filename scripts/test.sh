@@ -125,6 +125,8 @@ fi
 
 # CPU-bound tests run at low priority, in parallel with tests that mostly wait for sockets and processes.
 step "tests"
+# Most processes of the tests live for seconds, and would spend a fifth of their CPU time on compiling methods again.
+export DOTNET_TC_CallCountThreshold=0x2000
 set -m # a process group of its own, which ends with this script
 {
   run Unit nice

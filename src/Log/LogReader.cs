@@ -69,8 +69,9 @@ internal sealed class LogReader(LogState log)
             }
         }
 
-        bool isAtEnd = slice.Length < maxBytes && slice.SegmentBaseOffset == log.Segments.Active.BaseOffset;
-        return isAtEnd || slice.Length == 0 ? null : slice.Length;
+        // A log that was closed meanwhile has no segments.
+        bool hasLaterSegment = log.Segments.All is [.., var active] && active.BaseOffset > slice.SegmentBaseOffset;
+        return slice.Length > 0 && (slice.Length >= maxBytes || hasLaterSegment) ? slice.Length : null;
     }
 
     public TimestampedOffset? FindOffsetByTimestamp(long timestampMs) => log.Guard(() =>

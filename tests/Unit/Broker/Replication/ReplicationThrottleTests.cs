@@ -88,19 +88,7 @@ public sealed class ReplicationThrottleTests
     public void NewReplica_WhileTheLeadersDiskIsSlow_DelaysNoProducerOfAnotherPartition()
     {
         (Queue<Action> slowReads, int loads) = (new(), 0);
-        ManualCluster cluster = new(NullLoggerFactory.Instance, ["replica.fetch.max.bytes=20000"], work =>
-        {
-            if (work.Method.DeclaringType?.DeclaringType == typeof(Preloads))
-            {
-                slowReads.Enqueue(work);
-            }
-            else
-            {
-                work();
-            }
-        });
-        StartThrottledMove(cluster);
-        cluster.AdvanceUntil(() => slowReads.Count > 0);
+        ManualCluster cluster = MoveFromASlowDisk(slowReads);
         cluster.Advance(1000);
         long stopped = cluster.Log(2).LogEndOffset;
 
@@ -123,6 +111,19 @@ public sealed class ReplicationThrottleTests
         Assert.InRange(loads, 45, 100);
     }
 
+    [Fact]
+    public void NewReplica_TopicIsDeletedDuringALoad_EndsWithoutAnError()
+    {
+        Queue<Action> slowReads = new();
+        ManualCluster cluster = MoveFromASlowDisk(slowReads);
+        cluster.Call<DeleteTopicsResponse>(
+            new DeleteTopicsRequest { TimeoutMs = Orders.TimeoutMs, Topics = [new() { Name = Orders.Name }] });
+        cluster.Advance(70_000); // file.delete.delay.ms
+
+        Assert.Null(cluster.Nodes[1].Replicas!.Get(new(Orders.Name, 0)));
+        Assert.Null(Record.Exception(() => cluster.Run(slowReads.Dequeue())));
+    }
+
     /// <summary>A caller that checks before each chunk exceeds the rate by at most one chunk.</summary>
     [Fact]
     public void Pieces_HeldBackWhileItIsExceeded_KeepToTheRate()
@@ -141,6 +142,25 @@ public sealed class ReplicationThrottleTests
         }
 
         Assert.InRange(moved, 0.8 * 60 * Rate, (60 * Rate * 1.1) + Rate + Piece);
+    }
+
+    /// <summary>Starts a move, and waits for its first load. The loads run only when the test runs them.</summary>
+    private static ManualCluster MoveFromASlowDisk(Queue<Action> slowReads)
+    {
+        ManualCluster cluster = new(NullLoggerFactory.Instance, ["replica.fetch.max.bytes=20000"], work =>
+        {
+            if (work.Method.DeclaringType?.DeclaringType == typeof(Preloads))
+            {
+                slowReads.Enqueue(work);
+            }
+            else
+            {
+                work();
+            }
+        });
+        StartThrottledMove(cluster);
+        cluster.AdvanceUntil(() => slowReads.Count > 0);
+        return cluster;
     }
 
     /// <summary>Copies 200 records of partition 0 to broker 2, which is in sync for the empty partition 1.</summary>

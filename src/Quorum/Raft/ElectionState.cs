@@ -5,6 +5,9 @@ namespace KRaftSharp.Quorum.Raft;
 /// leader is only a hint.</remarks>
 internal readonly record struct ElectionState(int Epoch, int? LeaderId, ReplicaKey? Voted)
 {
+    /// <summary>Stored with the vote, so that a restart does not make a replica trust its disk again.</summary>
+    public Amnesia Amnesia { get; init; }
+
     public LeaderAndEpoch Leader => new(LeaderId, Epoch);
 
     /// <summary>True if the epoch and the vote are equal. Ignores the leader.</summary>

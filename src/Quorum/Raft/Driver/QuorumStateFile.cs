@@ -13,6 +13,9 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
 {
     private const string FileName = "quorum-state";
 
+    // A field of our own, which is present only until the replica has recovered. Kafka ignores unknown fields.
+    private const string AmnesiaField = "kraftsharpAmnesia";
+
     private readonly string _path = directory + "/" + FileName;
 
     /// <summary>Reads the state. Returns epoch 0 without a vote if the file does not exist.</summary>
@@ -21,7 +24,7 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
     {
         if (!storage.FileExists(_path))
         {
-            return new ElectionState(0, null, null);
+            return new ElectionState(0, null, null) { Amnesia = Amnesia.NoState };
         }
 
         try
@@ -41,7 +44,12 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
             return new ElectionState(
                 Math.Max(epoch, 0),
                 leader >= 0 ? leader : null,
-                voted >= 0 ? new ReplicaKey(voted, directoryId) : null);
+                voted >= 0 ? new ReplicaKey(voted, directoryId) : null)
+            {
+                Amnesia = !root.TryGetProperty(AmnesiaField, out JsonElement amnesia) ? Amnesia.None
+                    : amnesia.ValueEquals(nameof(Amnesia.NoState)) ? Amnesia.NoState
+                    : Amnesia.LostRecords,
+            };
         }
         catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException
             or FormatException)
@@ -59,6 +67,11 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
         string election = string.Create(CultureInfo.InvariantCulture, $"""
             "leaderId":{state.LeaderId ?? -1},"leaderEpoch":{state.Epoch},"votedId":{state.Voted?.Id ?? -1}
             """);
+        if (state.Amnesia != Amnesia.None)
+        {
+            election += $",\"{AmnesiaField}\":\"{state.Amnesia}\"";
+        }
+
         List<string> ids = [];
         foreach (Voter voter in voters.All)
         {

@@ -1,0 +1,15 @@
+namespace KRaftSharp.Quorum.Raft;
+
+/// <summary>What a replica may have forgotten of its promises to the other voters.</summary>
+public enum Amnesia
+{
+    /// <summary>Its disk has each vote that it gave, and each record that it acknowledged.</summary>
+    None,
+
+    /// <summary>It started without a readable <c>quorum-state</c>. It is a new node, has a new disk, or lost that
+    /// file.</summary>
+    NoState,
+
+    /// <summary>It found that flushed records are damaged or missing.</summary>
+    LostRecords,
+}

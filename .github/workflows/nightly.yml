@@ -19,6 +19,8 @@ jobs:
             command: scripts/check.sh simulate --seconds 3600
           - name: mutate
             command: scripts/check.sh mutate
+          - name: models
+            command: scripts/check.sh models
           # Network namespaces and small file systems need root.
           - name: chaos
             command: sudo --preserve-env env "PATH=$PATH" scripts/check.sh chaos --minutes 30

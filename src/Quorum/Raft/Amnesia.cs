@@ -10,6 +10,7 @@ public enum Amnesia
     /// file.</summary>
     NoState,
 
-    /// <summary>It found that flushed records are damaged or missing.</summary>
+    /// <summary>It found that flushed records are damaged or missing, or that its log is empty in a cluster that is
+    /// not new.</summary>
     LostRecords,
 }

@@ -12,6 +12,13 @@ public interface IQuorum
     /// <summary>The last known leader and epoch. Any thread.</summary>
     LeaderAndEpoch Leader { get; }
 
+    /// <summary>True if a leader has served this replica within the fetch timeout, or if this replica leads a majority.
+    /// The last known leader may have resigned long ago. Any thread.</summary>
+    bool HasWorkingLeader { get; }
+
+    /// <summary>Null unless this replica knows of a voter whose vote does not count. Any thread.</summary>
+    QuorumWait? Wait { get; }
+
     /// <summary>The end of the committed records. It can lag behind the leader's. Any thread.</summary>
     long HighWatermark { get; }
 

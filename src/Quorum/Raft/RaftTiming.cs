@@ -18,6 +18,9 @@ internal sealed class RaftTiming(RaftOptions options, Prng prng)
     /// <summary>Returns a delay of one to two election timeouts, as in Kafka.</summary>
     public long Election() => options.ElectionTimeoutMs + prng.Below(Math.Max(options.ElectionTimeoutMs, 1));
 
+    /// <summary>Returns more than the longest <see cref="Election"/>, since the nodes' clocks differ in rate.</summary>
+    public long LongestCandidacy() => 3L * options.ElectionTimeoutMs;
+
     /// <summary>Returns the short delay after startup. An existing leader responds sooner, and a pre-vote is
     /// harmless.</summary>
     public long FirstElection() => FirstElectionMs + prng.Below(2 * FirstElectionMs);

@@ -62,6 +62,7 @@ public sealed class KafkaServer : IAsyncDisposable
         _monitor = new StartMonitor(config, NewTransport(Security.ToControllers), _logger)
         {
             Image = () => Node!.Image,
+            Wait = () => Node!.Quorum.Wait,
         };
         _store = store is null ? null : OpenStore(config, store, loggers);
         Prng random = new((ulong)Random.Shared.NextInt64());

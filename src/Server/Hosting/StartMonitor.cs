@@ -3,6 +3,7 @@ using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Health;
 using Microsoft.Extensions.Logging;
@@ -32,6 +33,9 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
 
     /// <summary>Returns the node's current metadata.</summary>
     public Func<MetadataImage> Image { get; init; } = static () => MetadataImage.Empty;
+
+    /// <inheritdoc cref="IQuorum.Wait"/>
+    public Func<QuorumWait?> Wait { get; init; } = static () => null;
 
     public IRpcChannel Open(PeerEndpoint target, string purpose) =>
         _isStopped ? transport.Open(target, purpose) : new Channel(this, transport.Open(target, purpose));
@@ -164,6 +168,7 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
             null when _leaderHasOwnId => $"node.id {config.NodeId} is taken by the active controller. "
                 + "Give this node an unused node.id.",
             { } error => $"the controller rejects the registration with {error}.",
+            null when Wait() is { } wait => $"there is no active controller. {wait}.",
             null => $"no active controller is reachable: {peers}. Start a majority of the controllers, and check "
                 + $"that {key} has the addresses of their controller listeners.",
         };

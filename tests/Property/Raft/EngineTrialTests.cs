@@ -6,8 +6,6 @@ namespace KRaftSharp.Tests.Property.Raft;
 /// are fixed; the seed varies only network and disk latency.</summary>
 public sealed class EngineTrialTests
 {
-    private const int WaitLimit = 20_000;
-
     /// <summary>Schedule 1: with one node down, the other two acknowledge an append and lose power. Then the follower
     /// and the third node restart. The record is lost if the follower acknowledged before its flush.</summary>
     [Theory]
@@ -42,7 +40,7 @@ public sealed class EngineTrialTests
         int committed = net.Oracle.CommittedCount;
         Assert.True(net.Append());
         long end = leader.Log.EndOffset;
-        RunUntil(net, () => others[0].Log.EndOffset >= end && others[0].Log.DurableEnd >= end);
+        net.RunUntil(() => others[0].Log.EndOffset >= end && others[0].Log.DurableEnd >= end);
         net.RunUntil(net.NowMs + 500);
         Assert.Equal(committed, net.Oracle.CommittedCount);
 
@@ -53,7 +51,7 @@ public sealed class EngineTrialTests
             net.Start(back);
         }
 
-        RunUntil(net, () => net.Leader is not null && net.Append() && net.Oracle.CommittedCount > committed);
+        net.RunUntil(() => net.Leader is not null && net.Append() && net.Oracle.CommittedCount > committed);
     }
 
     /// <summary>Schedule 2 with a majority: three of five voters hold the record, and only one of them
@@ -74,7 +72,7 @@ public sealed class EngineTrialTests
         net.Crash(others[1], losesAll: true);
         net.Start(others[2]);
         net.Start(others[3]);
-        RunUntil(net, () => net.Leader is { } next && next != leader && net.Append() && next.HighWatermark > 0
+        net.RunUntil(() => net.Leader is { } next && next != leader && net.Append() && next.HighWatermark > 0
             && next.Log.Entries.Contains(record) && next.HighWatermark > next.Log.Entries.IndexOf(record));
     }
 
@@ -90,12 +88,12 @@ public sealed class EngineTrialTests
         net.Crash(followers[0], losesAll: true);
         net.Start(followers[0]);
         net.Start(followers[1]);
-        RunUntil(net, () => net.Leader is { } next && next != leader);
+        net.RunUntil(() => net.Leader is { } next && next != leader);
         Assert.Contains(record, net.Leader!.Log.Entries);
 
         net.Start(leader);
         int before = net.Oracle.CommittedCount;
-        RunUntil(net, () => net.Append() && net.Oracle.CommittedCount > before
+        net.RunUntil(() => net.Append() && net.Oracle.CommittedCount > before
             && net.Nodes.All(node => node.HighWatermark > before && node.Log.Entries.Contains(record)));
     }
 
@@ -107,7 +105,7 @@ public sealed class EngineTrialTests
             net.Start(node);
         }
 
-        RunUntil(net, () => net.Leader is not null && net.Nodes.All(node =>
+        net.RunUntil(() => net.Leader is not null && net.Nodes.All(node =>
             node.Replica!.Leader == net.Leader.Replica!.Leader && node.HighWatermark == net.Leader.Log.EndOffset));
         return net;
     }
@@ -117,18 +115,8 @@ public sealed class EngineTrialTests
     {
         Assert.True(net.Append());
         long end = leader.Log.EndOffset;
-        RunUntil(net, () => leader.HighWatermark >= end);
+        net.RunUntil(() => leader.HighWatermark >= end);
         Assert.Equal(RaftRole.Leader, leader.Replica!.Role);
         return leader.Log.Entries[(int)end - 1];
-    }
-
-    private static void RunUntil(RaftNet net, Func<bool> condition)
-    {
-        long deadline = net.NowMs + WaitLimit;
-        while (!condition())
-        {
-            Assert.True(net.NowMs < deadline, $"not within {WaitLimit} ms");
-            net.RunUntil(net.NowMs + 1);
-        }
     }
 }

@@ -7,6 +7,8 @@ namespace KRaftSharp.Tests.Property.Raft;
 /// <summary>The durable and the volatile state of one node.</summary>
 internal sealed class ModelNode(int id, VoterHistory first, List<VoterSet> sets)
 {
+    public static readonly ElectionState NoState = new(0, null, null) { Amnesia = Amnesia.NoState };
+
     public int Id => id;
 
     public ModelLog Log { get; } = new(first, sets);
@@ -17,7 +19,7 @@ internal sealed class ModelNode(int id, VoterHistory first, List<VoterSet> sets)
     public ReplicaKey Key => new(id, Directory);
 
     /// <summary>The content of the quorum-state file.</summary>
-    public ElectionState Disk { get; set; } = new(0, null, null);
+    public ElectionState Disk { get; set; } = NoState;
 
     /// <summary>Null while the process is down.</summary>
     public RaftReplica? Replica { get; set; }
@@ -30,6 +32,9 @@ internal sealed class ModelNode(int id, VoterHistory first, List<VoterSet> sets)
 
     /// <summary>The start count, which identifies events of an earlier incarnation.</summary>
     public int Life { get; set; }
+
+    /// <summary>True if an operator has asked for its removal, after which it need not join again.</summary>
+    public bool WasRemoved { get; set; }
 
     public int LastEpoch { get; set; }
 

@@ -75,13 +75,15 @@ internal sealed partial class RaftNet
             };
             if (request is not null)
             {
+                node.WasRemoved |= request is RaftRequest.RemoveVoter;
                 Step(leader, new RaftInput.Requested((Operator, 0, 0L), request));
             }
         }
     }
 
     private bool HasLivingMajority(VoterSet voters, ReplicaKey without = default) => voters.All.Count(voter =>
-        voter.Key != without && _nodes[voter.Id].Key == voter.Key) >= voters.Majority;
+        voter.Key != without && _nodes[voter.Id].Key == voter.Key && _nodes[voter.Id].Disk.Amnesia == Amnesia.None)
+        >= voters.Majority;
 
     // A voter that loses its disk never returns, so every voter set must keep a majority without it.
     private void LoseDisk(ModelNode node)
@@ -95,7 +97,7 @@ internal sealed partial class RaftNet
             Crash(node);
             _oracle.OnDiskLost(node);
             node.Directory = new Uuid(78 + ++_wiped, node.Id);
-            node.Disk = new ElectionState(0, null, null);
+            node.Disk = ModelNode.NoState;
             node.LastEpoch = 0;
             node.Log.Wipe(new VoterHistory(VoterSet.Empty).Add(-1, kraftVersion: 1));
             Schedule(_prng.Between(1, 80), () => StartIfDown(node));
@@ -135,6 +137,7 @@ internal sealed partial class RaftNet
         return agreed.Current.IsVoter(leader.Key)
             && agreed.Offset < leader.HighWatermark
             && _nodes.All(node => ReferenceEquals(node.Log.Voters.Current, agreed.Current))
-            && (!_plan.JoinsByItself || _nodes.All(node => agreed.Current.IsVoter(node.Key)));
+            && (!_plan.JoinsByItself
+                || _nodes.All(node => agreed.Current.IsVoter(node.Key) || node.WasRemoved));
     }
 }

@@ -70,6 +70,11 @@ internal sealed partial class RaftNet
 
         ScheduleAppends(atMs + 500);
         RunUntil(atMs + 600);
+        HealAndConverge();
+    }
+
+    public void HealAndConverge()
+    {
         HealAll();
         long healedMs = NowMs;
         int before = _oracle.CommittedCount;
@@ -83,6 +88,14 @@ internal sealed partial class RaftNet
         {
             throw new RaftViolationException("with a majority connected, a leader is elected and appends commit: "
                 + string.Join("; ", _nodes.Select(node => node.State)));
+        }
+    }
+
+    public void RunUntil(Func<bool> condition)
+    {
+        for (long deadlineMs = NowMs + 20_000; !condition(); RunUntil(NowMs + 1))
+        {
+            Assert.True(NowMs < deadlineMs, "not within 20 s");
         }
     }
 
@@ -166,6 +179,7 @@ internal sealed partial class RaftNet
 
     private bool IsConverged(int before) => Leader is { } leader && _oracle.CommittedCount > before
         && _nodes.All(node => node.HighWatermark > before && node.Replica!.Leader == leader.Replica!.Leader)
+        && _nodes.All(node => node.Disk.Amnesia == Amnesia.None)
         && (!_plan.IsDynamic || AgreesOnVoters(leader));
 
     private void ScheduleAppends(long untilMs)
@@ -255,8 +269,9 @@ internal sealed partial class RaftNet
         int life = node.Life;
         _inFlight[(node.Id, life, id)] = to;
         Schedule(2000, () => Fail(node.Id, life, id, RpcStatus.TimedOut));
-        if (IsLost(node.Id, to))
+        if (IsLost(node.Id, to) || Drops?.Invoke(node.Id, to, request) == true)
         {
+            _dropped[(node.Id, to)] = (id, request);
             return;
         }
 

@@ -8,7 +8,7 @@ internal sealed class RaftOracle(IReadOnlyList<ModelNode> nodes)
 {
     private readonly Dictionary<int, int> _leaders = [];
     private readonly List<ModelEntry> _committed = [];
-    private readonly Dictionary<ReplicaKey, IReadOnlyList<ModelEntry>> _lost = [];
+    private readonly List<(ReplicaKey Key, IEnumerable<ModelEntry> Entries)> _lost = [];
 
     public int CommittedCount => _committed.Count;
 
@@ -105,7 +105,8 @@ internal sealed class RaftOracle(IReadOnlyList<ModelNode> nodes)
     }
 
     /// <summary>Saves a voter's log at a disk loss, because it counted towards earlier commits.</summary>
-    public void OnDiskLost(ModelNode node) => _lost[node.Key] = [.. node.Log.Entries.Take((int)node.Log.DurableEnd)];
+    public void OnDiskLost(ModelNode node) =>
+        _lost.Add((node.Key, [.. node.Log.Entries.Take((int)node.Log.DurableEnd)]));
 
     /// <summary>Checks that a majority of disks, including lost ones, hold all committed entries.</summary>
     private void CheckMajority(ModelNode leader, long highWatermark)
@@ -123,10 +124,8 @@ internal sealed class RaftOracle(IReadOnlyList<ModelNode> nodes)
     private bool Holds(Voter voter, long highWatermark)
     {
         ModelNode node = nodes[voter.Id];
-        IReadOnlyList<ModelEntry> durable = voter.IsFor(node.Key)
-            ? [.. node.Log.Entries.Take((int)node.Log.DurableEnd)]
-            : _lost.GetValueOrDefault(voter.Key, []);
-        return durable.Count >= highWatermark
-            && durable.Take((int)highWatermark).SequenceEqual(_committed.Take((int)highWatermark));
+        return _lost.Prepend((node.Key, Entries: node.Log.Entries.Take((int)node.Log.DurableEnd)))
+            .Any(disk => voter.IsFor(disk.Key)
+                && disk.Entries.Take((int)highWatermark).SequenceEqual(_committed.Take((int)highWatermark)));
     }
 }

@@ -35,6 +35,9 @@ public enum RaftFaultKind
     /// <summary>With dynamic voters: a node restarts with a new directory, if every known voter set keeps a
     /// majority.</summary>
     LoseDisk,
+
+    /// <summary>A node restarts as the same voter without its disk, its quorum-state or the end of its log.</summary>
+    Forget,
 }
 
 /// <summary>A fault and its delay after the previous one.</summary>

@@ -28,7 +28,7 @@ public sealed class VoterChangePropertyTests
 
     private static RaftPlan RandomPlan(Prng prng)
     {
-        RaftFaultKind[] kinds = Enum.GetValues<RaftFaultKind>();
+        RaftFaultKind[] kinds = [.. Enum.GetValues<RaftFaultKind>().Where(kind => kind <= RaftFaultKind.LoseDisk)];
         int[] waits = [1, 5, 30, 200, 1500];
         List<RaftFault> faults = [];
         for (int i = 0; i < 14; i++)

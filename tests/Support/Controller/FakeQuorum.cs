@@ -17,6 +17,10 @@ internal sealed class FakeQuorum(int nodeId) : IQuorum
 
     public LeaderAndEpoch Leader { get; private set; } = new(null, 0);
 
+    public bool HasWorkingLeader => Leader.LeaderId is not null;
+
+    public QuorumWait? Wait => null;
+
     public long HighWatermark => _committedBatches == 0 ? 0 : _batches[_committedBatches - 1].LastOffset + 1;
 
     public long LogEndOffset => _batches.Count == 0 ? 0 : _batches[^1].LastOffset + 1;

@@ -11,6 +11,7 @@ internal sealed class Elections(
 {
     private long _quietUntilMs = long.MinValue;
     private int _failedElections;
+    private (LeaderAndEpoch Leader, long UntilMs) _givenUp = (default, long.MinValue);
 
     private bool IsPreVote => state.Role == RaftRole.Prospective;
 
@@ -19,8 +20,16 @@ internal sealed class Elections(
 
     public void ResetBackoff() => _failedElections = 0;
 
+    /// <summary>True for a leader that this observer has just lost. Other replicas can still name it.</summary>
+    public bool HasGivenUp(long nowMs, LeaderAndEpoch leader) => leader == _givenUp.Leader && nowMs < _givenUp.UntilMs;
+
     public void Poll(long nowMs)
     {
+        if (nowMs >= state.DeadlineMs)
+        {
+            state.Tally!.Close();
+        }
+
         if (state.Tally!.IsWon)
         {
             ConcludeElection(nowMs);
@@ -52,6 +61,12 @@ internal sealed class Elections(
             return;
         }
 
+        peers.OnHeard(nowMs, request.Candidate.Id);
+        if (request.LogEnd.EndOffset > 0)
+        {
+            state.OnSignOfHistory();
+        }
+
         if (request.Epoch > state.Epoch)
         {
             state.BecomeUnattached(nowMs, request.Epoch, "received a vote request with a higher epoch");
@@ -67,7 +82,11 @@ internal sealed class Elections(
             state.Vote(nowMs, request.Candidate);
         }
 
-        outbox.Respond(token, new RaftResponse.Vote(ErrorCode.None, state.Leader, granted));
+        bool counts = !state.HasAmnesia || state.MayBeFounder;
+        outbox.Respond(token, new RaftResponse.Vote(ErrorCode.None, state.Leader, granted && counts)
+        {
+            AgreesWithAmnesia = state.HasAmnesia ? granted : null,
+        });
     }
 
     public void OnBeginEpoch(long nowMs, object token, RaftRequest.BeginEpoch request)
@@ -129,8 +148,15 @@ internal sealed class Elections(
 
     public void OnVoteResponse(long nowMs, int peer, RaftResponse.Vote response)
     {
-        state.Tally?.Record(peer, response.Granted && response.Error == ErrorCode.None);
-        ConcludeElection(nowMs);
+        peers.SetForgetful(
+            peer, response is { Granted: false, AgreesWithAmnesia: not null } or { Error: ErrorCode.InvalidVoterKey });
+
+        // A voter that has lost its disk relies on the deadline (CatchUp), so a paused candidate must keep it too.
+        if (IsPreVote || nowMs < state.DeadlineMs)
+        {
+            state.Tally?.Record(peer, response.Ballot);
+            ConcludeElection(nowMs);
+        }
     }
 
     public void OnVoteFailed(long nowMs, int peer)
@@ -169,6 +195,7 @@ internal sealed class Elections(
     {
         if (!log.CanLead)
         {
+            _givenUp = (state.Leader, nowMs + (options.FetchTimeoutMs / 2));
             state.BecomeUnattached(nowMs, state.Epoch, "lost the leader");
             return;
         }
@@ -211,7 +238,8 @@ internal sealed class Elections(
 
     private bool CanGrantVote(RaftRequest.Vote request) => state.Role is RaftRole.Unattached or RaftRole.Prospective
         && state.Election.LeaderId is null
-        && (state.Election.Voted is { } voted ? voted.Matches(request.Candidate) : request.LogEnd >= log.End);
+        && request.LogEnd >= log.End
+        && (state.Election.Voted is not { } voted || voted.Matches(request.Candidate));
 
     // Avoids split votes: a replica that grants a pre-vote delays its own election. Of two prospective candidates, the
     // one with the longer log continues. The lower id breaks a tie.

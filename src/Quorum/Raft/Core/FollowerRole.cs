@@ -11,9 +11,21 @@ namespace KRaftSharp.Quorum.Raft.Core;
 internal sealed class FollowerRole(
     RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, RoleState state, Elections elections)
 {
+    /// <summary>Short, because a parked anonymous fetch delays the first one that counts.</summary>
+    private const int AnonymousWaitMs = 50;
+
+    // A leader serves an anonymous fetch and does not count it, in Apache Kafka too. A replica with amnesia may have
+    // promised a later leader to acknowledge nothing more to this one.
+    private ReplicaKey FetchKey => state.HasAmnesia ? new ReplicaKey(-1, default) : options.OwnKey;
+
+    // A node that was formatted as the only voter may be the new disk of a cluster that has grown since. So it first
+    // asks the bootstrap servers.
+    private bool IsAloneInNewCluster =>
+        state is { IsOnlyVoter: true, MayBeFounder: true } && peers.Fetch.Values.All(slot => slot.Failures > 0);
+
     public void PollUnattached(long nowMs)
     {
-        if (nowMs >= elections.DueMs(state.DeadlineMs) && state.MayStandForElection)
+        if ((nowMs >= elections.DueMs(state.DeadlineMs) || IsAloneInNewCluster) && state.MayStandForElection)
         {
             state.BecomeProspective(nowMs, "no leader");
             return;
@@ -43,6 +55,7 @@ internal sealed class FollowerRole(
             return;
         }
 
+        PollCatchUp(nowMs, follower);
         PollVoterUpdate(nowMs, follower);
         PeerSlot slot = peers.Fetch[follower.LeaderId];
         if (!slot.MaySend(nowMs))
@@ -55,13 +68,19 @@ internal sealed class FollowerRole(
             if (!follower.IsSnapshotBusy)
             {
                 peers.Send(slot, follower.LeaderId, new RaftRequest.FetchSnapshot(
-                    options.OwnKey, state.Epoch, snapshot, follower.SnapshotPosition));
+                    FetchKey, state.Epoch, snapshot, follower.SnapshotPosition));
             }
         }
         else if (!log.IsBusy && log.DurableEnd == log.EndOffset)
         {
             // A fetch acknowledges all earlier offsets, so they must be durable first.
-            peers.Send(slot, follower.LeaderId, NextFetch(options.FetchMaxWaitMs));
+            peers.Send(slot, follower.LeaderId, NextFetch(follower.CatchUp switch
+            {
+                null => options.FetchMaxWaitMs,
+                { HasLeadersLog: true } => AnonymousWaitMs,
+                _ => 0,
+            }));
+            follower.CatchUp?.OnAsked(nowMs, follower.LeaderId);
         }
     }
 
@@ -78,6 +97,8 @@ internal sealed class FollowerRole(
     {
         FollowerState follower = state.Follower!;
         OnContact(nowMs, follower);
+        log.JoinedAtOffset ??= response.HighWatermark > 0 ? response.HighWatermark : null;
+        follower.CatchUp?.OnHeard(follower.LeaderId, namesLeader: true);
         if (response.Diverging is { } diverging)
         {
             follower.LeaderHighWatermark = 0;
@@ -105,6 +126,8 @@ internal sealed class FollowerRole(
             else
             {
                 log.Commit(Math.Min(response.HighWatermark, log.EndOffset));
+                follower.CatchUp?.HasLeadersLog |=
+                    log.View.LastEpoch == state.Epoch && log.EndOffset >= response.HighWatermark;
             }
         }
     }
@@ -166,6 +189,7 @@ internal sealed class FollowerRole(
     private void OnContact(long nowMs, FollowerState follower)
     {
         follower.FetchDeadlineMs = nowMs + options.FetchTimeoutMs;
+        state.ServedUntilMs = follower.FetchDeadlineMs;
         follower.HasFetched = true;
         follower.WasRefused = false;
         follower.LeaderGone = false;
@@ -174,7 +198,31 @@ internal sealed class FollowerRole(
     }
 
     private RaftRequest.Fetch NextFetch(int maxWaitMs) => new(
-        options.OwnKey, state.Epoch, log.DurableEnd, log.View.LastEpoch, log.HighWatermark, maxWaitMs);
+        FetchKey, state.Epoch, log.DurableEnd, log.View.LastEpoch, log.HighWatermark, maxWaitMs);
+
+    // Any version of a voter rejects a fetch with its epoch and its leader, so this needs no request of our own.
+    private void PollCatchUp(long nowMs, FollowerState follower)
+    {
+        if (follower.CatchUp is not { } catchUp)
+        {
+            return;
+        }
+
+        if (catchUp.IsComplete(log.Voters))
+        {
+            state.EndAmnesia();
+            return;
+        }
+
+        foreach (int voter in peers.Control.Keys)
+        {
+            if (voter != follower.LeaderId && peers.Fetch[voter].MaySend(nowMs))
+            {
+                peers.Send(peers.Fetch[voter], voter, NextFetch(maxWaitMs: 0));
+                catchUp.OnAsked(nowMs, voter);
+            }
+        }
+    }
 
     private void PollVoterUpdate(long nowMs, FollowerState follower)
     {
@@ -187,7 +235,7 @@ internal sealed class FollowerRole(
 
     private RaftRequest? VoterUpdate(FollowerState follower)
     {
-        if (state.IsShuttingDown || !peers.VoterChange.IsIdle || !follower.HasFetched
+        if (state.IsShuttingDown || !peers.VoterChange.IsIdle || !follower.HasFetched || state.HasAmnesia
             || options.OwnVoter is not { } own)
         {
             return null;
@@ -201,7 +249,8 @@ internal sealed class FollowerRole(
                 state.Epoch, own.Key, own.Listeners, own.MinKRaftVersion, own.MaxKRaftVersion);
         }
 
-        if (log.KRaftVersion == 0 || !options.AutoJoin)
+        // An operator removes a voter in order to stop it. If it added itself again, it would become a dead voter.
+        if (log.KRaftVersion == 0 || !options.AutoJoin || log.WasRemoved)
         {
             return null;
         }

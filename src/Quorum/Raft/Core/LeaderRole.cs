@@ -15,7 +15,7 @@ internal sealed class LeaderRole(
             : ErrorCode.InvalidRequest;
         if (error != ErrorCode.None)
         {
-            outbox.Respond(token, new RaftResponse.Fetch(error, state.Leader));
+            outbox.Respond(token, new RaftResponse.Fetch(error, state.VouchedLeader));
             return;
         }
 

@@ -8,6 +8,7 @@ namespace KRaftSharp.Quorum.Raft.Core;
 internal sealed class LogState(ReplicaKey self, IRaftLogView view, long highWatermark, RaftOutbox outbox)
 {
     private long _flushedEnd = view.EndOffset;
+    private long? _votersOffset = view.Voters.Offset;
 
     public IRaftLogView View { get; } = view;
 
@@ -37,11 +38,24 @@ internal sealed class LogState(ReplicaKey self, IRaftLogView view, long highWate
     public bool CanLead => IsVoter || (View.Voters.Offset is { } left && left >= HighWatermark
         && View.Voters.At(left).Voters?.IsVoter(self) == true);
 
+    /// <summary>The offset that the quorum had reached when this process first met a leader.</summary>
+    public long? JoinedAtOffset { get; set; }
+
+    /// <summary>True if this replica was removed from the voters while this process ran.</summary>
+    public bool WasRemoved { get; private set; }
+
     /// <returns>True if the voters changed since the last step.</returns>
     public bool RefreshVoters()
     {
         VoterSet before = Voters;
         Voters = View.Voters.Current;
+        if (!IsVoter && View.Voters.Offset is { } offset && offset > _votersOffset && offset >= JoinedAtOffset)
+        {
+            // One fetch can bring both the addition and the removal.
+            WasRemoved |= before.IsVoter(self) || View.Voters.At(offset).Voters?.IsVoter(self) == true;
+        }
+
+        _votersOffset = View.Voters.Offset;
         return !ReferenceEquals(before, Voters);
     }
 

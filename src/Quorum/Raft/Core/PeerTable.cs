@@ -12,6 +12,7 @@ internal sealed class PeerTable(RaftOptions options, LogState log, RaftOutbox ou
 
     private readonly HashSet<int> _responded = [];
     private readonly HashSet<int> _announced = [];
+    private readonly Dictionary<int, long> _heardAtMs = [];
     private PeerEndpoint? _leaderEndpoint;
     private long _lastRequestId;
 
@@ -26,6 +27,9 @@ internal sealed class PeerTable(RaftOptions options, LogState log, RaftOutbox ou
     /// <summary>The nodes whose pulses show that they run.</summary>
     public IReadOnlyCollection<int> Running { get; set; } = [];
 
+    /// <summary>The voters that have reported amnesia or another directory since the last working leader.</summary>
+    public HashSet<int> Forgetful { get; } = [];
+
     public PeerEndpoint? OwnEndpoint => log.Voters.TryGet(options.NodeId, out Voter? listed) && log.KRaftVersion == 0
         ? listed.Value.Endpoint
         : options.OwnVoter?.Endpoint ?? listed?.Endpoint;
@@ -34,6 +38,20 @@ internal sealed class PeerTable(RaftOptions options, LogState log, RaftOutbox ou
         id >= 0 && id != options.NodeId && (endpoint is not null || log.Voters.Contains(id));
 
     public void OnResponded(int id) => _responded.Add(id);
+
+    public void OnHeard(long nowMs, int id)
+    {
+        if (log.Voters.Contains(id))
+        {
+            _heardAtMs[id] = nowMs;
+        }
+    }
+
+    public void SetForgetful(int id, bool isForgetful) => _ = isForgetful ? Forgetful.Add(id) : Forgetful.Remove(id);
+
+    /// <summary>Lists the voters that were not heard in the last rounds of an election.</summary>
+    public IEnumerable<int> Unheard(long nowMs) => Control.Keys.Where(
+        id => !_heardAtMs.TryGetValue(id, out long atMs) || nowMs - atMs > 2L * options.FetchTimeoutMs);
 
     public void OnAnnounced(int leaderId) => _announced.Add(leaderId);
 

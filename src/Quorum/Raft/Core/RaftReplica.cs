@@ -33,9 +33,12 @@ internal sealed class RaftReplica
     /// <param name="highWatermark">The end of the latest snapshot, or 0.</param>
     public RaftReplica(RaftOptions options, ElectionState durable, IRaftLogView log, long highWatermark, Prng prng)
     {
+        // A broker promises nothing, so it has nothing to forget.
+        durable = options.IsBrokerOnly ? durable with { Amnesia = Amnesia.None } : durable;
+
         // A replica does not lead after a restart, and an epoch that is in the log was durable on some node.
         ElectionState election = log.LastEpoch > durable.Epoch
-            ? new ElectionState(log.LastEpoch, null, null)
+            ? new ElectionState(log.LastEpoch, null, null) { Amnesia = durable.Amnesia }
             : durable with { LeaderId = durable.LeaderId == options.NodeId ? null : durable.LeaderId };
         RaftTiming timing = new(options, prng);
         _self = options.OwnKey;
@@ -68,6 +71,25 @@ internal sealed class RaftReplica
         null => null,
         int leader => leader == _self.Id ? _peers.OwnEndpoint : _peers.EndpointOf(leader),
     };
+
+    /// <summary>Until when the quorum counts as working: a leader has served this replica's fetch, or this replica
+    /// leads and a majority fetches.</summary>
+    public long ServedUntilMs => IsCommitting ? Progress!.CheckQuorumDeadlineMs() : _state.ServedUntilMs;
+
+    /// <inheritdoc cref="RoleState.MayHaveLostCommits"/>
+    public bool MayHaveLostCommits => _state.MayHaveLostCommits;
+
+    private bool IsCommitting => HighWatermark > Progress?.EpochStartOffset;
+
+    /// <summary>Returns null unless this replica knows of a voter whose vote does not count.</summary>
+    public QuorumWait? FindWait(long nowMs)
+    {
+        bool isForgetful = _state is { HasAmnesia: true, MayBeFounder: false } && Voters.Contains(_self.Id);
+        return isForgetful || _peers.Forgetful.Count > 0
+            ? new QuorumWait([.. _peers.Forgetful.Concat(isForgetful ? [_self.Id] : []).Order()],
+                [.. _peers.Unheard(nowMs)])
+            : null;
+    }
 
     /// <summary>Processes one input. The effects are valid until the next call.</summary>
     public IReadOnlyList<RaftEffect> Step(long nowMs, RaftInput input)
@@ -257,6 +279,11 @@ internal sealed class RaftReplica
     /// <summary>Persists the election state, releases the messages that waited for it, and arms the timer.</summary>
     private void FinishStep(long nowMs)
     {
+        if (IsCommitting || _state.Follower is { HasFetched: true })
+        {
+            _peers.Forgetful.Clear();
+        }
+
         _outbox.FinishStep(Election);
         Invariant.Require(
             Role != RaftRole.Leader || (_outbox.Durable.Epoch == _state.Epoch && _outbox.Durable.Voted == _self),

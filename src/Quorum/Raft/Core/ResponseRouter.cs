@@ -22,11 +22,26 @@ internal sealed class ResponseRouter(
 
         (int peer, PeerSlot? slot) = peers.Take(requestId);
         peers.OnResponded(peer);
+        peers.OnHeard(nowMs, peer);
         RaftRole role = state.Role;
         LeaderAndEpoch before = state.Leader;
-        bool isConsistent = state.Learn(nowMs, response.Leader, response.LeaderEndpoint, "reported by another replica");
+        bool isOldNews = response.Error != ErrorCode.None && elections.HasGivenUp(nowMs, response.Leader);
+        bool isConsistent = isOldNews
+            || state.Learn(nowMs, response.Leader, response.LeaderEndpoint, "reported by another replica");
         if (slot is null || role != state.Role || before != state.Leader)
         {
+            return;
+        }
+
+        if (state.Follower is { } follower && peer != follower.LeaderId)
+        {
+            // Only a follower that catches up asks other voters. Other errors do not come from a voter of this quorum.
+            slot.BackOff(nowMs, options.RetryBackoffMs, DiscoveryBackoffLimitMs);
+            if (response.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownLeaderEpoch)
+            {
+                follower.CatchUp?.OnHeard(peer, namesLeader: response.Leader == state.Leader);
+            }
+
             return;
         }
 
@@ -93,8 +108,8 @@ internal sealed class ResponseRouter(
             case RaftRole.Resigned when status == RpcStatus.Refused:
                 state.EndEpochPending.Remove(peer);
                 break;
-            case RaftRole.Follower when status == RpcStatus.Refused:
-                state.Follower!.WasRefused = true;
+            case RaftRole.Follower when status == RpcStatus.Refused && peer == state.Follower!.LeaderId:
+                state.Follower.WasRefused = true;
                 elections.CheckRefusingLeader(nowMs);
                 break;
             default:
@@ -113,7 +128,7 @@ internal sealed class ResponseRouter(
         if (response is RaftResponse.Vote vote)
         {
             // A retry in the same epoch would be rejected too.
-            elections.OnVoteResponse(nowMs, peer, vote with { Granted = false });
+            elections.OnVoteResponse(nowMs, peer, vote with { Granted = false, AgreesWithAmnesia = null });
         }
         else if (state.Follower is { } follower && response.Error == ErrorCode.NotLeaderOrFollower
             && response.Leader.Epoch == state.Epoch)

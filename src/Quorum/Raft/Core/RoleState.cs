@@ -9,6 +9,8 @@ namespace KRaftSharp.Quorum.Raft.Core;
 internal sealed class RoleState(
     RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing, ElectionState election)
 {
+    private long _startedMs;
+
     public RaftRole Role { get; private set; }
 
     public ElectionState Election { get; private set; } = election;
@@ -36,8 +38,28 @@ internal sealed class RoleState(
 
     public bool MayStandForElection => log.CanLead && !IsShuttingDown && Epoch < int.MaxValue;
 
+    public bool HasAmnesia => Election.Amnesia != Amnesia.None;
+
+    /// <summary>True while nothing has shown this replica that the cluster is older than its disk.</summary>
+    public bool MayBeFounder => Election.Amnesia == Amnesia.NoState && log.EndOffset == 0;
+
+    public bool IsOnlyVoter => log.Voters.Count == 1 && log.IsVoter;
+
+    /// <summary>The leader that this replica names to those that search for one, or want one confirmed.</summary>
+    public LeaderAndEpoch VouchedLeader =>
+        Role == RaftRole.Leader || Follower is { HasFetched: true, LeaderGone: false, CatchUp: null }
+            ? Leader
+            : new LeaderAndEpoch(null, Epoch);
+
+    /// <summary>Until when the last fetch from a leader shows that the quorum works.</summary>
+    public long ServedUntilMs { get; set; } = long.MinValue;
+
+    /// <summary>True if a majority had amnesia when this replica was last elected.</summary>
+    public bool MayHaveLostCommits { get; private set; }
+
     public void OnStarted(long nowMs)
     {
+        _startedMs = nowMs;
         if (Election.LeaderId is { } leader && peers.EndpointOf(leader) is not null)
         {
             BecomeFollower(nowMs, Epoch, leader, "restored the leader from quorum-state");
@@ -46,9 +68,24 @@ internal sealed class RoleState(
         else
         {
             BecomeUnattached(nowMs, Epoch, "start");
-            DeadlineMs = !log.CanLead ? long.MaxValue
-                : nowMs + (log.Voters.Count == 1 && log.IsVoter ? 0 : timing.FirstElection());
+            long aloneMs = MayBeFounder ? options.ElectionTimeoutMs : 0; // for the bootstrap servers to respond
+            DeadlineMs = !log.CanLead ? long.MaxValue : nowMs + (IsOnlyVoter ? aloneMs : timing.FirstElection());
         }
+    }
+
+    /// <summary>Notes that the cluster is not new, so that an empty disk may have replaced one with records.</summary>
+    public void OnSignOfHistory()
+    {
+        if (MayBeFounder)
+        {
+            Election = Election with { Amnesia = Amnesia.LostRecords };
+        }
+    }
+
+    public void EndAmnesia()
+    {
+        Election = Election with { Amnesia = Amnesia.None };
+        Follower?.CatchUp = null;
     }
 
     public void OnVotersChanged(long nowMs)
@@ -72,6 +109,7 @@ internal sealed class RoleState(
         {
             BecomeUnattached(nowMs, Epoch, "voted");
             Election = Election with { Voted = candidate };
+            Found();
         }
         else
         {
@@ -91,7 +129,7 @@ internal sealed class RoleState(
     public void BecomeProspective(long nowMs, string reason)
     {
         Enter(RaftRole.Prospective, Election, reason);
-        Tally = new ElectionTally(log.Voters, options.OwnKey);
+        Tally = NewTally();
         DeadlineMs = nowMs + timing.Election();
     }
 
@@ -99,7 +137,8 @@ internal sealed class RoleState(
     {
         ElectionState next = new(checked(Epoch + 1), null, options.OwnKey);
         Enter(RaftRole.Candidate, next, "won the pre-vote");
-        Tally = new ElectionTally(log.Voters, options.OwnKey);
+        Found();
+        Tally = NewTally();
         DeadlineMs = nowMs + timing.Election();
     }
 
@@ -107,6 +146,9 @@ internal sealed class RoleState(
     {
         Invariant.Require(Role == RaftRole.Candidate, "only a candidate becomes leader", Role, Election);
         int[] granting = [.. Tally!.Granted];
+        MayHaveLostCommits = Tally.MajorityHasAmnesia;
+        log.JoinedAtOffset ??= log.EndOffset;
+        EndAmnesia();
         Enter(RaftRole.Leader, Election with { LeaderId = options.NodeId }, "elected");
         LeaderProgress progress = new(log.Voters, options.OwnKey, log.EndOffset, nowMs, options.FetchTimeoutMs);
         VoterChanges changes = new(options, log, outbox, peers, progress, Leader);
@@ -126,6 +168,7 @@ internal sealed class RoleState(
         Follower = new FollowerState(leaderId, nowMs + options.FetchTimeoutMs)
         {
             NextVoterUpdateMs = nowMs + options.FetchTimeoutMs,
+            CatchUp = HasAmnesia ? new CatchUp(options.NodeId, _startedMs + timing.LongestCandidacy()) : null,
         };
         peers.UpdateSlots(leaderId);
     }
@@ -164,6 +207,12 @@ internal sealed class RoleState(
             return true;
         }
 
+        if (reported.LeaderId is not null || IsOnlyVoter)
+        {
+            // In a new cluster, nobody but the only voter could have started an epoch.
+            OnSignOfHistory();
+        }
+
         if (leader is { } elected)
         {
             BecomeFollower(nowMs, reported.Epoch, elected, reason);
@@ -174,6 +223,26 @@ internal sealed class RoleState(
         }
 
         return true;
+    }
+
+    // A candidate with an empty log has won its pre-vote only if no reachable voter knows of any record.
+    private void Found()
+    {
+        if (MayBeFounder)
+        {
+            EndAmnesia();
+        }
+    }
+
+    private ElectionTally NewTally()
+    {
+        Ballot own = (HasAmnesia, MayBeFounder) switch
+        {
+            (false, _) => Ballot.Granted,
+            (true, true) => Ballot.IfClusterIsNew,
+            (true, false) => Ballot.IfUnanimous,
+        };
+        return new(log.Voters, options.OwnKey, own, lacksRecords: Election.Amnesia == Amnesia.LostRecords);
     }
 
     private void Enter(RaftRole role, ElectionState next, string reason)
@@ -188,7 +257,7 @@ internal sealed class RoleState(
         Leadership?.Fetches.Close(next.Leader);
         outbox.Add(new RaftEffect.RoleChanged(Role, role, next, reason));
         Role = role;
-        Election = next;
+        Election = next with { Amnesia = Election.Amnesia };
         Tally = null;
         Leadership = null;
         Follower = null;

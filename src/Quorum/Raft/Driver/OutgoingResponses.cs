@@ -34,7 +34,7 @@ internal sealed class OutgoingResponses(Func<PeerEndpoint?> leaderEndpoint)
             LeaderEpoch = response.Leader.Epoch,
             VoteGranted = response.Granted,
         };
-        VoteResponse message = new();
+        VoteResponse message = new() { UnknownTags = AmnesiaTag.Write(response) };
         message.Topics.Add(new() { TopicName = MetadataLog.TopicName, Partitions = [partition] });
         if (version >= 1 && EndpointOf(response.Leader) is { } node)
         {

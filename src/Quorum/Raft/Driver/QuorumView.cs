@@ -12,4 +12,9 @@ internal sealed record QuorumView(
     long HighWatermark,
     LogPoint? Snapshot,
     VoterHistory Voters,
-    PeerEndpoint? LeaderEndpoint);
+    PeerEndpoint? LeaderEndpoint)
+{
+    public long ServedUntilMs { get; init; } = long.MinValue;
+
+    public QuorumWait? Wait { get; init; }
+}

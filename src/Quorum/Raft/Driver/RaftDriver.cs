@@ -53,6 +53,11 @@ public sealed class RaftDriver : IQuorum
 
     public LeaderAndEpoch Leader => View.Leader;
 
+    public bool HasWorkingLeader =>
+        View is { Leader.LeaderId: not null } view && _context.Time.MonotonicMs() < view.ServedUntilMs;
+
+    public QuorumWait? Wait => View.Wait;
+
     public long HighWatermark => View.HighWatermark;
 
     public long LogStartOffset => View.LogStartOffset;

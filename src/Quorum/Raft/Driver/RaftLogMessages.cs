@@ -12,14 +12,6 @@ internal static partial class RaftLogMessages
         this ILogger logger, LogLevel level, int nodeId, int epoch, long startOffset, long endOffset,
         long snapshotOffset);
 
-    [LoggerMessage(
-        EventId = 3001, Message = "Quorum {NodeId}: role changed from {From} to {To} in epoch {Epoch}: {Reason}")]
-    public static partial void RoleChanged(
-        this ILogger logger, LogLevel level, int nodeId, RaftRole from, RaftRole to, int epoch, string reason);
-
-    [LoggerMessage(EventId = 3002, Message = "Quorum {NodeId}: leadership changed: {Leader}")]
-    public static partial void LeaderChanged(this ILogger logger, LogLevel level, int nodeId, LeaderAndEpoch leader);
-
     [LoggerMessage(3003, LogLevel.Information, "Quorum {NodeId}: log truncated from {EndOffset} to {NewEndOffset}")]
     public static partial void Truncated(this ILogger logger, int nodeId, long endOffset, long newEndOffset);
 

@@ -25,6 +25,7 @@ internal sealed class ReplicaLoop
     private readonly LocalSnapshots _localSnapshots;
     private readonly RaftResponseWriter _responses;
     private readonly QuorumDescriber _describer;
+    private readonly RoleLog _roleLog;
     private readonly ITimer _timer;
     private readonly Queue<RaftInput> _inputs = new();
     private readonly TaskCompletionSource _handedOver = new();
@@ -53,6 +54,7 @@ internal sealed class ReplicaLoop
         _localSnapshots = new LocalSnapshots(context, log, failed) { Added = Publish };
         _responses = new RaftResponseWriter(options, log, () => _replica.LeaderEndpoint);
         _describer = new QuorumDescriber(options, _replica, log, context.Time);
+        _roleLog = new RoleLog(context.Logger, options.NodeId, _replica, context.Time.MonotonicMs());
         _view = MakeView();
         _timer = context.Time.CreateTimer(
             static state => ((ReplicaLoop)state!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -69,10 +71,6 @@ internal sealed class ReplicaLoop
 
     /// <summary>Completes when any leadership transfer at shutdown has finished.</summary>
     public Task HandedOver => _handedOver.Task;
-
-    // The only voter elects itself at every start.
-    private LogLevel ElectionLevel =>
-        _replica.Voters.All is [var one] && one.Id == _context.Options.NodeId ? LogLevel.Debug : LogLevel.Information;
 
     /// <summary>Completes when the flushes and snapshots in progress have finished.</summary>
     public Task Background => Task.WhenAll(_flush.Completion, _localSnapshots.Completion);
@@ -223,10 +221,9 @@ internal sealed class ReplicaLoop
             case RaftEffect.LeaderChanged(var leader, var epochStartOffset):
                 OnLeaderChanged(leader, epochStartOffset);
                 break;
-            case RaftEffect.RoleChanged(var from, var to, var state, var reason):
-                LogLevel level = LevelOf(from, to);
-                _context.Logger.RoleChanged(level, _context.Options.NodeId, from, to, state.Epoch, reason);
-                _context.Stats.RoleChanged(to);
+            case RaftEffect.RoleChanged change:
+                _roleLog.OnRoleChanged(change);
+                _context.Stats.RoleChanged(change.To);
                 break;
             case RaftEffect.WakeAt(var atMs):
                 ArmTimer(atMs);
@@ -303,14 +300,6 @@ internal sealed class ReplicaLoop
         _inputs.Enqueue(RaftInput.LogChanged.Instance);
     }
 
-    // A node without a leader repeats the pre-vote many times a second.
-    private LogLevel LevelOf(RaftRole from, RaftRole to) => (from, to) switch
-    {
-        (RaftRole.Unattached or RaftRole.Prospective, RaftRole.Unattached or RaftRole.Prospective) => LogLevel.Debug,
-        _ when from == to => LogLevel.Debug,
-        _ => ElectionLevel,
-    };
-
     private void OnLeaderChanged(LeaderAndEpoch leader, long epochStartOffset)
     {
         if (!leader.IsLeader(_context.Options.NodeId))
@@ -321,7 +310,7 @@ internal sealed class ReplicaLoop
             _view = _view with { LeaderEndpoint = _replica.LeaderEndpoint };
         }
 
-        _context.Logger.LeaderChanged(ElectionLevel, _context.Options.NodeId, leader);
+        _roleLog.OnLeaderChanged(leader);
         _context.Stats.LeaderChanged(leader, _context.Options.NodeId);
         _hub.OnLeaderChanged(leader, epochStartOffset);
     }
@@ -367,10 +356,15 @@ internal sealed class ReplicaLoop
     private void Publish()
     {
         _context.Stats.SetState(_replica.Role, _replica.Election);
+        _roleLog.Check(_context.Time.MonotonicMs());
         _view = MakeView();
     }
 
     private QuorumView MakeView() => new(
         _replica.Leader, _replica.Role, _log.StartOffset, _log.EndOffset, _replica.HighWatermark, _log.LatestSnapshot,
-        _log.Voters, _replica.LeaderEndpoint);
+        _log.Voters, _replica.LeaderEndpoint)
+    {
+        ServedUntilMs = _replica.ServedUntilMs,
+        Wait = _replica.FindWait(_context.Time.MonotonicMs()),
+    };
 }

@@ -10,7 +10,21 @@ internal abstract record RaftResponse(ErrorCode Error, LeaderAndEpoch Leader)
     /// <summary>The leader's endpoint, if the response includes it.</summary>
     public PeerEndpoint? LeaderEndpoint { get; init; }
 
-    public sealed record Vote(ErrorCode Error, LeaderAndEpoch Leader, bool Granted) : RaftResponse(Error, Leader);
+    public sealed record Vote(ErrorCode Error, LeaderAndEpoch Leader, bool Granted) : RaftResponse(Error, Leader)
+    {
+        /// <summary>Null unless the voter has <see cref="Amnesia"/>. Then true if it would otherwise grant its vote.
+        /// </summary>
+        public bool? AgreesWithAmnesia { get; init; }
+
+        public Ballot Ballot => (Granted, AgreesWithAmnesia) switch
+        {
+            _ when Error != ErrorCode.None => Ballot.Invalid,
+            (true, null) => Ballot.Granted,
+            (true, true) => Ballot.IfClusterIsNew,
+            (false, true) => Ballot.IfUnanimous,
+            _ => Ballot.Rejected,
+        };
+    }
 
     /// <summary>The response to BeginEpoch and EndEpoch.</summary>
     public sealed record Epoch(ErrorCode Error, LeaderAndEpoch Leader) : RaftResponse(Error, Leader);

@@ -4,34 +4,52 @@ namespace KRaftSharp.Quorum.Raft.Roles;
 internal sealed class ElectionTally
 {
     private readonly VoterSet _voters;
-    private readonly SortedSet<int> _granted = [];
-    private readonly SortedSet<int> _rejected = [];
+    private readonly bool _lacksRecords;
+    private readonly SortedDictionary<int, Ballot> _ballots = [];
     private readonly SortedSet<int> _unreachable = [];
 
-    public ElectionTally(VoterSet voters, ReplicaKey self)
+    /// <param name="lacksRecords">True if the candidate knows that its log is incomplete.</param>
+    public ElectionTally(VoterSet voters, ReplicaKey self, Ballot own, bool lacksRecords)
     {
         _voters = voters;
+        _lacksRecords = lacksRecords;
         if (voters.IsVoter(self))
         {
-            _granted.Add(self.Id);
+            _ballots.Add(self.Id, own);
         }
     }
 
-    public IReadOnlyCollection<int> Granted => _granted;
+    public IEnumerable<int> Granted =>
+        _ballots.Where(cast => cast.Value is not (Ballot.Rejected or Ballot.Invalid)).Select(cast => cast.Key);
 
-    public bool IsWon => _granted.Count >= _voters.Majority;
+    public bool IsWon => Count(Ballot.Granted) >= _voters.Majority || (Pending == 0 && CanWin);
 
     /// <summary>True if too many voters have rejected the candidate or are unreachable.</summary>
-    public bool IsLost => _voters.Count - _rejected.Count - _unreachable.Count < _voters.Majority;
+    public bool IsLost => !CanWin;
 
-    public bool IsOpen(int voterId) => !_granted.Contains(voterId) && !_rejected.Contains(voterId);
+    /// <summary>True if so many voters have amnesia that a committed record can be lost on all of them.</summary>
+    public bool MajorityHasAmnesia => _voters.Count > 1 && Count(Ballot.IfUnanimous) >= _voters.Majority;
+
+    private int Pending => _voters.Count - _ballots.Count - _unreachable.Count;
+
+    // Assumes that the pending voters grant their votes.
+    private bool CanWin => Count(Ballot.Granted) + Pending >= _voters.Majority || CanBeUnanimous || CanFound;
+
+    // If all agree, no better log exists. Whether to continue from damaged logs alone is for the operator to decide.
+    private bool CanBeUnanimous =>
+        Granted.Count() + Pending == _voters.Count && (!_lacksRecords || Count(Ballot.Granted) + Pending > 0);
+
+    // A new cluster must start with a majority of its voters. One voter that knows of records shows that it is not new.
+    private bool CanFound =>
+        Count(Ballot.Rejected) + Count(Ballot.IfUnanimous) == 0 && Granted.Count() + Pending >= _voters.Majority;
+
+    public bool IsOpen(int voterId) => !_ballots.ContainsKey(voterId);
 
     /// <summary>Records a vote. Only the first response of each voter counts.</summary>
-    public void Record(int voterId, bool granted)
+    public void Record(int voterId, Ballot ballot)
     {
-        if (_voters.Contains(voterId) && IsOpen(voterId))
+        if (_voters.Contains(voterId) && _ballots.TryAdd(voterId, ballot))
         {
-            (granted ? _granted : _rejected).Add(voterId);
             _unreachable.Remove(voterId);
         }
     }
@@ -39,9 +57,14 @@ internal sealed class ElectionTally
     /// <summary>Records that a voter refused the connection.</summary>
     public void RecordUnreachable(int voterId)
     {
-        if (IsOpen(voterId))
+        if (_voters.Contains(voterId) && IsOpen(voterId))
         {
             _unreachable.Add(voterId);
         }
     }
+
+    /// <summary>Counts the voters that have not responded as unreachable.</summary>
+    public void Close() => _unreachable.UnionWith(_voters.All.Select(voter => voter.Id).Where(IsOpen));
+
+    private int Count(Ballot kind) => _ballots.Values.Count(ballot => ballot == kind);
 }

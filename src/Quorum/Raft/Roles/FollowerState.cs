@@ -7,6 +7,9 @@ internal sealed class FollowerState(int leaderId, long fetchDeadlineMs)
 {
     public int LeaderId => leaderId;
 
+    /// <summary>Null unless the replica has <see cref="Amnesia"/>.</summary>
+    public CatchUp? CatchUp { get; set; }
+
     /// <summary>The deadline for the next successful fetch. After it, a voter starts an election.</summary>
     public long FetchDeadlineMs { get; set; } = fetchDeadlineMs;
 

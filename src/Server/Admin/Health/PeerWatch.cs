@@ -105,11 +105,12 @@ internal sealed class PeerWatch(KafkaNode node, ITransport toControllers, ITrans
         long committedAt = Volatile.Read(ref _committedAt);
         long? lostAt = voters.Max(FailingSince);
         return new Reachability(
-            self, voters, node.Quorum.Leader.LeaderId,
+            self, voters, node.Quorum.HasWorkingLeader ? node.Quorum.Leader.LeaderId : null,
             [self, .. ended.Where(probe => probe.Value.Result is null).Select(probe => probe.Key)],
             [.. ended.Select(probe => probe.Value.Result).OfType<UnreachableNode>().OrderBy(lost => lost.Node)])
         {
             StillCommits = committedAt > lostAt && time.GetElapsedTime(committedAt) < RecentCommit,
+            Forgetful = node.Quorum.Wait?.Forgetful ?? [],
             MetadataTimeMs = node.Image.LastTimestampMs is > 0 and long ms ? ms : null,
         };
     }

@@ -1,10 +1,11 @@
 using System.Globalization;
+using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
 /// <summary>The nodes that one node reaches, and the rule that says whether its metadata is current.</summary>
-/// <param name="Leader">The leader that the node's Raft replica knows. It can outlive its majority by seconds.</param>
+/// <param name="Leader">The leader that serves the node's Raft replica. It can outlive its majority by seconds.</param>
 /// <param name="Reached">The nodes that have responded, and the node itself.</param>
 internal sealed record Reachability(
     int Self, IReadOnlyList<int> Voters, int? Leader, IReadOnlyList<int> Reached,
@@ -14,6 +15,9 @@ internal sealed record Reachability(
     /// </summary>
     public bool StillCommits { get; init; }
 
+    /// <inheritdoc cref="QuorumWait.Forgetful"/>
+    public IReadOnlyList<int> Forgetful { get; init; } = [];
+
     /// <summary>The time of the node's newest metadata record.</summary>
     public long? MetadataTimeMs { get; init; }
 
@@ -22,6 +26,8 @@ internal sealed record Reachability(
         string.Join(". ", Unreachable.Select(Describe).Prepend(Cause)) + ".", IsMajorityLost, MetadataTimeMs);
 
     private int ReachedVoters => Voters.Count(Reached.Contains);
+
+    private int[] DownVoters => [.. Voters.Where(voter => !Reached.Contains(voter))];
 
     private int MissingVoters => (Voters.Count / 2) + 1 - ReachedVoters;
 
@@ -41,9 +47,15 @@ internal sealed record Reachability(
             }
 
             string count = $"node {Self} reaches {ReachedVoters} of {Voters.Count} voters";
+            if (Forgetful.Count > 0)
+            {
+                return $"The quorum has no leader: {count}. {new QuorumWait(Forgetful, DownVoters)}";
+            }
+
+            string start = DownVoters.Length > 0 ? $"start node {string.Join(" and ", DownVoters)}, and " : "";
             return IsMajorityLost
                 ? $"No majority: {count}. Start {VotersToStart()}, or repair the network"
-                : $"The quorum has no leader, although {count}. If no election ends this, read the voters' logs";
+                : $"The quorum has no leader, although {count}. If no election ends this, {start}read the voters' logs";
         }
     }
 
@@ -89,7 +101,7 @@ internal sealed record Reachability(
 
     private string VotersToStart()
     {
-        int[] down = [.. Voters.Where(voter => !Reached.Contains(voter))];
+        int[] down = DownVoters;
         string first = string.Join(", ", down[..^1]);
         return (down.Length, MissingVoters) switch
         {

@@ -9,7 +9,17 @@ internal sealed class QuorumChecker(Violations violations)
     private readonly Dictionary<int, RaftView> _last = [];
     private readonly Dictionary<int, long> _checkedAt = [];
     private readonly Dictionary<int, VoterSet> _committedBy = [];
+    private readonly Dictionary<int, long> _lostEnds = [];
     private long _changes;
+
+    /// <summary>Lets a node's epoch and log go back. What it held has counted towards earlier commits.</summary>
+    public void OnDiskLost(int nodeId)
+    {
+        if (_last.Remove(nodeId, out RaftView? view))
+        {
+            _lostEnds[nodeId] = Math.Max(view.LogEndOffset, _lostEnds.GetValueOrDefault(nodeId));
+        }
+    }
 
     /// <summary>Checks a running node. Stopped nodes count with their last state.</summary>
     public void Check(RaftView now)
@@ -76,6 +86,7 @@ internal sealed class QuorumChecker(Violations violations)
 
     private bool IsHeldBy(VoterSet voters, RaftView leader) =>
         voters.All.Count(voter => voter.Id == leader.NodeId
+            || _lostEnds.GetValueOrDefault(voter.Id) >= leader.HighWatermark
             || (_last.TryGetValue(voter.Id, out RaftView? view) && view.LogEndOffset >= leader.HighWatermark))
         >= voters.Majority;
 }

@@ -143,4 +143,7 @@ internal enum FaultKind
     /// <summary>A follower is down while its leader uploads. Then the leader dies, and the follower is elected.
     /// </summary>
     LoseBranch,
+
+    /// <summary>A file of the target's metadata log is deleted, cut, partly zeroed, or changed in one bit.</summary>
+    DamageMetadata,
 }

@@ -31,11 +31,11 @@ internal sealed class QuorumCluster : IFaultTarget
     private bool _isHealed;
     private int _committedAtHealing;
 
-    public QuorumCluster(SimWorld world)
+    public QuorumCluster(SimWorld world, int fewestVoters = 0)
     {
         _world = world;
         _model = new QuorumModel(world.Violations);
-        _setup = new QuorumSetup(world);
+        _setup = new QuorumSetup(world, fewestVoters);
         _machines = [.. Enumerable.Range(0, _setup.Count).Select(id => new QuorumMachine(world, id, _setup, _model))];
         _checker = new QuorumChecker(world.Violations);
         _contact = new ContactChecker(world, _machines, ContactMs);
@@ -63,8 +63,10 @@ internal sealed class QuorumCluster : IFaultTarget
         return role == Target.PartitionFollower ? Array.Find(_machines, machine => machine != leader) : leader;
     }
 
-    public RunResult Run()
+    public RunResult Run(params Fault[] losses)
     {
+        VoterDiskFaults disks = new(_world, _machines, _checker.OnDiskLost);
+        Array.ForEach(losses, fault => _world.After(fault.AtMs, () => disks.Strike(fault)));
         foreach (QuorumMachine machine in _machines)
         {
             machine.Start();
@@ -120,7 +122,8 @@ internal sealed class QuorumCluster : IFaultTarget
             machine.Story is { } story
             && story.Leader == leader.Story!.Leader
             && story.NextOffset > leader.Story.NextOffset - 20
-            && machine.VoterIds.SequenceEqual(leader.VoterIds))
+            && machine.VoterIds.SequenceEqual(leader.VoterIds)
+            && VoterDiskFaults.IsWhole(machine))
         && (!_setup.IsDynamic || LatestLeader() is { } voter && voter.VoterIds.Contains(voter.Id));
 
     private QuorumMachine? LatestLeader() =>

@@ -20,6 +20,9 @@ internal sealed class QuorumMachine(SimWorld world, int id, QuorumSetup setup, Q
 
     public QuorumScript? Story { get; private set; }
 
+    /// <summary>True once this node has received a commit, in any life.</summary>
+    public bool HasHadRecords { get => field || Story?.NextOffset > 0; private set; }
+
     public int CommittedCount { get; private set; }
 
     /// <summary>The quorum state; the same instance while it is unchanged.</summary>
@@ -72,7 +75,7 @@ internal sealed class QuorumMachine(SimWorld world, int id, QuorumSetup setup, Q
             }));
             driver.Handle(add, 1, (response, _) => Say($"add {id}", ((AddRaftVoterResponse)response).ErrorCode));
         }
-        else
+        else if (driver.Voters.Count > setup.FewestVoters)
         {
             RemoveRaftVoterRequest remove = new()
             {
@@ -126,6 +129,7 @@ internal sealed class QuorumMachine(SimWorld world, int id, QuorumSetup setup, Q
 
     protected override void Forget()
     {
+        HasHadRecords |= Story?.NextOffset > 0;
         _driver = null;
         Story = null;
     }

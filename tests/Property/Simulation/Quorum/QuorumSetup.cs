@@ -14,7 +14,7 @@ internal sealed class QuorumSetup
 
     private readonly RaftOptions _options;
 
-    public QuorumSetup(SimWorld world)
+    public QuorumSetup(SimWorld world, int fewestVoters)
     {
         Prng random = world.Rng.Fork();
         Count = world.Scenario.NodeCount;
@@ -33,13 +33,17 @@ internal sealed class QuorumSetup
         };
         _directories = [.. Enumerable.Range(0, Count).Select(_ => random.NextUuid())];
         IsDynamic = random.Below(2) == 0;
-        FirstVoters = new VoterSet(Enumerable.Range(0, IsDynamic ? Count - 1 : 0).Select(id =>
+        FewestVoters = fewestVoters;
+        FirstVoters = new VoterSet(Enumerable.Range(0, IsDynamic ? Math.Max(Count - 1, fewestVoters) : 0).Select(id =>
             Voter.TryCreate(KeyOf(id), ListenersOf(id), _options.ControllerListenerName, 0, 1)!.Value));
     }
 
     private readonly Uuid[] _directories;
 
     public int Count { get; }
+
+    /// <summary>The size below which no voter is removed.</summary>
+    public int FewestVoters { get; }
 
     /// <summary>True if voters can change (KIP-853). All but the last node start as voters.</summary>
     public bool IsDynamic { get; }

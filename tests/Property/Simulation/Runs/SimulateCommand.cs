@@ -37,6 +37,7 @@ internal sealed class SimulateCommand(TextWriter output)
     private ISimulation[] All =>
     [
         new QuorumSimulation(),
+        new VoterDiskSimulation(),
         new DurableSimulation(),
         new RecoverySimulation(),
         new ClusterSimulation(),

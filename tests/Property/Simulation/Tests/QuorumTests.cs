@@ -18,5 +18,9 @@ public sealed class QuorumTests
         SimulationAssert.Generated(_simulation, GeneratedSchedules);
 
     [Fact]
+    public void Quorum_DisksAreReplacedAndDamaged_ForgetsNoCommit() =>
+        SimulationAssert.Seeds(new VoterDiskSimulation(), 1, FixedSeeds);
+
+    [Fact]
     public void Quorum_SameSeedTwice_GivesTheSameTrace() => SimulationAssert.Repeats(_simulation, 7);
 }

@@ -30,6 +30,15 @@ public sealed class ReachabilityTests
         Assert.False(View("123", "3", leader).Outage!.IsMajorityLost);
 
     [Fact]
+    public void Outage_AVoterHasANewDisk_NamesItAndTheAwaitedOne()
+    {
+        string message = (View("123", "3", leader: null) with { Forgetful = [2] }).Outage!.Message;
+
+        Assert.Contains("The vote of node 2 does not count", message, StringComparison.Ordinal);
+        Assert.Contains("The quorum waits for node 3", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Outage_VotersAreLostOnlyToThisNode_IsNone() =>
         Assert.Null((View("12345", "345", leader: 2) with { StillCommits = true }).Outage);
 

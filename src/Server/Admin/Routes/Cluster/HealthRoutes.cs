@@ -19,7 +19,7 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
             _ => new(AdminResponse.Ok(HealthResult.Of([]), AdminJson.Default.HealthResult)))
         { Response = AdminJson.Default.HealthResult },
         new("GET", "/readyz", Right.Open,
-            "Readiness: 200 when this node knows the quorum's leader, has read the metadata, is not fenced, and has"
+            "Readiness: 200 when this node follows the quorum's leader, has read the metadata, is not fenced, and has"
             + " loaded its coordinators. Otherwise 503 with the reasons.", Ready)
         { Response = AdminJson.Default.HealthResult },
         new("GET", "/v1/health", Right.DescribeCluster, "The health of the cluster, with reasons.",
@@ -44,9 +44,9 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
     private ValueTask<AdminResponse> Ready(AdminCall call)
     {
         List<HealthReason> reasons = [];
-        if (services.Node.Quorum.Leader.LeaderId is null)
+        if (!services.Node.Quorum.HasWorkingLeader)
         {
-            reasons.Add(new HealthReason(HealthStatus.Red, "no-controller", "No leader of the quorum is known", []));
+            reasons.Add(new HealthReason(HealthStatus.Red, "no-controller", "No quorum leader serves this node", []));
         }
 
         MetadataImage image = services.Image;

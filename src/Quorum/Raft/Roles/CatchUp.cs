@@ -1,0 +1,42 @@
+namespace KRaftSharp.Quorum.Raft.Roles;
+
+/// <summary>Decides when a follower with <see cref="Amnesia"/> may vote and acknowledge again.</summary>
+/// <remarks>The leader's whole log replaces the lost records, but only if that leader is the latest. The follower may
+/// have helped to elect a later one, so it asks the other voters. A later epoch in any response ends this attempt.
+/// </remarks>
+/// <param name="candidaciesEndMs">When all elections have timed out in which the follower voted before its start.
+/// </param>
+internal sealed class CatchUp(int self, long candidaciesEndMs)
+{
+    private readonly HashSet<int> _heard = [];
+    private readonly HashSet<int> _askedLate = [];
+    private readonly HashSet<int> _confirming = [];
+
+    /// <summary>True once a fetch has reached the end of the leader's log. The high watermark would not do: the leader
+    /// still counts what the follower acknowledged above it before the loss.</summary>
+    public bool HasLeadersLog { get; set; }
+
+    public void OnAsked(long nowMs, int peer)
+    {
+        if (nowMs >= candidaciesEndMs)
+        {
+            _askedLate.Add(peer);
+        }
+    }
+
+    /// <param name="namesLeader">True if the peer vouches for the follower's leader. One with amnesia does not.</param>
+    public void OnHeard(int peer, bool namesLeader)
+    {
+        _heard.Add(peer);
+        if (namesLeader && _askedLate.Contains(peer))
+        {
+            _confirming.Add(peer);
+        }
+    }
+
+    // A voter that is not heard can be a candidate that holds the lost vote. So a majority suffices only after that
+    // election is over: if it was won, one of the majority took part.
+    public bool IsComplete(VoterSet voters) => HasLeadersLog
+        && (voters.All.All(voter => voter.Id == self || _heard.Contains(voter.Id))
+            || voters.All.Count(voter => _confirming.Contains(voter.Id)) >= voters.Majority);
+}

@@ -8,10 +8,11 @@
  * check: -DNODES=5 -DFIRST=5 -DEPOCHS=2 -DFIXED_ROLES
  * broken: -DVOTES_AT_ONCE -DONLY_COMMITS breaks commitsSurvive in VotingScheduleTests.NewDisk_MeetsAStaleVoter_ElectsNobody
  * broken: -DVOTES_AT_ONCE -DONLY_LEADERS breaks oneLeaderInEpoch in VotingScheduleTests.LostVote_SecondCandidateAsks_IsNotGivenAgain
- * broken: -DACKS_AT_ONCE breaks commitsSurvive in VotingScheduleTests.NewDisk_FindsAReplacedLeader_CommitsNothing
+ * broken: -DACKS_AT_ONCE -DONLY_COMMITS breaks commitsSurvive in VotingScheduleTests.NewDisk_FindsAReplacedLeader_CommitsNothing
  * broken: -DASKS_NOBODY -DONLY_COMMITS breaks commitsSurvive in VotingScheduleTests.NewDisk_FindsAReplacedLeader_CommitsNothing
  * broken: -DCOPIES_NOTHING -DONLY_COMMITS breaks commitsSurvive in VotingScheduleTests.NewDisk_LeaderDiesDuringTheCopy_ElectsNobody
- * broken: -DNODES=5 -DFIRST=5 -DEPOCHS=2 -DFIXED_ROLES -DNO_WAIT breaks commitsSurvive in VotingScheduleTests.LostVote_CandidateStillCountsIt_OldLeaderCommitsNothing
+ * broken: -DNODES=5 -DFIRST=5 -DEPOCHS=2 -DFIXED_ROLES -DNO_WAIT -DONLY_COMMITS breaks commitsSurvive in VotingScheduleTests.LostVote_CandidateStillCountsIt_OldLeaderCommitsNothing
+ * broken: -DNODES=4 -DFIRST=4 -DEPOCHS=2 -DCHANGES -DIGNORES_REMOVED -DONLY_COMMITS breaks commitsSurvive in VotingScheduleTests.LostVote_RemovedVoterStillCountsIt_OldLeaderCommitsNothing
  */
 #ifndef NODES
 #define NODES 3
@@ -22,7 +23,7 @@
 #define mayStand(n) (n == 1)
 #define mayLose(n) (n == 2)
 #else
-#define mayStand(n) true
+#define mayStand(n) within(only(n), voters[n] | FIRST_VOTERS)     /* LogState.CanLead: also a removed voter */
 #define mayLose(n) true
 #endif
 
@@ -44,7 +45,8 @@ bool voted[NODES] = true;
 byte granted[NODES], agreed[NODES];             /* ElectionTally: the full votes, and all votes */
 byte hasOpening[NODES], hasSecond[NODES];       /* LeaderProgress */
 byte forgetful = NOBODY;                        /* the node with Amnesia */
-byte heard, confirming; bool hasLeadersLog;     /* CatchUp */
+byte heard, heardLate, confirming;              /* CatchUp */
+bool hasLeadersLog;
 byte oldCandidates;                             /* candidacies that began before the loss, and have not ended */
 bool hadLoss;
 byte committed = 1, ledEpochs = 2;              /* what has ever happened */
@@ -68,7 +70,13 @@ byte i;
 #else
 #define candidaciesEnded (oldCandidates == 0)
 #endif
-#define leaderIsLatest (within(voters[me], heard | only(me)) || majority(confirming, me))
+#if defined(CHANGES) && !defined(IGNORES_REMOVED)
+#define knowsAllCandidates (!within(only(me), voters[me]) || (epoch[me] == 1 && within(FIRST_VOTERS, voters[me])))
+#else
+#define knowsAllCandidates true
+#endif
+#define allOthers(s) within(voters[me], (s) | only(me))
+#define leaderIsLatest ((knowsAllCandidates && allOthers(heard)) || allOthers(heardLate) || majority(confirming, me))
 #if defined(ASKS_NOBODY)
 #define caughtUp hasLeadersLog
 #elif defined(COPIES_NOTHING)
@@ -80,7 +88,7 @@ byte i;
 inline enter(e) {                               /* RoleState.Enter */
   voted[me] = voted[me] && e == epoch[me]; epoch[me] = e; role[me] = follower;
   granted[me] = 0; agreed[me] = 0; hasOpening[me] = 0; hasSecond[me] = 0; oldCandidates = oldCandidates & ~only(me);
-  if :: me == forgetful -> heard = 0; confirming = 0; hasLeadersLog = false :: else fi
+  if :: me == forgetful -> heard = 0; heardLate = 0; confirming = 0; hasLeadersLog = false :: else fi
 }
 
 inline vote(c) {                                /* Elections.OnVote */
@@ -140,7 +148,7 @@ proctype step() {
        :: else
        fi }
   :: d_step { me == forgetful && me != peer && role[me] == follower && epoch[peer] <= epoch[me] ->  /* CatchUp.OnHeard */
-       heard = heard | only(peer);
+       heard = heard | only(peer); heardLate = heardLate | (candidaciesEnded -> only(peer) : 0);
        confirming = confirming | (candidaciesEnded && epoch[peer] == epoch[me] -> only(peer) : 0) }
   :: d_step { me == peer && me == forgetful && caughtUp -> endAmnesia() }            /* CatchUp.IsComplete */
   :: atomic { me == peer && !hadLoss && mayLose(me) ->

@@ -34,6 +34,9 @@ public sealed class VoterHistory
     /// <summary>The latest kraft.version. Level 1 enables dynamic voters.</summary>
     public short KRaftVersion => _levels.IsEmpty ? (short)0 : _levels[^1].Level;
 
+    /// <summary>True if an earlier set of this history has a voter that <see cref="Current"/> lacks.</summary>
+    internal bool HasRemovals => _voters.Any(entry => entry.Voters.All.Any(voter => !Current.IsVoter(voter.Key)));
+
     public VoterHistory Add(long offset, VoterSet voters) =>
         new(_configured, _voters.Add((offset, voters)), _levels);
 

@@ -116,23 +116,14 @@ public sealed class VotingScheduleTests
     /// <summary>Of five voters, the lost vote and a late one would elect the candidate, while the new disk and a third
     /// voter let the old leader commit.</summary>
     [Fact]
-    public void LostVote_CandidateStillCountsIt_OldLeaderCommitsNothing()
-    {
-        (ModelNode old, ModelNode candidate, ModelNode lost, ModelNode late) = StartOpenElection();
-        Run(500);
-        long committed = old.HighWatermark;
+    public void LostVote_CandidateStillCountsIt_OldLeaderCommitsNothing() =>
+        LoseAVoteDuringAnElection(StartAll(5), isCandidateRemoved: false);
 
-        int[] side = [candidate.Id, late.Id];
-        _net.Drops = (from, to, _) => side.Contains(from) != side.Contains(to);
-        _net.Cut(late.Id, old.Id);
-        _net.Append();
-        _net.ResendDropped(candidate, late);
-        Run(300);
-
-        Assert.Equal((candidate, committed), (_net.Leader, old.HighWatermark));
-        Assert.Equal(old.Log.EndOffset, lost.Log.EndOffset);
-        _net.HealAndConverge();
-    }
+    /// <summary>The same with four voters. The new disk hears all voters of the old leader's log, because that leader
+    /// has just removed the candidate.</summary>
+    [Fact]
+    public void LostVote_RemovedVoterStillCountsIt_OldLeaderCommitsNothing() =>
+        LoseAVoteDuringAnElection(StartAll(6, isDynamic: true), isCandidateRemoved: true);
 
     [Fact]
     public void NewDisk_OneOfFiveVotersStaysDead_VotesAgain()
@@ -251,11 +242,16 @@ public sealed class VotingScheduleTests
         Assert.All(nodes[..2], node => Assert.True(node.Replica!.ServedUntilMs < _net.NowMs));
     }
 
-    // The candidate has its own vote and one from a disk that is then replaced. All others follow the old leader.
-    private (ModelNode Old, ModelNode Candidate, ModelNode Lost, ModelNode Late) StartOpenElection()
+    private void LoseAVoteDuringAnElection(ModelNode[] nodes, bool isCandidateRemoved)
     {
-        ModelNode[] nodes = StartAll(5);
-        (ModelNode candidate, ModelNode lost, ModelNode late) = (nodes[1], nodes[2], nodes[3]);
+        (ModelNode old, ModelNode candidate, ModelNode lost, ModelNode late) = (nodes[0], nodes[1], nodes[2], nodes[3]);
+        if (isCandidateRemoved)
+        {
+            _net.Do(new RaftFault(0, RaftFaultKind.RemoveVoter, candidate.Id, 0));
+            Until(() => !old.Replica!.Voters.Contains(candidate.Id));
+        }
+
+        // The candidate gets its own vote, and one from a disk that is then replaced.
         _net.Drops = (from, to, request) => request is RaftRequest.Vote vote
             ? from != candidate.Id || !(to == lost.Id || (to == late.Id && vote.IsPreVote))
             : from != nodes[4].Id;
@@ -268,9 +264,22 @@ public sealed class VotingScheduleTests
 
         _net.ReplaceDisk(lost);
         _net.Crash(late);
-        _net.Drops = (from, to, _) => from == candidate.Id || to == candidate.Id;
+        _net.Drops = (from, to, _) =>
+            from == candidate.Id || to == candidate.Id || (from == late.Id && isCandidateRemoved);
+        long committed = old.HighWatermark;
         Start(lost, late);
-        return (nodes[0], candidate, lost, late);
+        Run(500);
+
+        int[] side = [candidate.Id, late.Id];
+        _net.Drops = (from, to, _) => side.Contains(from) != side.Contains(to);
+        _net.Cut(late.Id, old.Id);
+        _net.Append();
+        _net.ResendDropped(candidate, late);
+        Run(300);
+
+        Assert.Equal((candidate, committed), (_net.Leader, old.HighWatermark));
+        Assert.Equal(old.Log.EndOffset, lost.Log.EndOffset);
+        _net.HealAndConverge();
     }
 
     private IReadOnlyList<ModelNode> StartGrown()

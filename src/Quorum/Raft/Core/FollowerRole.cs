@@ -23,6 +23,12 @@ internal sealed class FollowerRole(
     private bool IsAloneInNewCluster =>
         state is { IsOnlyVoter: true, MayBeFounder: true } && peers.Fetch.Values.All(slot => slot.Failures > 0);
 
+    // A removed voter can still be a candidate, and so can one that an earlier leader has tried to add. Neither exists
+    // while the first leader has removed none, and neither counts the vote of another node outside the voters.
+    private bool KnowsAllCandidates => log.KRaftVersion == 0 || !log.IsVoter
+        || (log.View.LatestSnapshot is not { EndOffset: > 0 } && !log.View.Voters.HasRemovals
+            && log.View.EndOffsetForEpoch(state.Epoch - 1).EndOffset == 0);
+
     public void PollUnattached(long nowMs)
     {
         if ((nowMs >= elections.DueMs(state.DeadlineMs) || IsAloneInNewCluster) && state.MayStandForElection)
@@ -208,7 +214,7 @@ internal sealed class FollowerRole(
             return;
         }
 
-        if (catchUp.IsComplete(log.Voters))
+        if (catchUp.IsComplete(log.Voters, KnowsAllCandidates))
         {
             state.EndAmnesia();
             return;

@@ -10,7 +10,7 @@ internal sealed class CatchUp(int self, long candidaciesEndMs)
 {
     private readonly HashSet<int> _heard = [];
     private readonly HashSet<int> _askedLate = [];
-    private readonly HashSet<int> _confirming = [];
+    private readonly Dictionary<int, bool> _namesLeaderLate = [];
 
     /// <summary>True once a fetch has reached the end of the leader's log. The high watermark would not do: the leader
     /// still counts what the follower acknowledged above it before the loss.</summary>
@@ -28,15 +28,21 @@ internal sealed class CatchUp(int self, long candidaciesEndMs)
     public void OnHeard(int peer, bool namesLeader)
     {
         _heard.Add(peer);
-        if (namesLeader && _askedLate.Contains(peer))
+        if (_askedLate.Contains(peer))
         {
-            _confirming.Add(peer);
+            _namesLeaderLate[peer] = namesLeader;
         }
     }
 
-    // A voter that is not heard can be a candidate that holds the lost vote. So a majority suffices only after that
-    // election is over: if it was won, one of the majority took part.
-    public bool IsComplete(VoterSet voters) => HasLeadersLog
-        && (voters.All.All(voter => voter.Id == self || _heard.Contains(voter.Id))
-            || voters.All.Count(voter => _confirming.Contains(voter.Id)) >= voters.Majority);
+    /// <remarks>A node that is not heard can be a candidate that holds the lost vote. Then only responses count that
+    /// follow the end of that election: if it was won, one of any majority took part.</remarks>
+    /// <param name="knowsAllCandidates">False if a former or future voter can hold the lost vote.</param>
+    public bool IsComplete(VoterSet voters, bool knowsAllCandidates)
+    {
+        int[] others = [.. voters.All.Select(voter => voter.Id).Where(id => id != self)];
+        bool isLatest = (knowsAllCandidates && others.All(_heard.Contains))
+            || others.All(_namesLeaderLate.ContainsKey)
+            || others.Count(_namesLeaderLate.GetValueOrDefault) >= voters.Majority;
+        return HasLeadersLog && isLatest;
+    }
 }

@@ -5,14 +5,16 @@ namespace KRaftSharp.Quorum.Raft;
 /// <param name="Awaited">The voters that do not respond.</param>
 public sealed record QuorumWait(IReadOnlyList<int> Forgetful, IReadOnlyList<int> Awaited)
 {
+    private const string Guide = "\"The quorum waits for a voter\" in docs/emergencies.md";
+
     /// <summary>The cause and the remedy, for the log output and the health. It has no final period.</summary>
     public override string ToString()
     {
         string cause = $"The vote of {Name(Forgetful)} does not count, because of a new disk or lost metadata files";
         return Awaited.Count == 0
-            ? $"{cause}. If this lasts, see \"The majority is lost for good\" in docs/emergencies.md"
+            ? $"{cause}. If this lasts, see {Guide}"
             : $"{cause}. The quorum waits for {Name(Awaited)}, which may hold the only copy of the latest metadata. "
-                + $"Start {Name(Awaited)}, or see \"The quorum waits for a voter\" in docs/emergencies.md";
+                + $"Start {Name(Awaited)}, or see {Guide}";
     }
 
     private static string Name(IReadOnlyList<int> nodes) =>

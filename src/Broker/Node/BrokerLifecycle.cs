@@ -36,6 +36,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     private long _epoch = -1;
     private long _metadataOffset = -1;
     private long _previousEpoch;
+    private long _sentMs;
     private TimeSpan _backoff = Retry;
     private (RpcStatus, ErrorCode)? _lastFailure;
     private int _offlineSent;
@@ -202,6 +203,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         else
         {
             // After a short cut, a new connection is faster than TCP's next retry, which may come after the session.
+            // It also renews the session at a busy controller, which notes a heartbeat long before it responds.
+            _sentMs = _time.MonotonicMs();
             _controller.Send(Heartbeat(), BrokerHeartbeatRequest.HighestVersion, _timeout / 2,
                 response => _strand.Post(() => OnHeartbeat(response)));
         }
@@ -312,7 +315,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
                         return;
                     }
 
-                    next = _phase is Phase.Running || _isOperatorFenced ? _interval : Retry;
+                    next = _phase is Phase.Running || _isOperatorFenced ? RestOfInterval() : Retry;
                     break;
                 case { ErrorCode: ErrorCode.StaleBrokerEpoch or ErrorCode.BrokerIdNotRegistered } when
                     _phase is not (Phase.ShuttingDown or Phase.Ended):
@@ -342,6 +345,10 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             }
         }
     }
+
+    // The session runs from the arrival of a heartbeat, so a late response must not delay the next one.
+    private TimeSpan RestOfInterval() =>
+        TimeSpan.FromMilliseconds(Math.Max(0, _interval.TotalMilliseconds - (_time.MonotonicMs() - _sentMs)));
 
     private void OnTimer() => _strand.Post(SendNext);
 

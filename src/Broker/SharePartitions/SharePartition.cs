@@ -27,7 +27,7 @@ internal sealed class SharePartition : IDisposable
         Partition = partition;
         LeaderEpoch = leaderEpoch;
         _lockTimer = group.Services.Time.CreateTimer(
-            _ => group.Post(OnLockTimer), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _ => PostLockTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public SharePartitionKey Key { get; }
@@ -254,7 +254,14 @@ internal sealed class SharePartition : IDisposable
         }
     }
 
-    private void OnLockTimer()
+    // Takes the time before the wait for the strand: an acknowledgement that waits behind this call may be on time.
+    private void PostLockTimer()
+    {
+        long firedMs = Services.NowMs;
+        _group.Post(() => OnLockTimer(firedMs));
+    }
+
+    private void OnLockTimer(long firedMs)
     {
         _timerDueMs = long.MaxValue;
         if (!IsActive)
@@ -262,7 +269,7 @@ internal sealed class SharePartition : IDisposable
             return;
         }
 
-        IReadOnlyList<StateBatch> changed = State.Expire(_group.Options.Limits, Services.NowMs);
+        IReadOnlyList<StateBatch> changed = State.Expire(_group.Options.Limits, firedMs);
         if (changed.Count > 0)
         {
             // The records are already released. A failed write loses only the delivery count.

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 
@@ -6,15 +7,21 @@ namespace KRaftSharp.Quorum.Controller;
 /// <summary>The sessions of registered brokers, by id.</summary>
 internal sealed class BrokerSessions(int sessionTimeoutMs)
 {
-    private readonly SortedList<int, BrokerSession> _sessions = [];
+    private volatile ImmutableSortedDictionary<int, BrokerSession> _sessions =
+        ImmutableSortedDictionary<int, BrokerSession>.Empty;
 
     /// <summary>Resets the sessions, which gives every broker a full session timeout.</summary>
-    public void Activate(ClusterImage cluster, long nowMs)
+    public void Activate(ClusterImage cluster, long nowMs) =>
+        _sessions = cluster.Brokers.Values.ToImmutableSortedDictionary(
+            broker => broker.Id, broker => new BrokerSession(broker.Id, broker.Epoch) { LastContactMs = nowMs });
+
+    /// <summary>Renews a session before the heartbeat waits for the controller, because that wait is not the broker's
+    /// silence. Any thread.</summary>
+    public void OnArrival(int brokerId, long epoch, long nowMs)
     {
-        _sessions.Clear();
-        foreach (BrokerRegistration broker in cluster.Brokers.Values)
+        if (Find(brokerId) is { } session && session.Epoch == epoch)
         {
-            _sessions[broker.Id] = new BrokerSession(broker.Id, broker.Epoch) { LastContactMs = nowMs };
+            session.OnArrival(nowMs);
         }
     }
 
@@ -25,7 +32,8 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
     {
         if (!_sessions.TryGetValue(brokerId, out BrokerSession? session) || session.Epoch != epoch)
         {
-            _sessions[brokerId] = session = new BrokerSession(brokerId, epoch);
+            session = new BrokerSession(brokerId, epoch);
+            _sessions = _sessions.SetItem(brokerId, session);
         }
 
         session.LastContactMs = nowMs;
@@ -34,19 +42,19 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
         return session;
     }
 
-    public void Remove(int brokerId) => _sessions.Remove(brokerId);
+    public void Remove(int brokerId) => _sessions = _sessions.Remove(brokerId);
 
     /// <summary>True if the incarnation with this epoch is connected and its session has not expired.</summary>
     public bool IsAlive(int brokerId, long epoch, long nowMs) =>
         _sessions.TryGetValue(brokerId, out BrokerSession? session) && session.Epoch == epoch
         && session is { HasContact: true, ConnectionId: not null }
-        && nowMs - session.LastContactMs < sessionTimeoutMs;
+        && nowMs - session.LastHeardMs < sessionTimeoutMs;
 
     /// <summary>True if the silent process is the registered one, and no heartbeat contradicts its silence.</summary>
     /// <remarks>An early heartbeat does not: a broker that no longer receives anything can still send one.</remarks>
     public bool Confirms(SilentNode node) => Find(node.NodeId) is { } session && session.Epoch == node.BrokerEpoch
         && session.UnfencedMs <= node.SinceMs
-        && !(session.HasContact && session.LastContactMs - node.TimeoutMs > node.SinceMs);
+        && !(session.HasContact && session.LastHeardMs - node.TimeoutMs > node.SinceMs);
 
     /// <summary>Unbinds the session of a closed connection. Returns false if there is none.</summary>
     public bool Disconnect(long connectionId)
@@ -57,11 +65,9 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
     }
 
     /// <summary>Returns the unfenced brokers whose sessions have expired.</summary>
-    public List<int> Expired(ClusterImage cluster, long nowMs) => NextExpiryMs(cluster) > nowMs ? [] :
-    [
-        .. Unfenced(cluster).Where(session => nowMs - session.LastContactMs >= sessionTimeoutMs)
-            .Select(session => session.BrokerId),
-    ];
+    /// <remarks>Each is checked only in its turn, because heartbeats arrive while the one before is fenced.</remarks>
+    public IEnumerable<int> Expired(ClusterImage cluster, long nowMs) => Unfenced(cluster)
+        .Where(session => nowMs - session.LastHeardMs >= sessionTimeoutMs).Select(session => session.BrokerId);
 
     /// <summary>Returns the earliest session deadline of the unfenced brokers.</summary>
     public long NextExpiryMs(ClusterImage cluster)
@@ -69,7 +75,7 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
         long next = long.MaxValue;
         foreach (BrokerSession session in Unfenced(cluster))
         {
-            next = Math.Min(next, session.LastContactMs + sessionTimeoutMs);
+            next = Math.Min(next, session.LastHeardMs + sessionTimeoutMs);
         }
 
         return next;

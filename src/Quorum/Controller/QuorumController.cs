@@ -85,6 +85,11 @@ public sealed class QuorumController : IQuorumListener
     public ValueTask<IApiMessage> HandleAsync(ControllerRequestContext context, IApiMessage request)
     {
         ArgumentNullException.ThrowIfNull(request);
+        if (request is BrokerHeartbeatRequest heartbeat)
+        {
+            _sessions.OnArrival(heartbeat.BrokerId, heartbeat.BrokerEpoch, _time.MonotonicMs());
+        }
+
         TaskCompletionSource<IApiMessage> done = new();
         _strand.Post(() => Process(context, request, done, isUpgraded: false));
         return new ValueTask<IApiMessage>(done.Task);

@@ -17,7 +17,7 @@ internal sealed class ControllerBench
     {
         ControllerOptions options = new() { NodeId = 1, ClusterId = ClusterId, MaxIdleIntervalMs = 0 };
         Controller = new QuorumController(
-            configure?.Invoke(options) ?? options, Quorum, Transport, new Strand(), Time, new Prng(seed),
+            configure?.Invoke(options) ?? options, Quorum, Transport, Strand, Time, new Prng(seed),
             NullLogger.Instance);
         Loader = new MetadataLoader(
             new MetadataLoaderOptions(), Quorum, new Strand(), Time, NullLogger.Instance);
@@ -31,6 +31,9 @@ internal sealed class ControllerBench
     public FakeTransport Transport { get; } = new();
 
     public ManualTime Time { get; } = new();
+
+    /// <summary>The controller's strand.</summary>
+    public Strand Strand { get; } = new();
 
     public QuorumController Controller { get; }
 

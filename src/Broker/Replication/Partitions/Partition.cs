@@ -123,8 +123,8 @@ public sealed partial class Partition
         _strand.Post(() => OnIsrResponse(proposal, response));
 
     /// <summary>Rechecks the ISR and the watermarks, periodically and after broker changes.</summary>
-    internal void CheckReplicas() =>
-        _strand.Post(static (partition, _) => ((Partition)partition!).OnCheckReplicas(), this, null);
+    internal void CheckReplicas() => _strand.Post(
+        static (partition, atMs) => ((Partition)partition!).OnCheckReplicas((long)atMs!), this, _services.NowMs);
 
     private void OnAssigned(PartitionAssignment assignment, int minIsr)
     {
@@ -311,7 +311,7 @@ public sealed partial class Partition
         }
     }
 
-    private void OnCheckReplicas()
+    private void OnCheckReplicas(long postedMs) // lag ends at the post, because later fetches are still queued
     {
         if (_state.Role != PartitionRole.Leader)
         {
@@ -319,7 +319,7 @@ public sealed partial class Partition
         }
 
         long now = _services.NowMs;
-        SubmitProposal(_state.ProposeShrink(now) ?? _state.ProposeExpansionOfAny(now));
+        SubmitProposal(_state.ProposeShrink(postedMs) ?? _state.ProposeExpansionOfAny(now));
         if (_state.AdvanceHighWatermark(now))
         {
             MoveHighWatermark();

@@ -102,6 +102,17 @@ internal sealed class ClusterClient : IAsyncDisposable
     public void Leave(List<BrokerAddress> fenced) =>
         BusyChannels().FindAll(channel => fenced.Contains(channel.Address)).ForEach(channel => channel.Abort());
 
+    /// <summary>Turns to the next bootstrap server, and to the next address of this one, which could not help.
+    /// </summary>
+    public void PassOver(BrokerAddress server)
+    {
+        Favourite = _bootstrap.Distinct().SkipWhile(other => other != server).Skip(1).FirstOrDefault(_bootstrap[0]);
+        if (ChannelTo(server) is BrokerSocketChannel { InFlight: 0 } channel)
+        {
+            channel.SkipAddress();
+        }
+    }
+
     /// <summary>Applies a leader hint from a response (KIP-951).</summary>
     public void LearnLeader(TopicPartition partition, int leaderId, int leaderEpoch, BrokerNode? endpoint)
     {

@@ -110,6 +110,13 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
 
     public void Abort() => Interlocked.Exchange(ref _aborting, new()).Cancel();
 
+    /// <summary>Closes the connection. The next request goes to the host's next address.</summary>
+    public void SkipAddress()
+    {
+        _dialer.SkipAddress();
+        Abort();
+    }
+
     private T Read<T>(Func<CallQueue, T> read)
     {
         lock (_gate)

@@ -14,7 +14,8 @@ public sealed class Dialer(string host, int port)
     private const int LinuxReuseAddress = 2;
     private static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(250);
 
-    private int _first;
+    private IPEndPoint? _last;
+    private bool _skipsLast;
 
     /// <summary>Connects one socket to one address.</summary>
     public Func<Socket, IPEndPoint, CancellationToken, ValueTask> Connect { get; init; } =
@@ -34,8 +35,8 @@ public sealed class Dialer(string host, int port)
         return new NetworkStream(await dialer.DialAsync(cancellation), ownsSocket: true);
     }
 
-    /// <summary>Starts the next call with another address, because the last connection failed its handshake.</summary>
-    public void SkipAddress() => _first++;
+    /// <summary>Starts the next call with another address, because the node at the last one was of no use.</summary>
+    public void SkipAddress() => _skipsLast = true;
 
     /// <inheritdoc cref="DialAsync(SetupProgress?, CancellationToken)"/>
     public Task<Socket> DialAsync(CancellationToken cancellation) => DialAsync(null, cancellation);
@@ -96,8 +97,7 @@ public sealed class Dialer(string host, int port)
             {
                 if (started < targets.Length)
                 {
-                    int index = (_first + started) % targets.Length;
-                    attempts.Add(AttemptAsync(targets[index], losers.Token), index);
+                    attempts.Add(AttemptAsync(targets[started], losers.Token), started);
                 }
 
                 TimeSpan delay = started + 1 < targets.Length ? AttemptDelay : Timeout.InfiniteTimeSpan;
@@ -110,7 +110,7 @@ public sealed class Dialer(string host, int port)
 
                 if (ended.Exception?.InnerException is not SocketException error)
                 {
-                    _first = endedIndex;
+                    (_last, _skipsLast) = (targets[endedIndex], false);
                     return await (Task<Socket>)ended;
                 }
 
@@ -144,12 +144,26 @@ public sealed class Dialer(string host, int port)
         try
         {
             IPAddress[] addresses = IPAddress.TryParse(host, out IPAddress? literal) ? [literal] : await Resolve(host);
-            return [.. addresses.Select(one => new IPEndPoint(one.IsIPv4MappedToIPv6 ? one.MapToIPv4() : one, port))];
+            return InTurn(
+                [.. addresses.Select(one => new IPEndPoint(one.IsIPv4MappedToIPv6 ? one.MapToIPv4() : one, port))]);
         }
         catch (ArgumentException)
         {
             return []; // an advertised host or port that cannot exist
         }
+    }
+
+    // Name servers rotate their answers, so only an order of our own gives each address its turn.
+    private IPEndPoint[] InTurn(IPEndPoint[] targets)
+    {
+        if (_last is not { } last || Array.IndexOf(targets, last) < 0)
+        {
+            return targets;
+        }
+
+        IPEndPoint[] ring = [.. targets.Distinct().OrderBy(target => target.ToString(), StringComparer.Ordinal)];
+        int first = Array.IndexOf(ring, last) + (_skipsLast ? 1 : 0);
+        return [.. ring[first..], .. ring[..first]];
     }
 
     private async Task<Socket> AttemptAsync(IPEndPoint target, CancellationToken cancellation)

@@ -76,14 +76,18 @@ public sealed class DialerTests : IDisposable
         Assert.False(lookups.ResolveAsync("kafka").IsCompleted);
     }
 
-    [Fact]
-    public async Task Dial_AfterAFailedHandshake_StartsWithAnotherAddress()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Dial_AfterAFailedHandshake_StartsWithAnotherAddress(bool answersRotate)
     {
+        int lookups = 0;
         using TcpListener other = new(Second, Port);
         other.Start();
         Dialer dialer = new("kafka", Port)
         {
-            Resolve = _ => Task.FromResult<IPAddress[]>([Second, IPAddress.Loopback]),
+            Resolve = _ => Task.FromResult<IPAddress[]>(
+                answersRotate && lookups++ > 0 ? [IPAddress.Loopback, Second] : [Second, IPAddress.Loopback]),
             Connect = (socket, target, _) =>
             {
                 socket.Connect(target);

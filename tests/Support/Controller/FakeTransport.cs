@@ -8,6 +8,8 @@ internal sealed class FakeTransport : ITransport
 {
     public List<(PeerEndpoint Target, Action<RpcResult> Complete)> Sent { get; } = [];
 
+    public int Disconnects { get; private set; }
+
     public IRpcChannel Open(PeerEndpoint target, string purpose) => new Channel(this, target);
 
     /// <summary>Completes all requests to a node with the given status.</summary>
@@ -26,9 +28,7 @@ internal sealed class FakeTransport : ITransport
         public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
             owner.Sent.Add((target, completion));
 
-        public void Disconnect()
-        {
-        }
+        public void Disconnect() => owner.Disconnects++;
 
         public void Dispose()
         {

@@ -39,7 +39,8 @@ internal sealed class ChannelSession(
 
     public void Dispose()
     {
-        if (_versions is null && !_closing.IsCancellationRequested)
+        // A name without a node id may stand for several nodes, so each connection goes to the next.
+        if ((_versions is null || channel.Target.NodeId < 0) && !_closing.IsCancellationRequested)
         {
             dialer.SkipAddress();
         }

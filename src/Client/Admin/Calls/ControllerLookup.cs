@@ -20,6 +20,11 @@ internal static class ControllerLookup
             cluster.Options.RequestTimeout);
         DescribeClusterResponse found = response.Message as DescribeClusterResponse
             ?? throw new KafkaException(response.TransportError, response.Reason);
+        if (!found.Brokers.Exists(node => node.BrokerId == found.ControllerId) && response.From is { } server)
+        {
+            cluster.PassOver(server);
+        }
+
         new Outcome(found.ErrorCode, found.ErrorMessage).ThrowIfFailed();
         RouteMap<TKey> map = new();
         foreach (TKey key in keys)

@@ -27,7 +27,7 @@ internal sealed class PeerChannels(DriverContext context) : IDisposable
             _requests.ToMessage(to, request),
             OutgoingRequests.MaxVersion(request),
             TimeSpan.FromMilliseconds(context.Options.RequestTimeoutMs),
-            completion);
+            MayBeSeveralNodes(endpoint) ? Disconnecting(channel, completion) : completion);
     }
 
     public void Dispose()
@@ -37,4 +37,19 @@ internal sealed class PeerChannels(DriverContext context) : IDisposable
             channel.Dispose();
         }
     }
+
+    private static bool MayBeSeveralNodes(PeerEndpoint endpoint) =>
+        endpoint.NodeId < 0 && Uri.CheckHostName(endpoint.Host) is not (UriHostNameType.IPv4 or UriHostNameType.IPv6);
+
+    // A bootstrap server is asked again only if its response led to no leader. The next connection then goes to the
+    // name's next address. Without a response, the connection is already closed or is still being set up.
+    private static Action<RpcResult> Disconnecting(IRpcChannel channel, Action<RpcResult> completion) => result =>
+    {
+        if (result.Status == RpcStatus.Ok)
+        {
+            channel.Disconnect();
+        }
+
+        completion(result);
+    };
 }

@@ -1,0 +1,31 @@
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Testing.Storage;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace KRaftSharp.Tests.Unit.Quorum.Raft;
+
+public sealed class PeerChannelsTests
+{
+    [Theory]
+    [InlineData(-1, "controllers", RpcStatus.Ok, 1)]
+    [InlineData(-1, "controllers", RpcStatus.TimedOut, 0)]
+    [InlineData(-1, "127.0.0.1", RpcStatus.Ok, 0)]
+    [InlineData(2, "voter", RpcStatus.Ok, 0)]
+    public void Fetch_Ends_LeavesOnlyABootstrapNameThatResponded(int id, string host, RpcStatus status, int disconnects)
+    {
+        FakeTransport transport = new();
+        RaftOptions options = new() { NodeId = 1, DirectoryId = default, ClusterId = "c", Voters = VoterSet.Empty };
+        using PeerChannels channels = new(new DriverContext(
+            options, new MemoryStorage(), "/a", transport, new ManualTime(), new Prng(1), NullLogger.Instance,
+            new Strand()));
+
+        channels.Send(id, new(id, host, 9093), ReplicaFixture.Fetch(1, 0, 0, 0), result => result.Dispose());
+        transport.Respond(id, status);
+
+        Assert.Equal(disconnects, transport.Disconnects);
+    }
+}

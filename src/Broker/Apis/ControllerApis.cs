@@ -17,7 +17,7 @@ internal static class ControllerApis
     private static readonly ApiKey[] QuorumApis =
     [
         ApiKey.Fetch, ApiKey.Vote, ApiKey.BeginQuorumEpoch, ApiKey.EndQuorumEpoch, ApiKey.DescribeQuorum,
-        ApiKey.FetchSnapshot, ApiKey.AddRaftVoter, ApiKey.RemoveRaftVoter, ApiKey.UpdateRaftVoter,
+        ApiKey.FetchSnapshot, ApiKey.RemoveRaftVoter, ApiKey.UpdateRaftVoter,
     ];
 
     private static readonly ApiKey[] DecidedApis =
@@ -37,6 +37,7 @@ internal static class ControllerApis
         QuorumHandler quorum = new(node.Quorum);
         return table
             .Add(QuorumApis, silence?.Before(quorum) ?? quorum)
+            .Add(ApiKey.AddRaftVoter, new AddVoterHandler(node.Quorum, node.Image))
             .Add(DecidedApis, decided)
             .Add(ApiKey.AssignReplicasToDirs, reports.Before(decided))
             .Add(CommonApis.AclChanges, new AclsHandler(node.Access.Authorizer.IsEnabled ? decided : null))

@@ -91,7 +91,10 @@ internal static class QuorumCommand
         {
             Description = "Id of the metadata log directory (default: that of the voter with this node id)",
         };
-        Command remove = new("remove-voter", "Remove a voter from the quorum (KIP-853)") { node, directory };
+        Command remove = new("remove-voter", "Remove a voter (KIP-853); with auto-join, it returns when it restarts")
+        {
+            node, directory,
+        };
         return remove.Run(options, async (context, admin, cancellation) =>
         {
             int id = context.Required(node);

@@ -20,6 +20,11 @@ public sealed record ClusterImage
     public bool IsActive(int brokerId) =>
         Brokers.TryGetValue(brokerId, out BrokerRegistration? broker) && broker.IsActive;
 
+    /// <summary>Returns the reason why a node cannot become a voter, or null.</summary>
+    public string? VoterRefusal(int nodeId) => Brokers.ContainsKey(nodeId) && !Controllers.ContainsKey(nodeId)
+        ? $"Node {nodeId} is registered only as a broker, so it cannot vote. Check the node id and its process.roles."
+        : null;
+
     public bool Equals(ClusterImage? other) => other is not null
         && ImageMaps.Same(Brokers, other.Brokers) && ImageMaps.Same(Controllers, other.Controllers);
 

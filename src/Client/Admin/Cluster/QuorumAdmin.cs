@@ -33,8 +33,8 @@ public sealed class QuorumAdmin
     /// <param name="id">The controller's node id.</param>
     /// <param name="directoryId">The observer's <see cref="QuorumReplica.DirectoryId"/>.</param>
     /// <param name="listeners">The controller's addresses, by listener name.</param>
-    /// <exception cref="KafkaException">The node is already a voter or lags behind, or another voter change is in
-    /// progress.</exception>
+    /// <exception cref="KafkaException">The node is already a voter or lags behind, another voter change is in
+    /// progress, or no majority of the new voters runs.</exception>
     public async Task AddVoterAsync(
         int id, Uuid directoryId, IReadOnlyDictionary<string, BrokerAddress> listeners,
         CancellationToken cancellation = default) => await _calls.AnyAsync<AddRaftVoterResponse, bool>(
@@ -54,8 +54,8 @@ public sealed class QuorumAdmin
             response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation);
 
     /// <summary>Removes a voter from the quorum (KIP-853).</summary>
-    /// <exception cref="KafkaException">The node is not a voter or is the last one, or another voter change is in
-    /// progress.</exception>
+    /// <exception cref="KafkaException">The node is not a voter or is the last one, another voter change is in
+    /// progress, or no majority of the other voters runs.</exception>
     public async Task RemoveVoterAsync(int id, Uuid directoryId, CancellationToken cancellation = default) =>
         await _calls.AnyAsync<RemoveRaftVoterResponse, bool>(
             new RemoveRaftVoterRequest { ClusterId = null, VoterId = id, VoterDirectoryId = directoryId },

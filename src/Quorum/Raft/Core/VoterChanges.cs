@@ -7,7 +7,7 @@ namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>
 /// Changes the voters in one leader epoch (KIP-853): one change at a time, each by one voter, in effect as soon as it
-/// is in the log. Error texts are Kafka's.
+/// is in the log. Error texts are Kafka's, except that of <see cref="VoterMajority"/>.
 /// </summary>
 internal sealed class VoterChanges(
     RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, LeaderProgress progress,
@@ -54,7 +54,7 @@ internal sealed class VoterChanges(
     /// <summary>Handles the ApiVersions response of the voter that is being added.</summary>
     public void OnVersions(long nowMs, RaftResponse.Versions response)
     {
-        if (_pendingChange is not { IsAppended: false, Request: RaftRequest.AddVoter add })
+        if (_pendingChange is not { IsAppended: false, Proposal: null, Request: RaftRequest.AddVoter add })
         {
             return;
         }
@@ -80,7 +80,7 @@ internal sealed class VoterChanges(
         }
         else
         {
-            AppendVoters(log.Voters.With(NewVoter(add.Voter, add.Listeners, range)!.Value), null);
+            Propose(nowMs, log.Voters.With(NewVoter(add.Voter, add.Listeners, range)!.Value));
         }
     }
 
@@ -102,6 +102,7 @@ internal sealed class VoterChanges(
 
     public void Poll(long nowMs)
     {
+        PollProposal(nowMs);
         if (_pendingChange?.Offset is { } offset && log.HighWatermark > offset)
         {
             Complete(ErrorCode.None, null);
@@ -176,7 +177,7 @@ internal sealed class VoterChanges(
         else
         {
             _pendingChange = new PendingVoterChange(token, request, nowMs + options.RequestTimeoutMs);
-            AppendVoters(log.Voters.Without(request.Voter.Id), null);
+            Propose(nowMs, log.Voters.Without(request.Voter.Id));
         }
     }
 
@@ -309,6 +310,37 @@ internal sealed class VoterChanges(
     private static string Describe(IReadOnlyList<VoterListener> listeners) => "Endpoints(endpoints={"
         + string.Join(", ", listeners.Select(own => $"ListenerName({own.Name})={own.Host}:{own.Port}")) + "})";
 
+    // Earlier fetches prove nothing, because a voter may have died a moment ago.
+    private void Propose(long nowMs, VoterSet voters)
+    {
+        _pendingChange!.Proposal = (voters, nowMs);
+        _pendingChange.DeadlineMs = nowMs + VoterMajority.WaitMs;
+        PollProposal(nowMs);
+    }
+
+    private void PollProposal(long nowMs)
+    {
+        if (_pendingChange is not { Proposal: (VoterSet voters, long sinceMs) } pending)
+        {
+            return;
+        }
+
+        if (VoterMajority.Refusal(voters.Count, Missing(voters, sinceMs)) is not { } refusal)
+        {
+            pending.Proposal = null;
+            pending.DeadlineMs = nowMs + options.RequestTimeoutMs;
+            AppendVoters(voters, null);
+        }
+        else if (nowMs >= pending.DeadlineMs)
+        {
+            // Clients would retry REQUEST_TIMED_OUT, and hide the reason until their own timeout.
+            Complete(ErrorCode.InvalidRequest, refusal);
+        }
+    }
+
+    private int[] Missing(VoterSet voters, long sinceMs) =>
+        [.. voters.All.Where(voter => !progress.HasRunSince(voter, sinceMs)).Select(voter => voter.Id)];
+
     private void AppendVoters(VoterSet voters, short? kraftVersion)
     {
         _isAppendingVoters = true;
@@ -326,7 +358,7 @@ internal sealed class VoterChanges(
 
     private void Expire(long nowMs)
     {
-        if (_pendingChange is { } pending && nowMs >= pending.DeadlineMs)
+        if (_pendingChange is { Proposal: null } pending && nowMs >= pending.DeadlineMs)
         {
             Complete(ErrorCode.RequestTimedOut, null);
         }

@@ -135,6 +135,10 @@ internal sealed class LeaderProgress
         return contacts[^needed] + _checkQuorumMs;
     }
 
+    /// <summary>Tests if a present or future voter is this replica, or has sent a fetch after a time.</summary>
+    public bool HasRunSince(Voter voter, long sinceMs) => voter.IsFor(_self)
+        || (_others.GetValueOrDefault(voter.Id) ?? _observers.GetValueOrDefault(voter.Key))?.LastContactMs > sinceMs;
+
     /// <summary>The other voters, those with the longest logs first.</summary>
     public IReadOnlyList<ReplicaKey> Successors() =>
         [.. _others.Values.OrderByDescending(voter => voter.EndOffset).ThenBy(voter => voter.Key.Id)

@@ -9,7 +9,10 @@ internal sealed class PendingVoterChange(object token, RaftRequest request, long
 
     public RaftRequest Request => request;
 
-    public long DeadlineMs => deadlineMs;
+    public long DeadlineMs { get; set; } = deadlineMs;
+
+    /// <summary>The new voter set, while it waits for a majority of its voters to fetch after the given time.</summary>
+    public (VoterSet Voters, long SinceMs)? Proposal { get; set; }
 
     /// <summary>True once the new voter set was passed to the driver.</summary>
     public bool IsAppended { get; set; }

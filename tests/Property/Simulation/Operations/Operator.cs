@@ -93,7 +93,8 @@ internal sealed class Operator(
                 VoterId = id,
                 VoterDirectoryId = setup.DirectoryIdOf(id),
             },
-            result => result is RemoveRaftVoterResponse response ? response.ErrorCode : null, ErrorCode.VoterNotFound);
+            result => result is RemoveRaftVoterResponse response ? response.ErrorCode : null, ErrorCode.VoterNotFound,
+            mayPass: ErrorCode.InvalidRequest);
         await client.WaitAsync(0, 1500);
         if (ForgetsVoters)
         {
@@ -118,7 +119,8 @@ internal sealed class Operator(
                     },
                 ],
             },
-            result => result is AddRaftVoterResponse response ? response.ErrorCode : null, ErrorCode.DuplicateVoter);
+            result => result is AddRaftVoterResponse response ? response.ErrorCode : null, ErrorCode.DuplicateVoter,
+            mayPass: ErrorCode.InvalidRequest);
     }
 
     /// <summary>Detaches a disk, restores it and restarts the node, as Kafka requires. Waits while another node

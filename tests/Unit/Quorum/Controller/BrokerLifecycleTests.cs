@@ -24,6 +24,15 @@ public sealed class BrokerLifecycleTests
     }
 
     [Fact]
+    public void Registration_OnlyAsABroker_RulesOutAVoter()
+    {
+        ClusterImage cluster = ControllerBench.WithBrokers(1).Image.Cluster;
+
+        Assert.NotNull(cluster.VoterRefusal(0));
+        Assert.Null(cluster.VoterRefusal(1));
+    }
+
+    [Fact]
     public void Registration_OtherClusterId_IsRefused()
     {
         ControllerBench bench = new();

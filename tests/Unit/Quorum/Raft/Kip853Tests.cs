@@ -33,6 +33,7 @@ public sealed class Kip853Tests
         Assert.Equal(new PeerEndpoint(4, "host", 9094), requested.Endpoint);
         leader.Give(
             new RaftInput.ResponseReceived(requested.RequestId, new RaftResponse.Versions(ErrorCode.None, (0, 1))));
+        FetchLater(leader, 2, 4);
         leader.Give(new RaftInput.Flushed(leader.Log.EndOffset));
 
         Assert.Equal([1, 2, 3, 4], leader.Replica.Voters.All.Select(voter => voter.Id));
@@ -51,6 +52,7 @@ public sealed class Kip853Tests
 
         leader.Request(new RaftRequest.AddVoter(ReplicaFixture.KeyOf(4), ReplicaFixture.ListenersOf(4), false), "add");
         RespondToVersions(leader, new RaftResponse.Versions(ErrorCode.None, (0, 1)));
+        FetchLater(leader, 2, 4);
 
         Assert.Equal(ErrorCode.None, leader.ResponseTo<RaftResponse.VoterChange>("add").Error);
     }
@@ -110,6 +112,7 @@ public sealed class Kip853Tests
         ReplicaFixture leader = Leader(isDynamic: true);
         leader.Clear();
         leader.Request(new RaftRequest.RemoveVoter(ReplicaFixture.KeyOf(1)), "remove");
+        FetchLater(leader, 2, 3);
         leader.Give(new RaftInput.Flushed(leader.Log.EndOffset));
         Fetch(leader, 2);
         Assert.Equal(RaftRole.Leader, leader.Replica.Role);
@@ -121,12 +124,58 @@ public sealed class Kip853Tests
         Assert.Equal([2, 3], leader.Sent.Where(send => send.Request is RaftRequest.EndEpoch).Select(send => send.To));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void RemoveVoter_AnotherHasJustLostItsDisk_IsRefusedWithItsId(int removed)
+    {
+        ReplicaFixture leader = Leader(isDynamic: true);
+
+        leader.Request(new RaftRequest.RemoveVoter(ReplicaFixture.KeyOf(removed)), "remove");
+        FetchLater(leader, 2);
+        leader.Request(FetchOf(leader, new ReplicaKey(3, new Uuid(9, 9))), "new disk");
+        leader.Advance(VoterMajority.WaitMs);
+
+        Assert.Equal(3, leader.Replica.Voters.Count);
+        RaftResponse.VoterChange response = leader.ResponseTo<RaftResponse.VoterChange>("remove");
+        Assert.Equal(ErrorCode.InvalidRequest, response.Error);
+        Assert.StartsWith("Voter 3 is not fetching", response.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void RemoveVoter_TheDeadOne_IsCarriedOut()
+    {
+        ReplicaFixture leader = Leader(isDynamic: true);
+
+        leader.Request(new RaftRequest.RemoveVoter(ReplicaFixture.KeyOf(3)), "remove");
+        FetchLater(leader, 2);
+
+        Assert.Equal([1, 2], leader.Replica.Voters.All.Select(voter => voter.Id));
+    }
+
+    [Fact]
+    public void AddVoter_ThatStoppedFetchingWhileAVoterIsDead_IsRefusedWithBothIds()
+    {
+        ReplicaFixture leader = Leader(isDynamic: true);
+        Fetch(leader, 4);
+
+        leader.Request(Add(4), "add");
+        RespondToVersions(leader, new RaftResponse.Versions(ErrorCode.None, (0, 1)));
+        FetchLater(leader, 2);
+        leader.Advance(VoterMajority.WaitMs);
+
+        Assert.Equal(3, leader.Replica.Voters.Count);
+        Assert.StartsWith(
+            "Voters 3, 4 are", leader.ResponseTo<RaftResponse.VoterChange>("add").Message, StringComparison.Ordinal);
+    }
+
     /// <summary>Only the old leader has the new voter set. Its log is longer, so the other voter cannot win.</summary>
     [Fact]
     public void Election_OfALeaderThatLeftInAnUncommittedSet_IsWonWithoutItsOwnVote()
     {
         ReplicaFixture leader = Leader(isDynamic: true, voters: 2);
         leader.Request(new RaftRequest.RemoveVoter(ReplicaFixture.KeyOf(1)), "remove");
+        FetchLater(leader, 2);
         leader.Give(new RaftInput.ResignRequested(leader.Replica.Election.Epoch));
         leader.Clear();
         leader.Advance(5000);
@@ -294,6 +343,12 @@ public sealed class Kip853Tests
     private static void RespondToVersions(ReplicaFixture leader, RaftResponse.Versions versions) => leader.Give(
         new RaftInput.ResponseReceived(
             leader.Sent.Last(send => send.Request is RaftRequest.QueryVersions).RequestId, versions));
+
+    private static void FetchLater(ReplicaFixture leader, params int[] ids)
+    {
+        leader.Advance(1);
+        Array.ForEach(ids, id => Fetch(leader, id));
+    }
 
     /// <summary>Fetches as a replica that has caught up.</summary>
     private static void Fetch(ReplicaFixture leader, int id) =>

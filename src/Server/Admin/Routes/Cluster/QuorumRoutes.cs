@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
@@ -61,6 +62,10 @@ internal sealed class QuorumRoutes(AdminServices services)
             throw AdminHttpException.Of(
                 ErrorCode.RequestTimedOut, $"Node {lost.Node} at {controller.Host}:{controller.Port} {lost.Cause}");
         }
+        else
+        {
+            await CheckMajorityAsync([.. KeysOf(quorum.Voters), (body.VoterId, request.VoterDirectoryId.ToString())]);
+        }
 
         return AdminResponse.NoContent;
     }
@@ -78,6 +83,11 @@ internal sealed class QuorumRoutes(AdminServices services)
         {
             throw AdminHttpException.BadRequest(
                 $"Node {body.VoterId} with directory {body.DirectoryId} is not an observer that has caught up");
+        }
+
+        if (services.Node.Image.Cluster.VoterRefusal(body.VoterId) is { } refusal)
+        {
+            throw AdminHttpException.Of(ErrorCode.InvalidRequest, refusal);
         }
 
         string listener = services.Node.Config.ControllerListenerNames[0];
@@ -116,9 +126,33 @@ internal sealed class QuorumRoutes(AdminServices services)
             await services.Kafka.ChangeAsync(request, (RemoveRaftVoterResponse response) =>
                 (response.ErrorCode, response.ErrorMessage));
         }
+        else
+        {
+            await CheckMajorityAsync([.. KeysOf(quorum.Voters).Where(key => key.Id != voter)]);
+        }
 
         return AdminResponse.NoContent;
     }
+
+    /// <summary>Watches the fetches of the new voters for a dry run, as the leader does before a change.</summary>
+    private async Task CheckMajorityAsync((int Id, string DirectoryId)[] voters)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(VoterMajority.WaitMs), services.Time);
+        QuorumData quorum = await QuorumCalls.DescribeAsync(services.Kafka);
+        QuorumReplicaData[] replicas = [.. quorum.Voters, .. quorum.Observers];
+
+        // The newest time is the leader's clock. The parked fetch of a dead voter still counts early in the wait.
+        long? sinceMs = replicas.Max(replica => replica.LastFetchMs) - (VoterMajority.WaitMs * 3 / 5);
+        int[] missing =
+            [.. voters.Except(KeysOf(replicas.Where(replica => replica.LastFetchMs > sinceMs))).Select(key => key.Id)];
+        if (VoterMajority.Refusal(voters.Length, missing) is { } refusal)
+        {
+            throw AdminHttpException.Of(ErrorCode.InvalidRequest, refusal);
+        }
+    }
+
+    private static IEnumerable<(int Id, string DirectoryId)> KeysOf(IEnumerable<QuorumReplicaData> replicas) =>
+        replicas.Select(replica => (replica.Id, replica.DirectoryId));
 
     private async Task<QuorumData> DescribeDynamicAsync()
     {

@@ -44,7 +44,7 @@ public sealed class GuideTests(ScriptedNodes cluster) : IClassFixture<ScriptedNo
         }
 
         string output = await _shell.RunAsync($"""
-            ID=$(kraftsharp storage random-uuid)
+            {_shell.OnLoopback(page.Blocks("sh")[0])}
             for n in 1 2 3; do
               cd "$KRAFTSHARP_DATA/machine$n"
               {page.Blocks("sh")[^2].TrimEnd()} &>out &

@@ -21,6 +21,7 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
     public async Task Brokers_AddedReplacedAndRemoved_KeepTheRecords()
     {
         string[] steps = [.. GuideShell.Page("docs/brokers.md").Blocks("sh").Select(block => block.TrimEnd())];
+        string[] setup = [.. GuideShell.Page("docs/three-machines.md").Blocks("sh").Select(block => block.TrimEnd())];
         for (int node = 1; node <= 3; node++)
         {
             await _shell.WriteMachineAsync(node, "offsets.topic.num.partitions=8\n");
@@ -29,13 +30,17 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
         await _shell.WriteMachineAsync(4, GuideShell.Page("docs/brokers.md").Blocks("properties")[0]);
 
         string output = await _shell.RunAsync(_shell.OnLoopback($$"""
-            export KRAFTSHARP_BOOTSTRAP=192.0.2.1:9092 ID=$(kraftsharp storage random-uuid)
+            export KRAFTSHARP_BOOTSTRAP=192.0.2.1:9092
+            {{setup[0]}}
             replicas() { kraftsharp cluster describe | grep "^$1" | cut -f6; }
-            for n in 1 2 3 4; do
+            for n in 1 2 3; do
               cd "$KRAFTSHARP_DATA/machine$n"
-              {{steps[0]}} &>out &
+              {{setup[1]}} &>out &
               pids[n]=$!
             done
+            cd ../machine4
+            {{steps[0]}} &>out &
+            pids[4]=$!
             for n in 1 2 3 4; do ready ../machine$n/out ${pids[n]}; done
             kraftsharp topics create orders --partitions 4
             seq 1000 | kraftsharp produce orders
@@ -46,10 +51,12 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
             {{steps[1]}}
             [[ $(kraftsharp topics describe __consumer_offsets | cut -sf4) == *4* ]]
 
-            kill -9 ${pids[4]} && wait ${pids[4]} || rm -r data out
+            cd ../machine3
+            kill -9 ${pids[3]} && wait ${pids[3]} || rm -r data out
             {{steps[4]}} &>out &
-            pids[4]=$!
-            ready out ${pids[4]} && green
+            ready out $!
+            {{steps[5]}}
+            green
 
             {{steps[2]}}
             [ "$(replicas 4)" = 0 ]

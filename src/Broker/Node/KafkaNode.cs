@@ -51,8 +51,8 @@ public sealed class KafkaNode
         MetaProperties properties = _storage.Properties;
         RaftTraffic = new CountingTransport(environment.ControllerTransport);
         RaftDriver quorum = new(
-            NodeOptionsFactory.Raft(config, properties), environment.Storage,
-            _storage.MetadataDirectory, RaftTraffic, environment.Time, environment.Random.Fork(),
+            NodeOptionsFactory.Raft(config, properties) with { FindPartition = _storage.FindPartition },
+            environment.Storage, _storage.MetadataDirectory, RaftTraffic, environment.Time, environment.Random.Fork(),
             environment.Loggers.CreateLogger("kraftsharp.raft"), environment.Offload)
         {
             Faulted = environment.OnFatalError,

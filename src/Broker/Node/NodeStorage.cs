@@ -76,6 +76,9 @@ public sealed class NodeStorage : IDisposable
     public static IReadOnlyList<VersionedRecord> ReadBootstrap(IStorage storage, string directory) =>
         BootstrapFile.Read(storage, directory) ?? Bootstrap.LatestProduction;
 
+    /// <summary>Returns the folder name of any partition on this node, or null.</summary>
+    public string? FindPartition() => _layout.LogDirectories.SelectMany(static each => each.Logs).FirstOrDefault();
+
     /// <summary>Lets the node start without a directory that held data. Returns false if it is not missing.</summary>
     public bool Forget(string path)
     {

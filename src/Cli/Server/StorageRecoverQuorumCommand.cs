@@ -45,6 +45,11 @@ internal static class StorageRecoverQuorumCommand
             + (plan.LastTimestampMs is { } ms ? $", written {Cell.Time(ms).Text}" : "");
         yield return $"voters:       {string.Join(", ", plan.Voters.All.Select(voter => voter.Id))} "
             + (plan.IsDynamic ? "(dynamic)" : "(static)");
+        if (plan.Damage is { } damage)
+        {
+            yield return $"damage:       {damage}";
+        }
+
         if (!config.IsController)
         {
             yield return "This node is no controller. If its log is the newest, give it to a controller with --from.";
@@ -58,10 +63,17 @@ internal static class StorageRecoverQuorumCommand
         yield return $"  Its previous files are kept in {plan.Kept}.";
         yield return "  Changes that only the lost voters had are lost. Those voters must never start with their old "
             + "disks.";
+        if (plan.Damage is not null)
+        {
+            yield return $"  Changes from offset {plan.End.EndOffset} on are lost. The logs of topics that were "
+                + "created later are kept: see 'kraftsharp storage strays'.";
+        }
+
         yield return (isDone, plan.IsDynamic) switch
         {
             (false, _) => "Nothing was changed. Compare all surviving nodes, then add --execute for the newest log.",
             (_, true) => "Start this node, then add new voters with 'kraftsharp quorum add-voter'.",
+            _ when plan.Voters.Count == 1 => "Start this node.",
             _ => "Give every new voter this log with --from before you start any node: empty voters can outvote it.",
         };
     }

@@ -66,6 +66,14 @@ public sealed class MetadataLoader(
     {
     }
 
+    public void HandleSnapshotRequest() => strand.Post(() =>
+    {
+        if (!_transaction.IsOpen && _loaded.Provenance.EndOffset > 0)
+        {
+            WriteSnapshot(_loaded);
+        }
+    });
+
     private void Replay(IReadOnlyList<CommittedBatch> batches)
     {
         MetadataDelta delta = new(_loaded);

@@ -18,4 +18,10 @@ public interface IQuorumListener
     /// <summary>Handles a change of leader or epoch. A new leader is notified only after it has received all records of
     /// earlier epochs, so it can act immediately. Loss of leadership is reported without delay.</summary>
     void HandleLeaderChange(LeaderAndEpoch leader);
+
+    /// <summary>Asks the listener that writes snapshots for one now, because a file is damaged. It can be called again
+    /// before that snapshot is published.</summary>
+    void HandleSnapshotRequest()
+    {
+    }
 }

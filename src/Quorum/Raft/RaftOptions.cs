@@ -30,6 +30,10 @@ public sealed record RaftOptions
     /// </summary>
     public bool IsBrokerOnly { get; init; }
 
+    /// <summary>Returns the name of any partition on this node's disks, or null. A node that has one is not new.
+    /// </summary>
+    public Func<string?>? FindPartition { get; init; }
+
     /// <summary>The listener name that selects the endpoint in KIP-853 requests.</summary>
     public string ControllerListenerName { get; init; } = "CONTROLLER";
 

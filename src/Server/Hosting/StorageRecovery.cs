@@ -23,7 +23,8 @@ public static class StorageRecovery
         {
             CheckSource(storage, from, properties);
             QuorumRecovery recovery = new(
-                NodeOptionsFactory.Raft(config, properties), storage, held.MetadataDirectory, TimeProvider.System);
+                NodeOptionsFactory.Raft(config, properties) with { FindPartition = held.FindPartition }, storage,
+                held.MetadataDirectory, TimeProvider.System);
             RecoveryPlan plan = await recovery.PlanAsync(from);
             if (executes)
             {

@@ -14,14 +14,22 @@ public static class BootstrapFile
     private const string FileName = "00000000000000000000-0000000000.checkpoint";
     private const int MaxBatchBytes = 8 * 1024 * 1024;
 
-    /// <summary>Reads bootstrap.checkpoint. Returns null if the file does not exist.</summary>
-    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    /// <summary>Reads bootstrap.checkpoint. Returns null if the file does not exist, or is damaged and no longer
+    /// needed.</summary>
+    /// <exception cref="StorageException">The file is damaged, and the metadata log is empty.</exception>
     public static IReadOnlyList<VersionedRecord>? Read(IStorage storage, string directory)
     {
         string path = $"{directory}/{OldFileName}";
         if (!storage.FileExists(path))
         {
             return null;
+        }
+
+        if (FindDamaged(storage, directory) is not null)
+        {
+            return HasRecords(storage, $"{directory}/{MetadataLog.DirectoryName}") ? null : throw new StorageException(
+                $"{path} is damaged. It holds the first settings of a new cluster. Copy it from another controller, "
+                + "or delete it to use the defaults.");
         }
 
         List<VersionedRecord> records = [];
@@ -66,4 +74,16 @@ public static class BootstrapFile
         storage.SyncDirectory(logDirectory);
         storage.SyncDirectory(directory);
     }
+
+    /// <summary>Returns the path of bootstrap.checkpoint if it is damaged.</summary>
+    internal static string? FindDamaged(IStorage storage, string directory)
+    {
+        string path = $"{directory}/{OldFileName}";
+        using IStorageFile? file = storage.FileExists(path) ? storage.Open(path, StorageOpenMode.Read) : null;
+        return file is null || SnapshotFileReader.IsComplete(file) ? null : path;
+    }
+
+    private static bool HasRecords(IStorage storage, string logDirectory) =>
+        storage.DirectoryExists(logDirectory) && new LogFolder(storage, logDirectory) is var folder
+        && folder.Segments.Any(segment => segment > 0 || folder.SizeOf(segment) > 0);
 }

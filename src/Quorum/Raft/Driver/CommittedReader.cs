@@ -41,7 +41,8 @@ internal sealed class CommittedReader(MetadataLog log)
         }
     }
 
-    /// <summary>Returns at least one committed batch from an offset. Reads about 1 MiB from disk at most.</summary>
+    /// <summary>Returns committed batches from an offset, or none if the first is damaged. Reads about 1 MiB from
+    /// disk at most.</summary>
     public IReadOnlyList<CommittedBatch> Read(long offset, long highWatermark)
     {
         if (_recent.TryPeek(out CommittedBatch? oldest) && oldest.BaseOffset <= offset)
@@ -81,7 +82,7 @@ internal sealed class CommittedReader(MetadataLog log)
         }
 
         Invariant.Require(
-            batches.Count > 0 && batches[0].BaseOffset == offset,
+            batches.Count > 0 || read.Records.IsEmpty,
             "the metadata log contains the committed records", offset, highWatermark);
         return batches;
     }

@@ -4,8 +4,7 @@ namespace KRaftSharp.Quorum.Raft.Driver;
 
 /// <summary>Delivers snapshots, committed batches and leader changes to each listener in order.</summary>
 /// <remarks>Runs on the driver's strand.</remarks>
-internal sealed class ListenerHub(
-    MetadataLog log, CommittedReader reader, int nodeId, Func<LogPoint, ISnapshotReader> open)
+internal sealed class ListenerHub(MetadataLog log, CommittedReader reader, int nodeId, RunningRepair repair)
 {
     private readonly List<Entry> _entries = [];
     private LeaderAndEpoch _leader;
@@ -40,6 +39,14 @@ internal sealed class ListenerHub(
 
     public void OnCommitted(long highWatermark) => _highWatermark = highWatermark;
 
+    /// <summary>Asks the listeners for a snapshot. Returns false if none has the records before an offset.</summary>
+    public bool RequestSnapshot(long endOffset)
+    {
+        List<Entry> able = _entries.FindAll(entry => entry.NextOffset >= endOffset);
+        able.ForEach(static entry => entry.Listener.HandleSnapshotRequest());
+        return able.Count > 0;
+    }
+
     /// <summary>Delivers the next chunk to each listener.</summary>
     /// <returns>True if more remains. The caller should yield the strand and call again.</returns>
     public bool Advance()
@@ -49,8 +56,7 @@ internal sealed class ListenerHub(
         for (int i = 0; i < _entries.Count; i++)
         {
             Entry entry = _entries[i];
-            AdvanceOne(entry);
-            isMore |= entry.NextOffset < _highWatermark;
+            isMore |= TryAdvance(entry) && entry.NextOffset < _highWatermark;
             slowest = Math.Min(slowest, entry.NextOffset);
         }
 
@@ -58,20 +64,32 @@ internal sealed class ListenerHub(
         return isMore;
     }
 
-    private void AdvanceOne(Entry entry)
+    /// <returns>False if the listener must wait for a repair.</returns>
+    private bool TryAdvance(Entry entry)
     {
         LogPoint? latest = log.LatestSnapshot;
         if (latest is { } snapshot && (entry.NextOffset < log.StartOffset || !entry.HasStarted))
         {
+            if (!repair.Verify(snapshot))
+            {
+                return false;
+            }
+
             entry.NextOffset = snapshot.EndOffset;
             entry.HasStarted = true;
-            entry.Listener.HandleLoadSnapshot(open(snapshot));
+            entry.Listener.HandleLoadSnapshot(new SnapshotFileReader(snapshot, log.Snapshots.Open(snapshot)));
         }
 
         if (entry.NextOffset < _highWatermark)
         {
             entry.HasStarted = true;
             IReadOnlyList<CommittedBatch> batches = reader.Read(entry.NextOffset, _highWatermark);
+            if (batches.Count == 0)
+            {
+                repair.OnUnreadable(entry.NextOffset);
+                return entry.NextOffset < log.StartOffset;
+            }
+
             entry.NextOffset = batches[^1].LastOffset + 1;
             entry.Listener.HandleCommit(batches);
         }
@@ -81,6 +99,8 @@ internal sealed class ListenerHub(
             entry.IsLeadershipPending = false;
             entry.Listener.HandleLeaderChange(_leader);
         }
+
+        return true;
     }
 
     // A listener learns of its own leadership only after it has received all records of earlier epochs.

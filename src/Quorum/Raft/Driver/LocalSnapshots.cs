@@ -5,9 +5,10 @@ using KRaftSharp.Protocol.Scheduling;
 namespace KRaftSharp.Quorum.Raft.Driver;
 
 /// <summary>Publishes locally written snapshots and then applies retention to the log.</summary>
-internal sealed class LocalSnapshots(DriverContext context, MetadataLog log, Action<Exception> failed)
+internal sealed class LocalSnapshots(
+    DriverContext context, MetadataLog log, RunningRepair repair, Action<Exception> failed)
 {
-    /// <summary>The end offset of the last started snapshot, or -1 if it was discarded. Any thread.</summary>
+    /// <summary>The end offset of the last started snapshot, or -1 if it is finished. Any thread.</summary>
     private long _begunEndOffset = -1;
     private bool _isClosed;
 
@@ -72,7 +73,7 @@ internal sealed class LocalSnapshots(DriverContext context, MetadataLog log, Act
     private void Publish(SnapshotFileWriter writer)
     {
         LogPoint id = writer.SnapshotId;
-        if (id.EndOffset < log.StartOffset || log.LatestSnapshot is { } latest && latest.EndOffset >= id.EndOffset)
+        if (id.EndOffset < log.StartOffset || !log.Snapshots.IsWanted(id))
         {
             Discard(writer); // superseded by a snapshot from the leader
             return;
@@ -82,13 +83,22 @@ internal sealed class LocalSnapshots(DriverContext context, MetadataLog log, Act
         log.Snapshots.Publish(writer.File.Path, id);
         log.Snapshots.Add(id);
         context.Logger.SnapshotFrozen(context.Options.NodeId, id, writer.SizeBytes);
+        _ = Interlocked.CompareExchange(ref _begunEndOffset, -1, id.EndOffset);
+        repair.TryFinish();
         long nowMs = context.Time.WallClockMs();
         log.Clean(old => nowMs - TimestampOf(old));
         Added?.Invoke();
     }
 
+    // A damaged snapshot counts as very old, so that retention removes it.
     private long TimestampOf(LogPoint id)
     {
+        if (!log.Snapshots.IsIntact(id))
+        {
+            context.Logger.DamageFound(context.Options.NodeId, $"{log.Snapshots.PathOf(id)} is damaged or missing");
+            return 0;
+        }
+
         using SnapshotFileReader reader = new(id, log.Snapshots.Open(id));
         return reader.LastContainedTimestampMs;
     }

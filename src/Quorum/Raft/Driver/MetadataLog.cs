@@ -18,13 +18,17 @@ internal sealed class MetadataLog : IRaftLogView
     private readonly PartitionLog _log;
     private readonly ForeignWriterCheck _foreignWriter;
     private readonly RaftOptions _options;
+    private readonly IStorage _storage;
+    private readonly FlushPointFile _flushPoint;
     private InUseLink? _inUse;
     private volatile VoterHistory _voters;
 
-    private MetadataLog(RaftOptions options, PartitionLog log, SnapshotStore snapshots)
+    private MetadataLog(RaftOptions options, IStorage storage, PartitionLog log, SnapshotStore snapshots)
     {
         _options = options;
+        _storage = storage;
         _log = log;
+        _flushPoint = new FlushPointFile(storage, log.Directory);
         _foreignWriter = new ForeignWriterCheck(log);
         Snapshots = snapshots;
         _voters = new VoterHistory(options.Voters);
@@ -49,6 +53,7 @@ internal sealed class MetadataLog : IRaftLogView
     public LogPoint? LatestSnapshot => Snapshots.Latest;
 
     /// <summary>Opens and recovers the log; it is durable up to its end when this returns.</summary>
+    /// <remarks>It cuts at the first invalid batch, so <see cref="StartupRepair"/> must run first.</remarks>
     public static async ValueTask<MetadataLog> OpenAsync(
         RaftOptions options, IStorage storage, string parentDirectory, TimeProvider time)
     {
@@ -70,10 +75,12 @@ internal sealed class MetadataLog : IRaftLogView
                 MaxMessageBytes = int.MaxValue,
             },
         });
-        MetadataLog opened = new(options, log, snapshots);
+        MetadataLog opened = new(options, storage, log, snapshots);
         opened.Reconcile();
         opened.LoadVoters();
         await log.FlushAsync();
+        opened._flushPoint.Set(opened.PointAt(opened.EndOffset));
+        storage.SyncDirectory(directory);
         opened._inUse = InUseLink.TryCreate(storage, directory);
         return opened;
     }
@@ -122,18 +129,59 @@ internal sealed class MetadataLog : IRaftLogView
         return result.IsSuccess;
     }
 
+    /// <summary>Reads whole batches up to the first damaged one. The result is empty if that is the first.</summary>
     public LogReadResult Read(long startOffset, int maxBytes, long upperBoundOffset)
     {
         LogReadResult result = _log.Read(startOffset, maxBytes, upperBoundOffset, minOneBatch: true);
         return result.Error == ErrorCode.KafkaStorageError
             ? throw _log.Failure ?? new StorageException("the metadata log failed")
-            : result;
+            : result with { Records = result.Records[..IntactBytes(result.Records.Span, startOffset)] };
+    }
+
+    /// <summary>Tests if an offset lies inside an intact batch, and not at its start. No replica's log ends there.
+    /// </summary>
+    public bool IsInsideBatch(long offset)
+    {
+        using LogReadResult found = _log.Read(offset, 1, EndOffset, minOneBatch: true);
+        if (!RecordBatchView.TryParse(found.Records.Span, out RecordBatchView batch) || batch.BaseOffset >= offset)
+        {
+            return false;
+        }
+
+        // A damaged base offset can point into an earlier batch.
+        using LogReadResult whole = Read(batch.BaseOffset, 1, EndOffset);
+        return !whole.Records.IsEmpty && whole.Position == found.Position
+            && whole.SegmentBaseOffset == found.SegmentBaseOffset;
+    }
+
+    /// <summary>Returns the time of the last batch, or null if the log has none.</summary>
+    public long? LastTimestampMs()
+    {
+        using LogReadResult last = _log.Read(EndOffset - 1, 1, EndOffset, minOneBatch: true);
+        return RecordBatchView.TryParse(last.Records.Span, out RecordBatchView batch) ? batch.MaxTimestamp : null;
+    }
+
+    /// <summary>Returns the path of the segment with an offset.</summary>
+    public string PathOf(long offset)
+    {
+        LogFolder folder = new(_storage, Directory);
+        return folder.PathOf(folder.Segments.LastOrDefault(segment => segment <= offset));
     }
 
     public ValueTask FlushAsync() => _log.FlushAsync();
 
+    /// <summary>Records the end of a flush during which the log was not truncated.</summary>
+    public void NoteFlushed(long endOffset) => _flushPoint.Raise(PointAt(endOffset));
+
+    public void Roll() => _log.Roll();
+
     public void TruncateTo(long endOffset)
     {
+        if (endOffset < _flushPoint.Point.EndOffset)
+        {
+            _flushPoint.Set(PointAt(endOffset)); // first, or a crash would make the truncation look like a loss
+        }
+
         _log.TruncateTo(endOffset);
         _voters = _voters.TruncateTo(endOffset);
     }
@@ -145,6 +193,7 @@ internal sealed class MetadataLog : IRaftLogView
     public void StartAt(LogPoint snapshot)
     {
         Snapshots.Add(snapshot);
+        _flushPoint.Set(snapshot);
         _log.TruncateFullyAndStartAt(snapshot.EndOffset, snapshot.EndOffset);
         Snapshots.DeleteBefore(snapshot.EndOffset);
         LoadVoters();
@@ -181,15 +230,31 @@ internal sealed class MetadataLog : IRaftLogView
         }
     }
 
+    /// <summary>Deletes the records and snapshots before the end of a snapshot.</summary>
+    public void DropBefore(long endOffset)
+    {
+        _log.SetHighWatermark(Math.Max(_log.HighWatermark, endOffset));
+        _log.AdvanceLogStartOffset(endOffset);
+        _log.DeleteSegmentsBelowLogStart();
+        Snapshots.DeleteBefore(endOffset);
+        _voters = _voters.ForgetBefore(endOffset);
+    }
+
     public async ValueTask CloseAsync()
     {
-        await _log.CloseAsync();
+        using (_flushPoint)
+        {
+            await _log.CloseAsync();
+            _flushPoint.Set(PointAt(_log.RecoveryPoint), isClosed: _log.RecoveryPoint >= EndOffset);
+        }
+
         _inUse?.Dispose();
     }
 
     public void Abandon()
     {
         _log.Dispose();
+        _flushPoint.Dispose();
         _inUse?.Dispose();
     }
 
@@ -214,12 +279,23 @@ internal sealed class MetadataLog : IRaftLogView
         return walk.Error == RecordErrorKind.None && next > EndOffset;
     }
 
-    private void DropBefore(long endOffset)
+    private LogPoint PointAt(long endOffset) => Snapshots.Latest is { } latest && latest.EndOffset >= endOffset
+        ? latest
+        : new LogPoint(Math.Max(_log.Epochs.EpochOf(endOffset - 1), 0), endOffset);
+
+    // The checksum covers neither the offset nor the epoch, so they are compared with what is in memory.
+    private int IntactBytes(ReadOnlySpan<byte> batches, long offset)
     {
-        _log.AdvanceLogStartOffset(endOffset);
-        _log.DeleteSegmentsBelowLogStart();
-        Snapshots.DeleteBefore(endOffset);
-        _voters = _voters.ForgetBefore(endOffset);
+        RecordBatchEnumerator walk = new(batches);
+        int size = 0;
+        while (walk.MoveNext() && walk.Current.BaseOffset == offset && walk.Current.IsCrcValid()
+            && walk.Current.PartitionLeaderEpoch == _log.Epochs.EpochOf(offset))
+        {
+            offset = walk.Current.NextOffset;
+            size += walk.Current.SizeInBytes;
+        }
+
+        return size;
     }
 
     /// <summary>Rebuilds the voter history from the latest snapshot and the log after it.</summary>
@@ -267,8 +343,7 @@ internal sealed class MetadataLog : IRaftLogView
     private void Reconcile()
     {
         if (Snapshots.Latest is { } latest
-            && (latest.Epoch > _log.LatestEpoch
-                || (latest.Epoch == _log.LatestEpoch && latest.EndOffset > EndOffset))
+            && (latest.Epoch > _log.LatestEpoch || latest.EndOffset > EndOffset)
             && latest.EndOffset > 0)
         {
             StartAt(latest);

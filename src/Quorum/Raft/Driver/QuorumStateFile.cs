@@ -16,25 +16,28 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
     // A field of our own, which is present only until the replica has recovered. Kafka ignores unknown fields.
     private const string AmnesiaField = "kraftsharpAmnesia";
 
-    private readonly string _path = directory + "/" + FileName;
+    /// <summary>The state of a replica without a readable file.</summary>
+    public static ElectionState Missing => new(0, null, null) { Amnesia = Amnesia.NoState };
+
+    public string Path { get; } = directory + "/" + FileName;
 
     /// <summary>Reads the state. Returns epoch 0 without a vote if the file does not exist.</summary>
     /// <exception cref="InvalidDataException">The file is corrupt or has an unknown version.</exception>
     public ElectionState Read()
     {
-        if (!storage.FileExists(_path))
+        if (!storage.FileExists(Path))
         {
-            return new ElectionState(0, null, null) { Amnesia = Amnesia.NoState };
+            return Missing;
         }
 
         try
         {
-            using JsonDocument document = JsonDocument.Parse(storage.ReadAllBytes(_path));
+            using JsonDocument document = JsonDocument.Parse(storage.ReadAllBytes(Path));
             JsonElement root = document.RootElement;
             int version = root.GetProperty("data_version").GetInt32();
             if (version is not (0 or 1))
             {
-                throw new InvalidDataException($"{_path}: data_version {version} is unknown");
+                throw new InvalidDataException($"{Path}: data_version {version} is unknown");
             }
 
             int leader = root.GetProperty("leaderId").GetInt32();
@@ -52,9 +55,9 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
             };
         }
         catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException
-            or FormatException)
+            or FormatException or ArgumentException)
         {
-            throw new InvalidDataException($"{_path} is damaged: {error.Message}", error);
+            throw new InvalidDataException($"{Path} is damaged: {error.Message}", error);
         }
     }
 
@@ -82,6 +85,6 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
             ? $"\"clusterId\":\"\",{election},\"appliedOffset\":0,\"currentVoters\":[{string.Join(',', ids)}]"
             : $"{election},\"votedDirectoryId\":\"{state.Voted?.DirectoryId ?? default}\"";
         storage.WriteAtomically(
-            _path, Encoding.UTF8.GetBytes($"{{{fields},\"data_version\":{(kraftVersion == 0 ? 0 : 1)}}}"));
+            Path, Encoding.UTF8.GetBytes($"{{{fields},\"data_version\":{(kraftVersion == 0 ? 0 : 1)}}}"));
     }
 }

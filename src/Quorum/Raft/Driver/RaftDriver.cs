@@ -139,6 +139,8 @@ public sealed class RaftDriver : IQuorum
 
     public async Task StartAsync()
     {
+        MetadataCheck check = new(_context.Options, _context.Storage, _context.Directory);
+        new StartupRepair(_context.Options, _context.Storage, check).RunOrRefuse(_context.Logger);
         _log = await MetadataLog.OpenAsync(_context.Options, _context.Storage, _context.Directory, _context.Time);
         ReplicaLoop loop = new(_context, _log, OnFailure);
         _context.Strand.Post(() =>

@@ -16,8 +16,9 @@ internal static partial class RaftLogMessages
     public static partial void Truncated(this ILogger logger, int nodeId, long endOffset, long newEndOffset);
 
     [LoggerMessage(3004, LogLevel.Warning,
-        "Quorum {NodeId}: rejected corrupt or non-contiguous batches from the leader at offset {EndOffset}; retrying")]
-    public static partial void AppendRejected(this ILogger logger, int nodeId, long endOffset);
+        "Quorum {NodeId}: rejected corrupt or non-contiguous batches from the leader at offset {EndOffset} "
+        + "(attempt {Count}); retrying. If this goes on, check the leader's disk and restart the leader")]
+    public static partial void AppendRejected(this ILogger logger, int nodeId, long endOffset, long count);
 
     [LoggerMessage(3005, LogLevel.Information, "Quorum {NodeId}: installed the leader's snapshot at {Snapshot}")]
     public static partial void SnapshotInstalled(this ILogger logger, int nodeId, LogPoint snapshot);
@@ -27,8 +28,18 @@ internal static partial class RaftLogMessages
     public static partial void SnapshotFrozen(this ILogger logger, int nodeId, LogPoint snapshot, long sizeBytes);
 
     [LoggerMessage(3007, LogLevel.Warning,
-        "Quorum {NodeId}: the leader's snapshot at {Snapshot} is corrupt; retrying")]
-    public static partial void SnapshotRejected(this ILogger logger, int nodeId, LogPoint snapshot);
+        "Quorum {NodeId}: the leader's snapshot at {Snapshot} is corrupt (attempt {Count}); retrying")]
+    public static partial void SnapshotRejected(this ILogger logger, int nodeId, LogPoint snapshot, long count);
+
+    [LoggerMessage(3020, LogLevel.Warning, "Quorum {NodeId}: {Damage}. {Outcome} Check the disk.")]
+    public static partial void DamageAtStart(this ILogger logger, int nodeId, string damage, string outcome);
+
+    [LoggerMessage(3021, LogLevel.Error, "Quorum {NodeId}: {Damage}; replacing it with a snapshot. Check the disk.")]
+    public static partial void DamageFound(this ILogger logger, int nodeId, string damage);
+
+    [LoggerMessage(3022, LogLevel.Information,
+        "Quorum {NodeId}: the snapshot at {Snapshot} has replaced the damaged metadata")]
+    public static partial void Repaired(this ILogger logger, int nodeId, LogPoint snapshot);
 
     [LoggerMessage(3009, LogLevel.Information, "Quorum {NodeId}: changing the voters in epoch {Epoch} to {Voters}")]
     public static partial void AppendsVoters(this ILogger logger, int nodeId, int epoch, VoterSet voters);

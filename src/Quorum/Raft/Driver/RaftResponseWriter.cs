@@ -9,7 +9,8 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Quorum.Raft.Driver;
 
 /// <summary>Decodes incoming requests and sends their responses, with payloads in pooled memory.</summary>
-internal sealed class RaftResponseWriter(RaftOptions options, MetadataLog log, Func<PeerEndpoint?> leaderEndpoint)
+internal sealed class RaftResponseWriter(
+    RaftOptions options, MetadataLog log, RunningRepair repair, Func<PeerEndpoint?> leaderEndpoint)
 {
     private readonly IncomingRequests _requests = new(options);
     private readonly OutgoingResponses _responses = new(leaderEndpoint);
@@ -55,13 +56,33 @@ internal sealed class RaftResponseWriter(RaftOptions options, MetadataLog log, F
         int maxBytes = Math.Min(
             Math.Min(request.MaxBytes, request.Topics[0].Partitions[0].PartitionMaxBytes), options.FetchMaxBytes);
         LogReadResult read = log.Read(offset, Math.Max(maxBytes, 0), log.EndOffset);
+        if (read.Records.IsEmpty && offset < log.EndOffset)
+        {
+            // An error makes the follower wait before it asks again.
+            read.Dispose();
+            bool isInvalid = log.IsInsideBatch(offset);
+            ErrorCode error = isInvalid ? ErrorCode.InvalidRequest : ErrorCode.KafkaStorageError;
+            Respond(pending, response with { Error = error }, default, null);
+            if (!isInvalid && offset >= log.StartOffset)
+            {
+                repair.OnUnreadable(offset);
+            }
+
+            return;
+        }
+
         Respond(pending, response, read.Records, read.Lease);
     }
 
     private void RespondWithSnapshot(PendingRaftRequest pending, RaftResponse.Snapshot response)
     {
         FetchSnapshotRequest request = (FetchSnapshotRequest)pending.Request;
-        if (!log.Snapshots.Ids.Contains(response.SnapshotId))
+        int wanted = Math.Max(Math.Min(request.MaxBytes, options.FetchSnapshotMaxBytes), 1);
+
+        // Chunks end inside batches, so the whole file is checked: before a download begins, and before it completes.
+        bool isChecked = response.Position == 0
+            || response.Position >= log.Snapshots.SizeOf(response.SnapshotId) - wanted;
+        if (!log.Snapshots.Ids.Contains(response.SnapshotId) || (isChecked && !repair.Verify(response.SnapshotId)))
         {
             Respond(pending, response with { Error = ErrorCode.SnapshotNotFound }, default, null);
             return;
@@ -75,7 +96,6 @@ internal sealed class RaftResponseWriter(RaftOptions options, MetadataLog log, F
             return;
         }
 
-        int wanted = Math.Max(Math.Min(request.MaxBytes, options.FetchSnapshotMaxBytes), 1);
         PooledChunk chunk = new((int)Math.Min(wanted, size - response.Position));
         file.Read(chunk.Memory.Span, response.Position);
         Respond(pending, response with { SizeBytes = size }, chunk.Memory, chunk);

@@ -16,6 +16,7 @@ internal sealed class ReplicaLoop
     private readonly DriverContext _context;
     private readonly MetadataLog _log;
     private readonly QuorumStateFile _stateFile;
+    private readonly KnownVotersFile _knownVoters;
     private readonly RaftReplica _replica;
     private readonly GroupFlush _flush;
     private readonly LeaderAppends _appends;
@@ -28,6 +29,7 @@ internal sealed class ReplicaLoop
     private readonly RoleLog _roleLog;
     private readonly ITimer _timer;
     private readonly Queue<RaftInput> _inputs = new();
+    private readonly RepeatCount _rejections = new();
     private readonly TaskCompletionSource _handedOver = new();
 
     private volatile LeaderTerm? _term;
@@ -42,17 +44,20 @@ internal sealed class ReplicaLoop
         _context = context;
         _log = log;
         _stateFile = new QuorumStateFile(context.Storage, log.Directory);
-        _replica = new RaftReplica(
-            options, _stateFile.Read(), log, log.LatestSnapshot?.EndOffset ?? 0, context.Prng);
-        _flush = new GroupFlush(log, context.Strand, end => Process(new RaftInput.Flushed(end)), failed);
+        _knownVoters = new KnownVotersFile(context.Storage, log.Directory);
+        ElectionState state = _stateFile.Read();
+        RaftOptions withPeers = state.Amnesia == Amnesia.LostRecords ? _knownVoters.AddAsServers(options) : options;
+        _replica = new RaftReplica(withPeers, state, log, log.LatestSnapshot?.EndOffset ?? 0, context.Prng);
+        _flush = new GroupFlush(log, context.Strand, OnFlushed, failed);
+        RunningRepair repair = new(context, log, end => _hub!.RequestSnapshot(end), PostResign);
         CommittedReader reader = new(log);
         _appends = new LeaderAppends(context, log, reader);
-        _hub = new ListenerHub(log, reader, options.NodeId, id => new SnapshotFileReader(id, log.Snapshots.Open(id)));
+        _hub = new ListenerHub(log, reader, options.NodeId, repair);
         _hub.OnCommitted(_replica.HighWatermark);
         _peers = new PeerChannels(context);
         _download = new SnapshotDownload(log);
-        _localSnapshots = new LocalSnapshots(context, log, failed) { Added = Publish };
-        _responses = new RaftResponseWriter(options, log, () => _replica.LeaderEndpoint);
+        _localSnapshots = new LocalSnapshots(context, log, repair, failed) { Added = OnSnapshotAdded };
+        _responses = new RaftResponseWriter(options, log, repair, () => _replica.LeaderEndpoint);
         _describer = new QuorumDescriber(options, _replica, log, context.Time);
         _roleLog = new RoleLog(context.Logger, options.NodeId, _replica, context.Time.MonotonicMs());
         _view = MakeView();
@@ -150,7 +155,7 @@ internal sealed class ReplicaLoop
     /// <summary>Any thread.</summary>
     public ISnapshotWriter? CreateSnapshot(LogPoint id, long lastContainedTimestampMs)
     {
-        if (_log.LatestSnapshot is { } latest && latest.EndOffset >= id.EndOffset)
+        if (!_log.Snapshots.IsWanted(id))
         {
             return null;
         }
@@ -254,19 +259,7 @@ internal sealed class ReplicaLoop
 
                 break;
             case RaftEffect.Append(var records):
-                long before = _log.EndOffset;
-                if (_log.TryAppend(records, _replica.Leader.Epoch))
-                {
-                    _context.Stats.Fetches.Record(_log.EndOffset - before);
-                    _flush.Request();
-                    _inputs.Enqueue(RaftInput.LogChanged.Instance);
-                }
-                else
-                {
-                    _context.Logger.AppendRejected(_context.Options.NodeId, _log.EndOffset);
-                    _inputs.Enqueue(RaftInput.AppendRejected.Instance);
-                }
-
+                AppendFetched(records);
                 break;
             case RaftEffect.Truncate(var endOffset):
                 _context.Logger.Truncated(_context.Options.NodeId, _log.EndOffset, endOffset);
@@ -279,11 +272,12 @@ internal sealed class ReplicaLoop
                 if (result is RaftInput.SnapshotInstalled)
                 {
                     _flush.Truncated();
+                    _rejections.Reset();
                     _context.Logger.SnapshotInstalled(_context.Options.NodeId, id);
                 }
-                else if (result is RaftInput.SnapshotRejected)
+                else if (result is RaftInput.SnapshotRejected && _rejections.Add())
                 {
-                    _context.Logger.SnapshotRejected(_context.Options.NodeId, id);
+                    _context.Logger.SnapshotRejected(_context.Options.NodeId, id, _rejections.Value);
                 }
 
                 _inputs.Enqueue(result);
@@ -292,6 +286,48 @@ internal sealed class ReplicaLoop
                 throw new UnreachableException();
         }
     }
+
+    private void AppendFetched(ReadOnlyMemory<byte> records)
+    {
+        long before = _log.EndOffset;
+        if (_log.TryAppend(records, _replica.Leader.Epoch))
+        {
+            _rejections.Reset();
+            _context.Stats.Fetches.Record(_log.EndOffset - before);
+            _flush.Request();
+            _inputs.Enqueue(RaftInput.LogChanged.Instance);
+            return;
+        }
+
+        if (_rejections.Add())
+        {
+            _context.Logger.AppendRejected(_context.Options.NodeId, _log.EndOffset, _rejections.Value);
+        }
+
+        _inputs.Enqueue(RaftInput.AppendRejected.Instance);
+    }
+
+    private void OnFlushed(long endOffset)
+    {
+        _log.NoteFlushed(endOffset);
+
+        // A log that is being copied again passes through old voter sets.
+        if (_replica.Election.Amnesia != Amnesia.LostRecords && _log.Voters.Offset < endOffset)
+        {
+            _knownVoters.Update(_log.Voters);
+        }
+
+        Process(new RaftInput.Flushed(endOffset));
+    }
+
+    private void OnSnapshotAdded()
+    {
+        Publish();
+        AdvanceListeners(); // one may be waiting for a repair
+    }
+
+    private void PostResign() =>
+        _context.Strand.Post(() => Process(new RaftInput.ResignRequested(_replica.Leader.Epoch)));
 
     private void AppendLeaderChange(RaftEffect.AppendLeaderChange change)
     {

@@ -61,12 +61,12 @@ internal sealed class SnapshotFileReader : ISnapshotReader
     /// <summary>True if the file has a header, a footer and valid checksums.</summary>
     public static bool IsComplete(IStorageFile file)
     {
-        SnapshotFileReader reader = new(default, file);
         long position = 0;
         bool isFirst = true;
         bool endsWithFooter = false;
         try
         {
+            SnapshotFileReader reader = new(default, file);
             while (position < reader._length)
             {
                 bool first = isFirst;

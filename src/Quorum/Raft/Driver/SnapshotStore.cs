@@ -17,6 +17,7 @@ internal sealed class SnapshotStore
     private readonly IStorage _storage;
     private readonly string _directory;
     private volatile LogPoint[] _ids;
+    private volatile LogPoint[] _damaged = [];
 
     /// <summary>Loads the list of snapshots and deletes unfinished files.</summary>
     public SnapshotStore(IStorage storage, string directory)
@@ -48,6 +49,27 @@ internal sealed class SnapshotStore
 
     public LogPoint? Earliest => _ids is [var earliest, ..] ? earliest : null;
 
+    /// <summary>The newest snapshot, from the discovery of its damage until another is added.</summary>
+    public LogPoint? Damaged
+    {
+        get => _damaged is [var id] ? id : null;
+        set => _damaged = value is { } id ? [id] : [];
+    }
+
+    /// <summary>Tests if a new snapshot would be the newest, or would replace a damaged one.</summary>
+    public bool IsWanted(LogPoint id) => Latest is not { } latest || latest.EndOffset < id.EndOffset || Damaged == id;
+
+    public string PathOf(LogPoint id) => PathOf(id, Suffix);
+
+    public bool Exists(LogPoint id) => _storage.FileExists(PathOf(id));
+
+    /// <summary>Reads a whole snapshot and compares its checksums.</summary>
+    public bool IsIntact(LogPoint id)
+    {
+        using IStorageFile? file = Exists(id) ? Open(id) : null;
+        return file is not null && SnapshotFileReader.IsComplete(file);
+    }
+
     /// <summary>Creates the temporary file for a local snapshot.</summary>
     public IStorageFile CreatePart(LogPoint id) =>
         _storage.Open(PathOf(id, PartSuffix), StorageOpenMode.CreateOrTruncate);
@@ -68,6 +90,7 @@ internal sealed class SnapshotStore
     /// <summary>Adds a published snapshot to the list.</summary>
     public void Add(LogPoint id)
     {
+        Damaged = null;
         if (!_ids.Contains(id))
         {
             _ids = [.. _ids.Append(id).OrderBy(other => other.EndOffset)];
@@ -87,11 +110,7 @@ internal sealed class SnapshotStore
         }
     }
 
-    public long SizeOf(LogPoint id)
-    {
-        using IStorageFile file = Open(id);
-        return file.Length;
-    }
+    public long SizeOf(LogPoint id) => Exists(id) ? _storage.InfoOf(PathOf(id)).Size : 0;
 
     private static bool TryParse(string name, out LogPoint id)
     {

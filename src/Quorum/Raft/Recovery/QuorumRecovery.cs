@@ -1,6 +1,5 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Raft.Driver;
 
@@ -16,8 +15,6 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
     /// <summary>The lost voters may have reached later epochs. A new leader must not use one of those again, or
     /// replicas would take different records for the same ones.</summary>
     internal const int EpochGap = 1000;
-
-    private const int CopyBytes = 1024 * 1024;
 
     // Neither name can be read as a partition, so a broker leaves these folders alone.
     private const string KeptName = "metadata_before_recovery";
@@ -35,14 +32,14 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
     public async Task<RecoveryPlan> PlanAsync(string? from)
     {
         string source = from ?? Own;
-        RecoveryPlan plan = await ReadAsync(source);
-        if (plan.End.EndOffset == 0)
+        (RecoveryPlan plan, bool isRefused) = await ReadAsync(source);
+        if (plan.End.EndOffset == 0 && (from is not null || !isRefused))
         {
             throw new InvalidDataException($"{source} holds no metadata. Run the command on the node that has "
                 + $"survived, or name a copy of its folder {MetadataLog.DirectoryName} with --from.");
         }
 
-        if (from is not null && (await ReadAsync(Own)).End is var own && own > plan.End)
+        if (from is not null && (await ReadAsync(Own)).Plan.End is var own && own > plan.End)
         {
             throw new InvalidDataException(
                 $"This node's metadata log (epoch {own.Epoch}, offset {own.EndOffset}) is newer than {source} "
@@ -55,7 +52,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
     /// <summary>Installs the log of a plan. With dynamic voters, this node becomes the only voter.</summary>
     public async Task ExecuteAsync(RecoveryPlan plan)
     {
-        MetadataLog log = await StageAsync(plan.Source);
+        MetadataLog log = await OpenAsync(Stage(plan.Source));
         try
         {
             QuorumStateFile state = new(storage, Staged);
@@ -64,6 +61,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
             {
                 ResetVoters(log, epoch);
                 await log.FlushAsync();
+                new KnownVotersFile(storage, Staged).Update(log.Voters);
             }
 
             state.Write(new ElectionState(epoch, null, null), log.Voters.Current, log.Voters.KRaftVersion);
@@ -83,29 +81,24 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
         storage.DeleteDirectory(Scratch);
     }
 
-    private static long? LastTimestampOf(MetadataLog log)
-    {
-        if (log.EndOffset == log.StartOffset)
-        {
-            return null;
-        }
-
-        using LogReadResult last = log.Read(log.EndOffset - 1, 1, log.EndOffset);
-        return RecordBatchView.TryParse(last.Records.Span, out RecordBatchView batch) ? batch.MaxTimestamp : null;
-    }
-
-    private async Task<RecoveryPlan> ReadAsync(string source)
+    /// <returns>The plan, and whether a start would refuse this log.</returns>
+    private async Task<(RecoveryPlan Plan, bool IsRefused)> ReadAsync(string source)
     {
         try
         {
-            MetadataLog log = await StageAsync(source);
+            MetadataCheck check = Stage(source);
+            bool isRefused = check.HasLostRecords && check.IsOnlyVoter();
+            MetadataLog log = await OpenAsync(check);
             string kept = Enumerable.Range(1, int.MaxValue).Select(number => $"{directory}/{KeptName}_{number}")
                 .First(path => !storage.DirectoryExists(path));
             RecoveryPlan plan = new(
-                source, new LogPoint(log.LastEpoch, log.EndOffset), LastTimestampOf(log), log.Voters.Current,
-                log.Voters.KRaftVersion > 0, kept);
+                source, new LogPoint(log.LastEpoch, log.EndOffset), log.LastTimestampMs(), log.Voters.Current,
+                log.Voters.KRaftVersion > 0 || (log.EndOffset == 0 && options.Voters.Count == 0), kept)
+            {
+                Damage = check.HasLostRecords ? check.Damage!.Replace(Staged, source, StringComparison.Ordinal) : null,
+            };
             await log.CloseAsync();
-            return plan;
+            return (plan, isRefused);
         }
         finally
         {
@@ -119,7 +112,9 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
             ?? throw new InvalidDataException($"listeners: there is none named {options.ControllerListenerName}");
         foreach (VoterSet voters in VoterReset.Steps(log.Voters.Current, self))
         {
-            byte[] batch = MetadataBatches.Voters(new LogPoint(epoch, log.EndOffset), time.WallClockMs(), voters, null);
+            short? level = log.EndOffset == 0 ? RaftOptions.MaxKRaftVersion : null;
+            byte[] batch = MetadataBatches.Voters(
+                new LogPoint(epoch, log.EndOffset), time.WallClockMs(), voters, level);
             if (!log.TryAppend(batch, epoch))
             {
                 throw new InvalidDataException($"The metadata log rejects the voters {voters}");
@@ -127,7 +122,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
         }
     }
 
-    private ValueTask<MetadataLog> StageAsync(string source)
+    private MetadataCheck Stage(string source)
     {
         storage.DeleteDirectory(Scratch);
         storage.CreateDirectory(Staged);
@@ -135,24 +130,17 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
         {
             if (name != InUseLink.Name)
             {
-                Copy($"{source}/{name}", $"{Staged}/{name}");
+                FileCopy.Write(storage, $"{source}/{name}", $"{Staged}/{name}");
             }
         }
 
         storage.SyncDirectory(Staged);
-        return MetadataLog.OpenAsync(options, storage, Scratch, time);
+        return new MetadataCheck(options, storage, Scratch);
     }
 
-    private void Copy(string from, string to)
+    private ValueTask<MetadataLog> OpenAsync(MetadataCheck check)
     {
-        using IStorageFile source = storage.Open(from, StorageOpenMode.Read);
-        using IStorageFile target = storage.Open(to, StorageOpenMode.CreateOrTruncate);
-        byte[] buffer = new byte[CopyBytes];
-        for (long position = 0; position < source.Length; position += CopyBytes)
-        {
-            target.Write(buffer.AsSpan(0, source.Read(buffer, position)), position);
-        }
-
-        target.Flush();
+        new StartupRepair(options, storage, check).Run();
+        return MetadataLog.OpenAsync(options, storage, Scratch, time);
     }
 }

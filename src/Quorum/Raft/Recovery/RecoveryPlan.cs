@@ -10,4 +10,8 @@ namespace KRaftSharp.Quorum.Raft.Recovery;
 /// <param name="IsDynamic">True if the voters are in the log, and false if they are in the configuration.</param>
 /// <param name="Kept">The folder to which the node's present log moves.</param>
 public sealed record RecoveryPlan(
-    string Source, LogPoint End, long? LastTimestampMs, VoterSet Voters, bool IsDynamic, string Kept);
+    string Source, LogPoint End, long? LastTimestampMs, VoterSet Voters, bool IsDynamic, string Kept)
+{
+    /// <summary>The damage because of which records after <see cref="End"/> are given up, or null.</summary>
+    public string? Damage { get; init; }
+}

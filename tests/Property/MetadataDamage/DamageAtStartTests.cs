@@ -12,6 +12,7 @@ using KRaftSharp.Tests.Property.Simulation.Disk;
 namespace KRaftSharp.Tests.Property.MetadataDamage;
 
 /// <summary>A start has all flushed metadata, or knows that it has not.</summary>
+[Trait("Category", "Slow")]
 public sealed class DamageAtStartTests
 {
     private const string Segment = MetadataWorld.Folder + "/00000000000000000000.log";
@@ -254,7 +255,8 @@ public sealed class DamageAtStartTests
                 world.Storage.Delete(path);
                 break;
             case 1:
-                Array.ForEach(world.Files(path[^4..]), world.Storage.Delete);
+                string kind = Path.HasExtension(path) ? Path.GetExtension(path) : path;
+                Array.ForEach(world.Files(kind), world.Storage.Delete);
                 break;
             case 2:
                 world.Storage.WriteAtomically(path, bytes.AsSpan(0, random.Below(2) == 0 ? start : any));

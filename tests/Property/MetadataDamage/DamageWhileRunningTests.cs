@@ -80,7 +80,8 @@ public sealed class DamageWhileRunningTests
             _world.Do(first.HandleSnapshotRequest);
         }
 
-        _world.Flip(_world.Files(suffix)[0], suffix == ".log" ? 160 : 70);
+        string path = _world.Files(suffix)[0];
+        _world.Flip(path, _world.Storage.ReadAllBytes(path).Length - 1);
 
         Assert.Equal(4, AddLoader().Current.Provenance.EndOffset);
         Assert.Equal(4, _driver.LogStartOffset);

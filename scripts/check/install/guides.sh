@@ -70,6 +70,7 @@ passed "docs/schema-registry.md, block 1"
 
 stop node
 rm -r node/__cluster_metadata-0
+kraftsharp storage recover-quorum -c server.properties --execute >/dev/null
 up
 kraftsharp topics create orders >/dev/null
 stop node

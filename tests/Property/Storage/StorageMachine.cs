@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Server.Hosting;
 using KRaftSharp.Tests.Property.Simulation.Disk;
 using KRaftSharp.Tests.Property.Simulation.Network;
 using KRaftSharp.Tests.Property.Simulation.World;
@@ -25,6 +26,9 @@ internal sealed class StorageMachine(SimWorld world, int id) : SimMachine(world,
 
     /// <summary>True to restore and delete all stray logs before the next start.</summary>
     public bool Restores { get; set; }
+
+    /// <summary>True to run 'storage recover-quorum' before the next start.</summary>
+    public bool Recovers { get; set; }
 
     public KafkaNode? Node { get; private set; }
 
@@ -54,6 +58,12 @@ internal sealed class StorageMachine(SimWorld world, int id) : SimMachine(world,
 
         Restores = false;
         NodeConfig config = Config();
+        if (Recovers)
+        {
+            Recovers = false;
+            await StorageRecovery.RunAsync(process.Storage, config, from: null, executes: true);
+        }
+
         string[] before = [.. Disk.Now.Files.Keys];
         try
         {

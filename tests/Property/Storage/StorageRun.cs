@@ -121,6 +121,7 @@ internal sealed class StorageRun
                 break;
             case StorageChange.LoseMetadata:
                 files.DeleteDirectory(metadata);
+                machine.Recovers = _machines.Length == 1;
                 break;
             case StorageChange.MovePartition when logs.Length > 1:
                 files.Rename(from, to);

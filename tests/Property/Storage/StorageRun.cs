@@ -121,7 +121,7 @@ internal sealed class StorageRun
                 break;
             case StorageChange.LoseMetadata:
                 files.DeleteDirectory(metadata);
-                machine.Recovers = _machines.Length == 1;
+                machine.Recovers = true;
                 break;
             case StorageChange.MovePartition when logs.Length > 1:
                 files.Rename(from, to);

@@ -32,8 +32,8 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
     public async Task<RecoveryPlan> PlanAsync(string? from)
     {
         string source = from ?? Own;
-        (RecoveryPlan plan, bool isRefused) = await ReadAsync(source);
-        if (plan.End.EndOffset == 0 && (from is not null || !isRefused))
+        (RecoveryPlan plan, bool mayBeEmpty) = await ReadAsync(source);
+        if (plan.End.EndOffset == 0 && (from is not null || !mayBeEmpty))
         {
             throw new InvalidDataException($"{source} holds no metadata. Run the command on the node that has "
                 + $"survived, or name a copy of its folder {MetadataLog.DirectoryName} with --from.");
@@ -81,13 +81,17 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
         storage.DeleteDirectory(Scratch);
     }
 
-    /// <returns>The plan, and whether a start would refuse this log.</returns>
-    private async Task<(RecoveryPlan Plan, bool IsRefused)> ReadAsync(string source)
+    /// <returns>The plan, and whether the quorum may continue from this log even if it is empty.</returns>
+    private async Task<(RecoveryPlan Plan, bool MayBeEmpty)> ReadAsync(string source)
     {
         try
         {
             MetadataCheck check = Stage(source);
-            bool isRefused = check.HasLostRecords && check.IsOnlyVoter();
+
+            // An empty log is the last resort of a node that has lost its metadata, and a mistake on a new disk.
+            bool mayBeEmpty = (check.HasLostRecords && check.IsOnlyVoter())
+                || ((check.HasLostRecords || check.State.Amnesia == Amnesia.LostRecords)
+                    && options.FindPartition?.Invoke() is not null);
             MetadataLog log = await OpenAsync(check);
             string kept = Enumerable.Range(1, int.MaxValue).Select(number => $"{directory}/{KeptName}_{number}")
                 .First(path => !storage.DirectoryExists(path));
@@ -98,7 +102,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
                 Damage = check.HasLostRecords ? check.Damage!.Replace(Staged, source, StringComparison.Ordinal) : null,
             };
             await log.CloseAsync();
-            return (plan, isRefused);
+            return (plan, mayBeEmpty);
         }
         finally
         {

@@ -85,9 +85,10 @@ internal sealed class LogState
     public long SetHighWatermark(long offset)
     {
         long clamped = Math.Clamp(offset, LocalStartOffset, EndOffset);
-        HighWatermark = clamped;
+        // The high watermark comes last: it tells other threads that a new leader's stable offset is current (KIP-207).
         Producers.OnHighWatermark(clamped);
         PublishFirstUnstableOffset();
+        HighWatermark = clamped;
         return clamped;
     }
 

@@ -26,6 +26,7 @@ public sealed class PartitionLog : IDisposable
     private PartitionLog(LogOpenOptions openOptions, LoadedLog loaded)
     {
         TopicId = openOptions.TopicId;
+        CheckpointedStartOffset = openOptions.LogStartOffset;
         _state = new LogState(this, openOptions, loaded);
         _reader = new LogReader(_state);
         _flusher = new LogFlusher(_state);
@@ -46,6 +47,9 @@ public sealed class PartitionLog : IDisposable
 
     /// <summary>The first offset that can be read, here or from tiered storage.</summary>
     public long LogStartOffset => _state.StartOffset;
+
+    /// <summary>The part of <see cref="LogStartOffset"/> that is checkpointed, and so survives a crash.</summary>
+    public long DurableStartOffset => Math.Min(LogStartOffset, CheckpointedStartOffset);
 
     /// <summary>The first offset on this disk. A read between the log start and it returns
     /// <see cref="ErrorCode.OffsetMovedToTieredStorage"/>.</summary>
@@ -75,6 +79,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The recovery point in the checkpoint file. Starts at the maximum, because the file may describe an
     /// earlier log of this name.</summary>
     internal long CheckpointedRecoveryPoint { get; set; } = long.MaxValue;
+
+    /// <summary>The log start in the checkpoint file. Any thread.</summary>
+    internal long CheckpointedStartOffset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The latest appended or assigned leader epoch, or -1.</summary>
     public int LatestEpoch => Epochs.LatestEpoch;

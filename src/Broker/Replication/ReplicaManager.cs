@@ -67,6 +67,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Logger = settings.Logger,
             IsrChanges = _isrChanges,
             Fetchers = _fetchers,
+            LogStarts = new LogStartSaver(settings.Logs, settings.OnStorageError),
             Throttle = _throttles.Leader,
             Offload = settings.Offload,
             OnStorageError = settings.OnStorageError,
@@ -191,7 +192,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 
         if (!deletion.IsDone)
         {
-            Deadlines.Add(deletion, _services.NowMs + Math.Max(0, timeoutMs));
+            Deadlines.Add(deletion, _services.NowMs + (timeoutMs > 0 ? timeoutMs : RecordDeletion.DefaultTimeoutMs));
         }
 
         return deletion;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
@@ -33,6 +34,12 @@ public sealed class LogDirectory(string path, Uuid id)
 
     internal CheckpointFile LogStarts { get; } =
         new(path, OffsetCheckpoint.LogStarts, static log => log.LogStartOffset);
+
+    /// <summary>Held from listing the logs until their starts are written, so that no older list comes last.</summary>
+    internal Lock LogStartsGate { get; } = new();
+
+    /// <summary>The logs whose move to this directory is being completed.</summary>
+    internal ConcurrentDictionary<TopicPartition, PartitionLog> Arriving { get; } = new();
 
     internal CheckpointFile HighWatermarks { get; } =
         new(path, OffsetCheckpoint.HighWatermarks, static log => log.HighWatermark);

@@ -104,21 +104,33 @@ public sealed partial class LogManager
             return; // cancelled meanwhile
         }
 
-        // Rename the copy first. If a crash leaves both logs, the next start keeps the longer one.
-        ReplacementMarker.Write(_storage, future.Directory);
-        _storage.Rename(future.Directory, path);
-        _storage.SyncDirectory(directory.Path);
-        Delete(partition);
-        ReplacementMarker.Delete(_storage, path);
-        Add(PartitionLog.Open(
-            OpenOptionsOf(directory, path, partition, future.TopicId, current.Options) with
-            {
-                HadCleanShutdown = true,
-                LogStartOffset = logStart,
-                HighWatermark = highWatermark,
-                UnconfirmedEnd = current.State.UnconfirmedEnd,
-                CleanedTo = current.CleanedTo,
-            }));
+        try
+        {
+            // A crash must not leave the copy without its log start, or deleted records would return.
+            directory.Arriving[partition] = current;
+            WriteLogStarts(directory);
+
+            // Rename the copy first. If a crash leaves both logs, the next start keeps the longer one.
+            ReplacementMarker.Write(_storage, future.Directory);
+            _storage.Rename(future.Directory, path);
+            _storage.SyncDirectory(directory.Path);
+            Delete(partition);
+            ReplacementMarker.Delete(_storage, path);
+            Add(PartitionLog.Open(
+                OpenOptionsOf(directory, path, partition, future.TopicId, current.Options) with
+                {
+                    HadCleanShutdown = true,
+                    LogStartOffset = logStart,
+                    HighWatermark = highWatermark,
+                    UnconfirmedEnd = current.State.UnconfirmedEnd,
+                    CleanedTo = current.CleanedTo,
+                }));
+        }
+        finally
+        {
+            directory.Arriving.TryRemove(partition, out _);
+        }
+
         Checkpoint(directory);
     }
 }

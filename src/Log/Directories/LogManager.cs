@@ -20,6 +20,7 @@ public sealed partial class LogManager : IDisposable
     private readonly PartitionMap<PartitionLog> _logs = new();
     private readonly HashSet<TopicPartition> _unconfirmed = []; // found on disk, not yet assigned by the metadata
     private readonly Lock _cleanerCheckpoint = new();
+    private volatile bool _isDisposed;
 
     private LogManager(LogManagerOptions openOptions)
     {
@@ -234,6 +235,11 @@ public sealed partial class LogManager : IDisposable
         return default;
     }
 
+    /// <summary>Writes the log starts of one of log.dirs, apart from the calling thread. Any thread.</summary>
+    /// <exception cref="StorageException">The disk failed.</exception>
+    public Task CheckpointLogStartsAsync(string directory) =>
+        _storage.RunFlushesAsync(() => WriteLogStarts(_directories[directory]));
+
     /// <summary>Closes all logs, writes the checkpoints and the clean-shutdown marker.</summary>
     public async ValueTask CleanShutdownAsync(long brokerEpoch = CleanShutdownMarker.NoBrokerEpoch)
     {
@@ -272,6 +278,7 @@ public sealed partial class LogManager : IDisposable
     /// <summary>Closes all files without flushing, like a process crash.</summary>
     public void Dispose()
     {
+        _isDisposed = true;
         _deletion.Dispose();
         foreach (PartitionLog log in Logs.Concat(_failed).Concat(_futures.Values))
         {
@@ -303,12 +310,17 @@ public sealed partial class LogManager : IDisposable
     }
 
     /// <summary>Rewrites checkpoints after a truncation. A stale recovery point would make recovery skip the rewritten
-    /// offsets.</summary>
+    /// offsets, and a stale log start would delete them.</summary>
     private void OnRecoveryPointLowered(LogDirectory directory, PartitionLog log)
     {
         if (log.CheckpointedRecoveryPoint > log.RecoveryPoint)
         {
             WriteRecoveryPoints(directory, LogsIn(directory.Path));
+        }
+
+        if (log.CheckpointedStartOffset > log.LogStartOffset)
+        {
+            WriteLogStarts(directory);
         }
 
         // The cleaned offset never exceeds the recovery point. If they are equal, the truncation may have moved both.
@@ -322,8 +334,32 @@ public sealed partial class LogManager : IDisposable
     {
         IReadOnlyList<PartitionLog> logs = LogsIn(directory.Path);
         WriteRecoveryPoints(directory, logs);
-        directory.LogStarts.Write(_storage, logs);
+        WriteLogStarts(directory);
         directory.HighWatermarks.Write(_storage, logs);
+    }
+
+    private void WriteLogStarts(LogDirectory directory)
+    {
+        lock (directory.LogStartsGate)
+        {
+            ICollection<PartitionLog> arriving = directory.Arriving.Values;
+            IReadOnlyList<PartitionLog> logs = LogsIn(directory.Path);
+            if (_isDisposed || !directory.IsOnline)
+            {
+                return; // The list may lack logs that are still on the disk.
+            }
+
+            if (arriving.Count > 0)
+            {
+                logs = [.. logs.UnionBy(arriving, log => log.TopicPartition).OrderBy(log => log.TopicPartition)];
+            }
+
+            IReadOnlyList<long> starts = directory.LogStarts.Write(_storage, logs);
+            for (int i = 0; i < logs.Count; i++)
+            {
+                logs[i].CheckpointedStartOffset = starts[i];
+            }
+        }
     }
 
     private void WriteRecoveryPoints(LogDirectory directory, IReadOnlyList<PartitionLog> logs)

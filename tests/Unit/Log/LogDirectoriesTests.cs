@@ -116,6 +116,58 @@ public sealed class LogDirectoriesTests : IDisposable
     }
 
     [Fact]
+    public async Task Future_CrashJustAfterItsRename_KeepsTheLogStart()
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = Fill(manager, First);
+            Copy(log, manager.CreateFuture(log, manager.Directories[1]));
+            log.AdvanceLogStartOffset(5);
+
+            // Without the old folder, the move fails at its second rename.
+            Directory.Delete(log.Directory, recursive: true);
+            await Assert.ThrowsAsync<StorageException>(() => manager.PromoteFutureAsync(log.TopicPartition));
+            log.Dispose();
+        }
+
+        using LogManager again = Open();
+        Assert.Equal(5, Assert.Single(again.Logs).LogStartOffset);
+    }
+
+    [Fact]
+    public async Task LogStarts_CheckpointAfterTheClose_ErasesNothing()
+    {
+        LogManager manager = Open();
+        PartitionLog log = Fill(manager, First);
+        log.AdvanceLogStartOffset(5);
+        Assert.Equal(0, log.DurableStartOffset);
+        await manager.CheckpointLogStartsAsync(First);
+        Assert.Equal(5, log.DurableStartOffset);
+
+        manager.Dispose();
+        await manager.CheckpointLogStartsAsync(First);
+
+        using LogManager again = Open();
+        Assert.Equal(5, Assert.Single(again.Logs).LogStartOffset);
+    }
+
+    [Fact]
+    public async Task LogStarts_LogIsCutBelowItsStart_NewRecordsSurviveACrash()
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = Fill(manager, First);
+            log.AdvanceLogStartOffset(5);
+            await manager.CheckpointLogStartsAsync(First);
+            log.TruncateFullyAndStartAt(2);
+            log.AppendAsLeader(_fixture.Batch(), 1);
+        }
+
+        using LogManager again = Open();
+        Assert.Equal((2, 3), (again.Logs[0].LogStartOffset, again.Logs[0].LogEndOffset));
+    }
+
+    [Fact]
     public void InterruptedMove_IsRemembered_AndItsCopyGoes()
     {
         using (LogManager manager = Open())

@@ -32,6 +32,27 @@ public sealed class TransactionalLogTests : IDisposable
         Assert.Equal(9, log.LastStableOffset);
     }
 
+    /// <summary>ListOffsets reads the two in this order, to see whether a new leader knows its end.</summary>
+    [Fact]
+    public async Task LastStableOffset_ReadAfterANewHighWatermark_IsAsNew()
+    {
+        using PartitionLog log = _fixture.Open();
+        for (int producer = 1; producer <= 20_000; producer++)
+        {
+            Append(log, producer, 0, 0, 1);
+            End(log, producer, 0, isCommit: true);
+        }
+
+        Task<long> committed = Task.Run(() => log.SetHighWatermark(log.LogEndOffset));
+        while (log.HighWatermark == 0 && !committed.IsCompleted)
+        {
+            Thread.Yield();
+        }
+
+        long stable = log.LastStableOffset;
+        Assert.Equal(await committed, stable);
+    }
+
     [Fact]
     public void LastStableOffset_NeverPassesTheHighWatermark()
     {

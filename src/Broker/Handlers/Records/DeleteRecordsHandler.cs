@@ -7,7 +7,7 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
-/// <summary>DeleteRecords v0-2 (KIP-107). Responds once all live replicas have advanced their log start
+/// <summary>DeleteRecords v0-2 (KIP-107). Responds once all live replicas have checkpointed their new log start
 /// offset.</summary>
 public sealed class DeleteRecordsHandler(ReplicaManager replicas) : IRequestHandler
 {

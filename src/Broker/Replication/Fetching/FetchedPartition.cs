@@ -29,6 +29,9 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// <summary>True while excluded from requests: after an error, during a range lookup, or when throttled.</summary>
     public bool IsPaused { get; set; }
 
+    /// <summary>True while a new log start is being checkpointed.</summary>
+    public bool IsSavingStart { get; set; }
+
     /// <summary>The last backoff after an error. It doubles within the epoch.</summary>
     public int RetryMs { get; set; }
 
@@ -49,7 +52,7 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     {
         long offset = partition.Log.LogEndOffset;
         int lastEpoch = partition.Log.LatestEpoch;
-        long logStart = partition.Log.LogStartOffset;
+        long logStart = partition.Log.DurableStartOffset; // The leader takes it to confirm a deletion.
         if (IsInSession && offset == SentOffset && lastEpoch == SentLastEpoch && logStart == SentLogStart)
         {
             return false;

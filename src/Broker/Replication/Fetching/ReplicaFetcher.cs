@@ -116,6 +116,27 @@ internal sealed class ReplicaFetcher : IDisposable
             partition.IsListed = true;
             _listed.Add(partition);
         }
+
+        if (partition is { IsRemoved: false, IsSavingStart: false, Partition.Log: var log }
+            && log.DurableStartOffset < log.LogStartOffset)
+        {
+            SaveStart(partition);
+        }
+    }
+
+    /// <summary>Checkpoints a new log start while fetching continues, and then tells the leader.</summary>
+    private void SaveStart(FetchedPartition fetched)
+    {
+        fetched.IsSavingStart = true;
+        fetched.Partition.Services.LogStarts.Save(fetched.Partition, isSaved => _strand.Post(() =>
+        {
+            fetched.IsSavingStart = false;
+            if (isSaved)
+            {
+                List(fetched);
+                Pump();
+            }
+        }));
     }
 
     private void Pump()

@@ -113,7 +113,7 @@ public sealed partial class Partition
         {
             _deletions.Add(deletion);
             _followerGates.AddChange(Log);
-            CheckLowWatermark();
+            deletion.Save(this);
             ShortenPolls();
         }
     });
@@ -365,7 +365,7 @@ public sealed partial class Partition
     {
         if (_deletions.Count > 0)
         {
-            _deletions.Release(_state.LowWatermark(Log.LogStartOffset));
+            _deletions.Release(_state.LowWatermark(Log.DurableStartOffset));
         }
     }
 

@@ -26,6 +26,8 @@ internal sealed class PartitionServices
 
     public required IFollowedPartitions Fetchers { get; init; }
 
+    public required LogStartSaver LogStarts { get; init; }
+
     /// <summary>The leader-side replication throttle.</summary>
     public required ReplicationThrottle Throttle { get; init; }
 

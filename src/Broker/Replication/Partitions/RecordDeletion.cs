@@ -5,12 +5,15 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>DeleteRecords for one partition. Advances the local log start, then waits for all live replicas to
-/// follow.</summary>
+/// <summary>DeleteRecords for one partition. Advances the local log start, then waits until all live replicas have
+/// it on their disks.</summary>
 internal sealed class RecordDeletion(long requestedOffset) : IWaiter
 {
     /// <summary>The requested offset that means the high watermark.</summary>
     public const long HighWatermark = -1;
+
+    /// <summary>For a request without a timeout. It can succeed in Kafka, which writes no checkpoint first.</summary>
+    public const long DefaultTimeoutMs = 1000;
 
     private readonly TaskCompletionSource _completion = new();
     private int _done;
@@ -57,6 +60,17 @@ internal sealed class RecordDeletion(long requestedOffset) : IWaiter
             return !Complete(ErrorCode.KafkaStorageError, -1);
         }
     }
+
+    /// <summary>Checkpoints the leader's new log start, and then has the low watermark checked.</summary>
+    public void Save(Partition partition) => partition.Services.LogStarts.Save(partition, isSaved =>
+    {
+        if (!isSaved)
+        {
+            Complete(ErrorCode.KafkaStorageError, -1);
+        }
+
+        partition.CheckReplicas();
+    });
 
     /// <summary>Completes the deletion. Always returns true, for use in expressions.</summary>
     public bool Complete(ErrorCode error, long lowWatermark)

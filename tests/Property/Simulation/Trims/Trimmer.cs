@@ -1,5 +1,7 @@
 using KRaftSharp.History;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Tests.Property.Simulation.Clients;
@@ -86,7 +88,25 @@ internal sealed class Trimmer(
                 },
             ],
         };
-        await client.CallAsync(leader, request, DeleteRecordsRequest.HighestVersion);
+        if (await client.CallAsync(leader, request, DeleteRecordsRequest.HighestVersion) is DeleteRecordsResponse
+            { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] })
+        {
+            CheckIsSaved(machines[leader], offset);
+        }
+    }
+
+    private void CheckIsSaved(ClusterMachine machine, long offset)
+    {
+        // The replica may have left this node since the response.
+        if (LogOn(machine) is { IsOffline: false, IsClosed: false } log && log.LogEndOffset >= offset)
+        {
+            long saved = OffsetCheckpoint
+                .Read(machine.Process!.Storage, directories.First(one => IsIn(log, one)), OffsetCheckpoint.LogStarts)
+                .GetValueOrDefault(log.TopicPartition);
+            client.World.Violations.Require(
+                saved >= offset, "an acknowledged deletion is on the disk",
+                () => $"{partition} was deleted below {offset}, and node {machine.Id} has saved {saved}");
+        }
     }
 
     private async Task MoveAsync(int node, string directory)

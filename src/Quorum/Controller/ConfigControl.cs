@@ -9,7 +9,7 @@ namespace KRaftSharp.Quorum.Controller;
 /// <summary>Handles incremental (KIP-339) and legacy config changes, and the configs of new topics.</summary>
 internal sealed class ConfigControl(ControllerState state)
 {
-    private const string MinInsyncReplicas = "min.insync.replicas";
+    public const string MinInsyncReplicas = "min.insync.replicas";
 
     private enum Operation : sbyte
     {
@@ -88,24 +88,6 @@ internal sealed class ConfigControl(ControllerState state)
         }
 
         return Apply(ConfigResource.Topic(topic.Name), changes, isNew: true, records);
-    }
-
-    /// <summary>Clears the ELR when min.insync.replicas changes, because it depends on the old value
-    /// (KIP-966).</summary>
-    private void AddClearedElrs(List<VersionedRecord> records)
-    {
-        if (!state.HasElr)
-        {
-            return;
-        }
-
-        foreach (ConfigRecord changed in records.Select(record => record.Record).OfType<ConfigRecord>()
-            .Where(record => record.Name == MinInsyncReplicas).ToList())
-        {
-            bool isTopic = changed.ResourceType == (sbyte)ConfigResourceType.Topic;
-            records.Add(new VersionedRecord(
-                new ClearElrRecord { TopicName = isTopic ? changed.ResourceName : "" }, 0));
-        }
     }
 
     private static ConfigResource Resource(IncrementalAlterConfigsRequest.AlterConfigsResource wanted) =>
@@ -344,7 +326,8 @@ internal sealed class ConfigControl(ControllerState state)
             return ControllerDecision.ResponseOnly(response);
         }
 
-        AddClearedElrs(records);
-        return new ControllerDecision(records, response);
+        List<VersionedRecord> resets = ElrReset.After(records, state);
+        return new ControllerDecision(
+            [.. records, .. resets], response, IsAtomic: resets.Count <= state.Options.MaxRecordsPerDecision);
     }
 }

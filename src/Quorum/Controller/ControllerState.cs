@@ -42,12 +42,15 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>The rules for changes of a topic's partitions.</summary>
     public PartitionContext ContextOf(TopicImage topic) => new(
         topic.Id, MetadataVersion, Configs.IsUncleanElectionEnabled(Image.Configs, topic.Name), HasElr,
-        HasElr ? Math.Min(Configs.MinInsyncReplicas(Image.Configs, topic.Name), FactorOf(topic)) : 1,
-        DefaultDirectoryOf)
+        HasElr ? MinIsrOf(topic, Image) : 1, DefaultDirectoryOf)
     {
         Reports = Reports,
         Recovered = (index, found) => Recovered(topic.Name, index, found),
     };
+
+    /// <summary>Returns a topic's min.insync.replicas in an image, capped at its number of replicas.</summary>
+    public int MinIsrOf(TopicImage topic, MetadataImage image) =>
+        Math.Min(Configs.MinInsyncReplicas(image.Configs, topic.Name), FactorOf(topic));
 
     /// <summary>Returns a predicate for the replicas that may lead: the broker is eligible and the log directory is
     /// online (KIP-858).</summary>

@@ -33,8 +33,7 @@ internal sealed class RecoveryCase
     public IEnumerable<int> Unknown => Absent.Concat(Silent).Concat(Foreign).Order();
 
     /// <summary>True if no unknown log can hold an acknowledged record that the reported ones lack.</summary>
-    public bool IsComplete =>
-        Logs.Count > 0 && (!Unknown.Any() || Logs.Exists(log => log.IsFlushed && Members.Contains(log.BrokerId)));
+    public bool IsComplete => Logs.Count > 0 && (!Unknown.Any() || Logs.Exists(HasAllRecords));
 
     /// <summary>The replica whose election loses least, or <see cref="PartitionRegistration.NoLeader"/>.</summary>
     public int Best
@@ -54,4 +53,11 @@ internal sealed class RecoveryCase
         Election.Unclean => IsComplete || !(IsPatient && IsStarting && Logs.Count > 0 && Absent.Count > 0),
         _ => IsComplete,
     };
+
+    /// <summary>A disk that was restored from a snapshot also says that it is flushed. So a second flushed log must
+    /// be present, and no log may know of more committed records.</summary>
+    private bool HasAllRecords(ReplicaLog log) =>
+        log.IsFlushed && Members.Contains(log.BrokerId)
+        && Logs.Exists(other => other.BrokerId != log.BrokerId && other.IsFlushed)
+        && Logs.TrueForAll(other => other.HighWatermark <= log.EndOffset);
 }

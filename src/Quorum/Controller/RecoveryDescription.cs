@@ -57,7 +57,7 @@ internal sealed class RecoveryDescription(RecoveryCase found, PartitionRegistrat
 
         if (found.IsComplete)
         {
-            return $"If node {best} is elected, no acknowledged record that a replica holds is lost.";
+            return $"If node {best} is elected, no acknowledged record that an in-sync replica holds is lost.";
         }
 
         string others = Nodes([.. found.Unknown.Where(id => id != best).DefaultIfEmpty(best)], "or");

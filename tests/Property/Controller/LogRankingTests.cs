@@ -24,6 +24,20 @@ public sealed class LogRankingTests
         ReplicaLog emptied = new(1, 1000, 1000, 1000, false, []);
 
         Assert.Same(emptied, LogRanking.Best([stale, emptied], [1]));
+        Assert.Same(emptied, LogRanking.Best([stale, emptied], []));
+    }
+
+    [Theory]
+    [InlineData(500, false, 1)]
+    [InlineData(500, true, 0)]
+    [InlineData(510, false, 0)]
+    public void Best_LaterEpochEndsBeforeAnotherStart_WinsOnlyIfItWasInSyncOrCommitted(
+        long highWatermark, bool isMember, int best)
+    {
+        ReplicaLog later = new(0, 0, 510, highWatermark, false, [new EpochEntry(3, 0), new EpochEntry(5, 500)]);
+        ReplicaLog trimmed = new(1, 1000, 1200, 1000, false, [new EpochEntry(3, 1000)]);
+
+        Assert.Equal(best, LogRanking.Best([later, trimmed], isMember ? [0] : [])!.BrokerId);
     }
 
     private static IEnumerable<string> Failures(Func<ReplicaLog[], int[], ReplicaLog?> choose)

@@ -18,7 +18,7 @@ internal sealed class RecoveryCluster : IFaultTarget
 {
     public const string Topic = "kept";
     public const int PartitionCount = 3;
-    private const string LogDirectory = "/logs";
+    public const string LogDirectory = "/logs";
     private const int HealedMs = 90_000;
 
     private readonly SimWorld _world;
@@ -38,7 +38,7 @@ internal sealed class RecoveryCluster : IFaultTarget
         _setup = new ClusterSetup(world, mayPart: true)
         {
             FirstVersion = version,
-            Prepare = FormatNewDisk,
+            Prepare = process => FormatNewDisk(process, _setup!),
             More = new Dictionary<string, string>
             {
                 ["metadata.log.dir"] = ClusterSetup.Directory,
@@ -80,6 +80,16 @@ internal sealed class RecoveryCluster : IFaultTarget
     public static void LoseFolder(SimMachine machine, int partition) =>
         Delete(machine, $"{LogDirectory}/{Topic}-{partition}");
 
+    public static void FormatNewDisk(SimProcess process, ClusterSetup setup)
+    {
+        if (!process.Storage.FileExists($"{LogDirectory}/meta.properties"))
+        {
+            process.Storage.CreateDirectory(LogDirectory);
+            new MetaProperties(setup.ClusterId, process.NodeId, process.Rng.NextUuid())
+                .Write(process.Storage, LogDirectory);
+        }
+    }
+
     public SimMachine? Find(Target role) => _roles.Find(role);
 
     public bool MayLoseMachine(SimMachine machine) => true;
@@ -120,16 +130,6 @@ internal sealed class RecoveryCluster : IFaultTarget
     {
         machine.Disk.Change(tree => tree.DeleteDirectory(directory));
         machine.Disk.SyncNames();
-    }
-
-    private void FormatNewDisk(SimProcess process)
-    {
-        if (!process.Storage.FileExists($"{LogDirectory}/meta.properties"))
-        {
-            process.Storage.CreateDirectory(LogDirectory);
-            new MetaProperties(_setup.ClusterId, process.NodeId, process.Rng.NextUuid())
-                .Write(process.Storage, LogDirectory);
-        }
     }
 
     private SimClient NewClient(int id, out ClusterView view)

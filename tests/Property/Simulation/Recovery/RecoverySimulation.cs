@@ -11,7 +11,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Recovery;
 internal sealed class RecoverySimulation : ISimulation
 {
     /// <summary>3.9-IV0, which has directory ids and no eligible leader replicas.</summary>
-    private static readonly MetadataVersion WithoutElr = new(21);
+    public static readonly MetadataVersion WithoutElr = new(21);
 
     public string Name => "recovery";
 

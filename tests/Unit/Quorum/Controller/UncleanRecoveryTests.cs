@@ -58,16 +58,51 @@ public sealed class UncleanRecoveryTests
     }
 
     [Theory]
-    [InlineData(1, 0)]
-    [InlineData(0, NoLeader)]
-    public void FlushedLog_IsEnoughOnlyIfItWasInSyncToTheEnd(int flushed, int leader)
+    [InlineData(true, true, 50, 0)]
+    [InlineData(true, false, 50, NoLeader)]
+    [InlineData(false, true, 50, NoLeader)]
+    [InlineData(true, true, 49, NoLeader)]
+    public void FlushedMember_IsEnoughOnlyIfASecondFlushedLogAgrees(
+        bool isMemberFlushed, bool isOtherFlushed, long memberEnd, int leader)
     {
         AllFailAndTwoReturn();
 
-        Report(0, end: 50, isFlushed: flushed == 0);
-        Report(1, end: 50, isFlushed: flushed == 1);
+        Report(0, end: 50, isOtherFlushed, highWatermark: 50);
+        Report(1, memberEnd, isMemberFlushed);
 
         Assert.Equal(leader, Partition.Leader);
+    }
+
+    [Fact]
+    public void FlushedLogs_NeitherWasInSyncToTheEnd_AreNotEnough()
+    {
+        AllFailAndTwoReturn(("min.insync.replicas", "1"));
+
+        Report(0, end: 50, isFlushed: true);
+        Report(1, end: 50, isFlushed: true);
+
+        Assert.Equal(NoLeader, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData("3", true)]
+    [InlineData("1", false)]
+    public void MinInsyncReplicas_Changes_KeepsTheMembersUnlessTheIsrCanCommit(string value, bool isMember)
+    {
+        Create();
+        _bench.Heartbeat(2, wantFence: true);
+        _bench.Heartbeat(1, wantFence: true);
+        IncrementalAlterConfigsRequest.AlterConfigsResource topic = new()
+        {
+            ResourceType = (sbyte)ConfigResourceType.Topic,
+            ResourceName = "t",
+            Configs = [new() { Name = "min.insync.replicas", Value = value }],
+        };
+
+        _bench.Call<IncrementalAlterConfigsResponse>(new IncrementalAlterConfigsRequest { Resources = [topic] });
+
+        Assert.Empty(Partition.Elr);
+        Assert.Equal(isMember ? [1] : [], Partition.LastKnownElr);
     }
 
     [Fact]
@@ -245,13 +280,14 @@ public sealed class UncleanRecoveryTests
         }
     }
 
-    private void Report(int id, long end, bool isFlushed = false, int? leaderEpoch = null)
+    private void Report(int id, long end, bool isFlushed = false, int? leaderEpoch = null, long highWatermark = 0)
     {
         LogReportsData.Report report = new()
         {
             TopicId = _topicId,
             LeaderEpoch = leaderEpoch ?? Partition.LeaderEpoch,
             EndOffset = end,
+            HighWatermark = highWatermark,
             IsFlushed = isFlushed,
             Epochs = [new() { Epoch = 0, StartOffset = 0 }],
         };

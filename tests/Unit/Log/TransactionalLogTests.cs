@@ -37,20 +37,23 @@ public sealed class TransactionalLogTests : IDisposable
     public async Task LastStableOffset_ReadAfterANewHighWatermark_IsAsNew()
     {
         using PartitionLog log = _fixture.Open();
-        for (int producer = 1; producer <= 20_000; producer++)
+        Task writer = Task.Run(() =>
         {
-            Append(log, producer, 0, 0, 1);
-            End(log, producer, 0, isCommit: true);
+            for (int producer = 1; producer <= 20_000; producer++)
+            {
+                Append(log, producer, 0, 0, 1);
+                End(log, producer, 0, isCommit: true);
+                log.SetHighWatermark(log.LogEndOffset);
+            }
+        });
+        long behind = 0;
+        while (behind <= 0 && !writer.IsCompleted)
+        {
+            behind = log.HighWatermark - log.LastStableOffset;
         }
 
-        Task<long> committed = Task.Run(() => log.SetHighWatermark(log.LogEndOffset));
-        while (log.HighWatermark == 0 && !committed.IsCompleted)
-        {
-            Thread.Yield();
-        }
-
-        long stable = log.LastStableOffset;
-        Assert.Equal(await committed, stable);
+        await writer;
+        Assert.True(behind <= 0, $"the last stable offset was {behind} behind");
     }
 
     [Fact]

@@ -91,9 +91,7 @@ internal static class AccessTable
         ApiKey.RenewDelegationToken or ApiKey.ExpireDelegationToken => Open, // The token lists its renewers.
         ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate or ApiKey.GetTelemetrySubscriptions
             or ApiKey.PushTelemetry => Open,
-        ApiKey.DescribeUserScramCredentials => static access => access.PassUnless(access.Cluster(
-            UserRemovalRequests.LoginsOf(access.Request) is null ? AclOperation.Describe : AclOperation.Alter)),
-        ApiKey.DescribeAcls or ApiKey.DescribeLogDirs or ApiKey.DescribeQuorum
+        ApiKey.DescribeAcls or ApiKey.DescribeLogDirs or ApiKey.DescribeQuorum or ApiKey.DescribeUserScramCredentials
             or ApiKey.ListPartitionReassignments => Cluster(AclOperation.Describe),
         ApiKey.CreateAcls or ApiKey.DeleteAcls or ApiKey.AlterUserScramCredentials or ApiKey.AlterReplicaLogDirs
             or ApiKey.ElectLeaders or ApiKey.AlterPartitionReassignments or ApiKey.UpdateFeatures or ApiKey.AddRaftVoter

@@ -73,8 +73,8 @@ internal sealed class BrokerApis(
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(new ForwardingHandler(forwarder)))
             .Add(ApiKey.Metadata, new NewLeaderDelay(
                 new MetadataHandler(image, node.ClusterId, config.NodeId, creator), replicas, imageApplied))
-            .Add(ApiKey.DescribeCluster, node.MirrorCommands.After(node.Health.After(new DescribeClusterHandler(
-                ListenerKind.Broker, node.ClusterId, image, () => MetadataHandler.AnyBroker(image(), config.NodeId)))))
+            .Add(ApiKey.DescribeCluster, new DescribeClusterHandler(
+                ListenerKind.Broker, node.ClusterId, image, () => MetadataHandler.AnyBroker(image(), config.NodeId)))
             .Add(ApiKey.DescribeTopicPartitions, new DescribeTopicPartitionsHandler(
                 image, config.GetInt("max.request.partition.size.limit")))
             .Add(ApiKey.DescribeClientQuotas, new DescribeClientQuotasHandler(image))
@@ -133,18 +133,26 @@ internal sealed class BrokerApis(
 
     public void AddTransactions(
         TransactionCoordinator coordinator, ProducerIdSource ids, PartitionVerifier verifier, MarkerWriter writer,
-        GroupCoordinator groups, DiskMonitor stalls, MirrorLeaders copies) => Table
+        GroupCoordinator groups) => Table
         .Add(ApiKey.InitProducerId, new InitProducerIdHandler(ids, coordinator))
         .Add(ApiKey.AddPartitionsToTxn, new AddPartitionsToTxnHandler(coordinator, node.Image))
         .Add(ApiKey.AddOffsetsToTxn, new AddOffsetsToTxnHandler(
             coordinator, node.Image, node.Config.GetInt("offsets.topic.num.partitions")))
         .Add(ApiKey.TxnOffsetCommit, new TxnOffsetCommitHandler(groups, verifier, node.Image))
         .Add(ApiKey.EndTxn, new EndTxnHandler(coordinator))
-        .Add(ApiKey.WriteTxnMarkers, new CopyHandler(
-            copies, new WriteCheckHandler(stalls, new WriteTxnMarkersHandler(writer))))
+        .Add(ApiKey.WriteTxnMarkers, new WriteTxnMarkersHandler(writer))
         .Add(ApiKey.DescribeProducers, new DescribeProducersHandler(replicas))
         .Add(ApiKey.DescribeTransactions, new DescribeTransactionsHandler(coordinator))
         .Add(ApiKey.ListTransactions, new ListTransactionsHandler(coordinator, node.Time));
+
+    public void AddOwnMessages(DiskMonitor stalls, MirrorLeaders copies)
+    {
+        node.Own.Serve(Table.Kind, OwnMessages.WriteCheck, async (question, _) =>
+            (await stalls.RespondAsync(WriteCheck.Of(question))).ToData());
+        node.Own.Serve(Table.Kind, OwnMessages.CopyQuery, async (query, _) => await copies.RespondAsync(query));
+        node.Own.Serve(Table.Kind, OwnMessages.Restore, async (step, _) =>
+            await new RestoreSteps(step, copies).RunAsync());
+    }
 
     /// <summary>Adds the APIs of KIP-714. Without a receiver they are served but not advertised, as in Kafka.</summary>
     public void AddTelemetry(ClientTelemetry telemetry)

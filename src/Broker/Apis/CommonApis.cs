@@ -18,14 +18,15 @@ internal static class CommonApis
 
     public static HandlerTable NewTable(ListenerKind kind, NodeApiServices node)
     {
-        HandlerTable table = new(kind, (key, handler) => AccessTable.Guard(key, kind, handler, node.Access));
+        HandlerTable table = new(
+            kind, (key, handler) => AccessTable.Guard(key, kind, node.Own.Before(kind, key, handler), node.Access));
         int nodeId = node.Config.NodeId;
         return table
             .Add(ApiKey.ApiVersions, new ApiVersionsHandler(
                 table, node.Image, () => node.Quorum.KRaftVersion, node.ClusterId, nodeId))
             .Add(ApiKey.DescribeConfigs, new DescribeConfigsHandler(
                 new EffectiveConfigs(node.Config.Properties, nodeId), node.Image, node.Loggers, nodeId))
-            .Add(ApiKey.DescribeUserScramCredentials, node.Terminator.Before(new DescribeScramHandler(node.Image)))
+            .Add(ApiKey.DescribeUserScramCredentials, new DescribeScramHandler(node.Image))
             .Add(ApiKey.DescribeAcls, new AclsHandler(
                 node.Access.Authorizer.IsEnabled ? new DescribeAclsHandler(node.Image) : null))
             .Add([ApiKey.SaslHandshake, ApiKey.SaslAuthenticate], new SaslStateHandler())

@@ -26,11 +26,11 @@ internal static class ControllerApis
         ApiKey.AlterPartition, ApiKey.CreateTopics, ApiKey.DeleteTopics, ApiKey.CreatePartitions,
         ApiKey.AlterConfigs, ApiKey.AlterPartitionReassignments, ApiKey.ListPartitionReassignments,
         ApiKey.ElectLeaders, ApiKey.AllocateProducerIds, ApiKey.AlterClientQuotas, ApiKey.AlterUserScramCredentials,
-        ApiKey.UpdateFeatures, ApiKey.UnregisterController,
+        ApiKey.UpdateFeatures, ApiKey.UnregisterController, ApiKey.AssignReplicasToDirs,
     ];
 
     public static HandlerTable NewTable(
-        NodeApiServices node, QuorumController controller, SilenceDetector? silence, DirReports reports, ILogger logger)
+        NodeApiServices node, QuorumController controller, SilenceDetector? silence, ILogger logger)
     {
         HandlerTable table = CommonApis.NewTable(ListenerKind.Controller, node);
         ControllerHandler decided = new(controller);
@@ -39,7 +39,6 @@ internal static class ControllerApis
             .Add(QuorumApis, silence?.Before(quorum) ?? quorum)
             .Add(ApiKey.AddRaftVoter, new AddVoterHandler(node.Quorum, node.Image))
             .Add(DecidedApis, decided)
-            .Add(ApiKey.AssignReplicasToDirs, reports.Before(decided))
             .Add(CommonApis.AclChanges, new AclsHandler(node.Access.Authorizer.IsEnabled ? decided : null))
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(decided))
             .Add(ApiKey.Envelope, new EnvelopeHandler(table, controller, logger))

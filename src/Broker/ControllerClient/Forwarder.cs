@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Network.Requests;
-using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
@@ -50,7 +49,7 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
 
         // The decoded message refers to these bytes and outlives the receive buffer.
         byte[] copy = data.ToArray();
-        if (!IsRead(request.Key) && NumberTag.CommittedOffset.Read(response.UnknownTags) is { } endOffset)
+        if (!IsRead(request.Key) && OwnMessages.CommittedOffset.Read(response.UnknownTags) is { } endOffset)
         {
             await WaitForChangeAsync(endOffset);
         }

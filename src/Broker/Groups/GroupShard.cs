@@ -237,7 +237,7 @@ internal sealed class GroupShard : ICoordinatorState
                 value.Offset, value.LeaderEpoch, value.Metadata, value.CommitTimestamp, value.ExpireTimestamp,
                 isOfConsumer, value.TopicId, logOffset)
             {
-                IsCopy = OffsetTags.IsCopy(value.UnknownTags),
+                IsCopy = OwnMessages.OffsetCopy.Read(value.UnknownTags) is true,
             };
         Offsets.Replay(key.Group, new TopicPartition(key.Topic, key.Partition), committed, producer);
         if (committed is not null)

@@ -50,10 +50,10 @@ internal sealed class LeaderReports(MirrorServices services)
         TaskCompletionSource<CopyReportData?> done = new();
         _brokers.Send<WriteTxnMarkersResponse>(
             broker,
-            new WriteTxnMarkersRequest { UnknownTags = TaggedMessages.ToFields(query, TaggedMessages.MirrorTag) },
+            new WriteTxnMarkersRequest { UnknownTags = OwnMessages.CopyQuery.ToFields(query) },
             WriteTxnMarkersRequest.LowestVersion,
             response => done.SetResult(
-                TaggedMessages.Read<CopyReportData>(response?.UnknownTags, TaggedMessages.MirrorTag)));
+                OwnMessages.CopyQuery.Response.Read(response?.UnknownTags)));
         return await done.Task;
     }
 }

@@ -182,7 +182,8 @@ internal sealed class BrokerPart
         apis.AddTelemetry(_telemetry.Telemetry);
         _groups.AddTo(apis, _shares.ClearGroupAsync);
         _shares.AddTo(apis);
-        _transactions.AddTo(apis, _stalls.Monitor, Mirrors);
+        _transactions.AddTo(apis);
+        apis.AddOwnMessages(_stalls.Monitor, Mirrors);
         return apis.Table;
     }
 

@@ -1,7 +1,6 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
-using KRaftSharp.Broker.Handlers.Controller;
 using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Quorum.Controller;
@@ -22,8 +21,7 @@ internal sealed class ControllerPart
         _channel = core.NewControllerChannel("controller-registration");
         _registrar = new ControllerRegistrar(
             config, core.Environment.Random.NextUuid(), _channel, core.Logger, core.Environment.OnFatalError);
-        HandlerTable table = ControllerApis.NewTable(
-            core.NewApiServices(), controller, silence, DirReports, core.RequestLogger);
+        HandlerTable table = ControllerApis.NewTable(core.NewApiServices(), controller, silence, core.RequestLogger);
         Processor = new RequestProcessor(table, core.Environment.Time, core.RequestLogger)
         {
             ConnectionClosed = connection =>
@@ -38,8 +36,6 @@ internal sealed class ControllerPart
     public QuorumController Controller { get; }
 
     public RequestProcessor Processor { get; }
-
-    public DirReports DirReports { get; } = new();
 
     public void Start(MetadataLoader loader)
     {

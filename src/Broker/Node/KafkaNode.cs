@@ -1,8 +1,6 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
-using KRaftSharp.Broker.Handlers.Maintenance;
-using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Mirroring;
 using KRaftSharp.Broker.Mirroring.State;
@@ -116,11 +114,7 @@ public sealed class KafkaNode
 
     internal ControllerChannel ToController => _userChannel;
 
-    internal HealthSource Health => _core.Health;
-
-    internal MirrorCommandSource MirrorCommands => _core.MirrorCommands;
-
-    internal LoginTerminator Terminator => _core.Terminator;
+    internal OwnHandlers OwnHandlers => _core.OwnHandlers;
 
     public IQuorum Quorum => _core.Quorum;
 

@@ -3,9 +3,8 @@ using KRaftSharp.Broker.Apis.Rules;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Handlers.Configs;
-using KRaftSharp.Broker.Handlers.Maintenance;
-using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Quorum.Metadata;
@@ -38,11 +37,7 @@ internal sealed record NodeCore(
     /// <summary>The logger for request handling.</summary>
     public ILogger RequestLogger => Environment.Loggers.CreateLogger("kraftsharp.requests");
 
-    public HealthSource Health { get; } = new();
-
-    public MirrorCommandSource MirrorCommands { get; } = new();
-
-    public LoginTerminator Terminator { get; } = new();
+    public OwnHandlers OwnHandlers { get; } = new();
 
     public NodeApiServices NewApiServices() => new(
         Config, ClusterId, () => Loader.Current, Quorum, new NodeLoggers(Environment.LogLevels, Config.NodeId, Logger),
@@ -50,11 +45,7 @@ internal sealed record NodeCore(
         new AccessServices(
             Authorizer, () => Loader.Current, Config.GetBool("auto.create.topics.enable"),
             Config.GetBool("delete.topic.enable")),
-        Health)
-    {
-        Terminator = Terminator,
-        MirrorCommands = MirrorCommands,
-    };
+        OwnHandlers);
 
     public MirrorServices NewMirrorServices(ControllerChannel controller) => new(
         new MirrorStore(controller, Loader, Environment.Offload), Peers, Environment.Time,

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Stalls;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 
@@ -60,8 +61,9 @@ internal sealed class StallPart : IDisposable
 
     private void Ask(int broker, WriteCheck question, Action<WriteCheck?> answered) =>
         _brokers.Send<WriteTxnMarkersResponse>(
-            broker, new WriteTxnMarkersRequest { UnknownTags = question.ToFields() }, CheckVersion,
-            response => answered(WriteCheck.Read(response?.UnknownTags)));
+            broker, new WriteTxnMarkersRequest { UnknownTags = OwnMessages.WriteCheck.ToFields(question.ToData()) },
+            CheckVersion, response => answered(
+                OwnMessages.WriteCheck.Response.Read(response?.UnknownTags) is { } data ? WriteCheck.Of(data) : null));
 
     private void Spawn(Action work)
     {

@@ -1,10 +1,8 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups;
-using KRaftSharp.Broker.Mirroring;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
-using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
@@ -81,8 +79,7 @@ internal sealed class TransactionPart : IDisposable
 
     public PartitionVerifier Verifier { get; }
 
-    public void AddTo(BrokerApis apis, DiskMonitor stalls, MirrorLeaders copies) =>
-        apis.AddTransactions(Coordinator, _ids, Verifier, _writer, _groups, stalls, copies);
+    public void AddTo(BrokerApis apis) => apis.AddTransactions(Coordinator, _ids, Verifier, _writer, _groups);
 
     public void Dispose()
     {

@@ -152,7 +152,7 @@ internal sealed class LogReporter : IDisposable
         {
             BrokerId = _services.Options.BrokerId,
             BrokerEpoch = _services.BrokerEpoch(),
-            UnknownTags = TaggedMessages.ToFields(data),
+            UnknownTags = OwnMessages.LogReports.ToFields(data),
         };
         _services.Controller(request, AssignReplicasToDirsRequest.HighestVersion, s_timeout, result =>
         {

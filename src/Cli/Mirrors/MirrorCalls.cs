@@ -15,7 +15,7 @@ internal sealed class MirrorCalls(ToolContext context) : IAsyncDisposable
         TimeSpan timeout = HttpLogin.TimeoutOf(context.Config(warns: false));
         command = command with { TimeoutMs = (int)Math.Min(timeout.TotalMilliseconds, MirrorCommand.MaxTimeoutMs) };
         _admin ??= await ConnectAsync(command.Limit, cancellation);
-        byte[] json = await _admin.Cluster.CommandMirrorsAsync(command.Access, MirrorJson.Encode(command), cancellation)
+        byte[] json = await _admin.Cluster.AskAsync(command.Message, MirrorJson.Encode(command), cancellation)
             ?? throw new ToolException(
                 "no broker of this cluster supports mirrors",
                 "-b names the KRaftSharp cluster that gets the copy, and --source the other one");

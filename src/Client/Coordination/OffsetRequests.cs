@@ -72,7 +72,7 @@ internal static class OffsetRequests
         string group, IEnumerable<KeyValuePair<TopicPartition, OffsetAndMetadata>> offsets)
     {
         OffsetCommitRequest request = Commit(group, offsets);
-        request.UnknownTags = OffsetTags.Flag();
+        request.UnknownTags = OwnMessages.OffsetReset.ToFields(true);
         return request;
     }
 

@@ -2,8 +2,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Protocol;
 
-/// <summary>The requests that restore topics with their offsets. All need Alter on the cluster. Apache Kafka and older
-/// releases change nothing for them, and respond without the tagged field.</summary>
+/// <summary>The requests that restore topics with their offsets.</summary>
 public static class RestoreRequests
 {
     public static WriteTxnMarkersRequest Describe(string restoreId) => Carry(RestoreStep.Describe, restoreId);
@@ -21,16 +20,13 @@ public static class RestoreRequests
 
     public static WriteTxnMarkersRequest Finish(string restoreId) => Carry(RestoreStep.Finish, restoreId);
 
-    public static WriteTxnMarkersResponse Respond(RestoreResultData result) =>
-        new() { UnknownTags = TaggedMessages.ToFields(result, TaggedMessages.RestoreTag) };
-
     /// <summary>Returns null if the broker cannot restore.</summary>
     public static RestoreResultData? ResultOf(IApiMessage response) =>
-        TaggedMessages.Read<RestoreResultData>(response.UnknownTags, TaggedMessages.RestoreTag);
+        OwnMessages.Restore.Response.Read(response.UnknownTags);
 
     private static WriteTxnMarkersRequest Carry(RestoreStep step, string restoreId) =>
         Carry(new() { Step = (sbyte)step, RestoreId = restoreId });
 
     private static WriteTxnMarkersRequest Carry(RestoreData step) =>
-        new() { UnknownTags = TaggedMessages.ToFields(step, TaggedMessages.RestoreTag) };
+        new() { UnknownTags = OwnMessages.Restore.ToFields(step) };
 }

@@ -71,12 +71,13 @@ internal sealed class ControllerDecisions
             AlterConfigsRequest alter => _configs.Alter(alter),
             ElectLeadersRequest election => _partitions.ElectLeaders(election),
             AlterPartitionReassignmentsRequest alter => _reassignments.Alter(alter),
-            ListPartitionReassignmentsRequest list when OfflinePartitionsQuery.LimitOf(list) is { } limit =>
-                _recovery.Describe(limit),
+            ListPartitionReassignmentsRequest
+                when OwnMessages.OfflinePartitions.Read(request.UnknownTags) is { } query =>
+                _recovery.Describe(query.MaxPartitions),
             ListPartitionReassignmentsRequest list => _reassignments.List(list),
             AlterClientQuotasRequest alter => _quotas.Alter(alter),
-            AlterUserScramCredentialsRequest when UserRemovalRequests.RemovalOf(request) is { } userRemoval =>
-                _removals.Remove(userRemoval, context.Principal, nextOffset),
+            AlterUserScramCredentialsRequest when OwnMessages.UserRemoval.Read(request.UnknownTags) is { } user =>
+                _removals.Remove(user, context.Principal, nextOffset),
             AlterUserScramCredentialsRequest alter => _scram.Alter(alter),
             CreateAclsRequest creation => _acls.Create(creation),
             DeleteAclsRequest deletion => _acls.Delete(deletion),
@@ -86,10 +87,10 @@ internal sealed class ControllerDecisions
             AllocateProducerIdsRequest allocation => _producerIds.Allocate(allocation),
             UpdateFeaturesRequest update => _features.Update(update, context.Version),
             AssignReplicasToDirsRequest carrier
-                when TaggedMessages.Read<LogReportsData>(carrier.UnknownTags) is { } reports =>
+                when OwnMessages.LogReports.Read(carrier.UnknownTags) is { } reports =>
                 _recovery.Receive(carrier, reports),
             AssignReplicasToDirsRequest carrier
-                when TaggedMessages.Read<MirrorChangeData>(carrier.UnknownTags, TaggedMessages.MirrorTag) is { } data =>
+                when OwnMessages.MirrorChange.Read(carrier.UnknownTags) is { } data =>
                 new MirrorControl(_state, _creation, _partitionCreation).Decide(data, nextOffset),
             AssignReplicasToDirsRequest assignment => _directories.Assign(assignment),
             _ => throw new ArgumentException($"{request.Key} is not for the controller.", nameof(request)),

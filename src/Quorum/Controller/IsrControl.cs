@@ -54,7 +54,7 @@ internal sealed class IsrControl(ControllerState state, ClusterControl cluster)
             return Failure(data, ErrorCode.UnknownTopicOrPartition);
         }
 
-        if (TaggedMessages.Read<HandoverData>(data.UnknownTags) is { } handover)
+        if (OwnMessages.Handover.Read(data.UnknownTags) is { } handover)
         {
             (ErrorCode refusal, VersionedRecord? decided) = _handovers.Decide(brokerId, topic, data, handover);
             if (decided is { } handedOver)

@@ -33,7 +33,7 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
         result.MetadataOffset = records.Count > 0 ? nextOffset + records.Count : state.Image.Provenance.EndOffset;
         AssignReplicasToDirsResponse response = new()
         {
-            UnknownTags = TaggedMessages.ToFields(result, TaggedMessages.MirrorTag),
+            UnknownTags = OwnMessages.MirrorChange.Response.ToFields(result),
         };
         return new ControllerDecision(records, response, IsAtomic: records.Count <= MaxAtomicRecords);
     }

@@ -55,6 +55,10 @@ internal sealed class RecoveryControl(ControllerState state, ClusterControl clus
             }
         }
 
-        return ControllerDecision.ResponseOnly(OfflinePartitionsQuery.NewResponse(data));
+        return ControllerDecision.ResponseOnly(new ListPartitionReassignmentsResponse
+        {
+            ErrorMessage = null,
+            UnknownTags = OwnMessages.OfflinePartitions.ToFields(data),
+        });
     }
 }

@@ -47,7 +47,7 @@ internal sealed class UserRemovalControl(ControllerState state)
         }
 
         found.MetadataOffset = records.Count > 0 ? nextOffset + records.Count : state.Image.Provenance.EndOffset;
-        response.UnknownTags = TaggedMessages.ToFields(found);
+        response.UnknownTags = OwnMessages.UserRemoval.ToFields(found);
         return new ControllerDecision(records, response, IsAtomic: false);
     }
 

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
@@ -68,8 +70,14 @@ internal sealed class AdminPart(
         });
         _watch.Start();
         Store?.Start();
-        node.Health.Report = ReportAsync;
-        node.MirrorCommands.Run = _mirrors.RespondAsync;
+        OwnHandlers own = node.OwnHandlers;
+        own.Serve(ListenerKind.Broker, OwnMessages.Outage, (_, _) => ReportAsync(isFull: false));
+        own.Serve(ListenerKind.Broker, OwnMessages.Health, (_, _) => ReportAsync(isFull: true));
+        foreach (var one in new[] { OwnMessages.MirrorStatus, OwnMessages.MirrorCommand, OwnMessages.MirrorForward })
+        {
+            own.Serve(ListenerKind.Broker, one, (json, context) => _mirrors.RespondAsync(one, json, context));
+        }
+
         StartAdmin();
         RegistryEndpoint endpoint = new(node, _registry, options, logins, budget, logger);
         _registryServer = new(node.Config, endpoint, logger);
@@ -80,10 +88,10 @@ internal sealed class AdminPart(
     private long ClientBytes() => node.Replicas?.Traffic.Where(one => one.Topic != SchemasTopic.Name)
         .Sum(one => one.BytesIn + one.BytesOut + one.ReplicationBytesIn) ?? 0;
 
-    private async Task<byte[]?> ReportAsync(HealthQuery query)
+    private async Task<byte[]?> ReportAsync(bool isFull)
     {
         // The census of all partitions is too slow for a socket thread.
-        HealthResult? health = query == HealthQuery.Full
+        HealthResult? health = isFull
             ? (await Task.Run(() => new Overview(_services!.Value).TakeAsync())).Health
             : (await _watch.FindOutageAsync())?.Health([], []);
         return health is null ? null : JsonSerializer.SerializeToUtf8Bytes(health, AdminJson.Default.HealthResult);

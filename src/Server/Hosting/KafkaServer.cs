@@ -151,7 +151,13 @@ public sealed class KafkaServer : IAsyncDisposable
         Node.Subscribe(dynamic);
         Node.Subscribe(Security.Renewal);
         Node.Subscribe(new DynamicConfigWarnings(Node.Config, _logger));
-        Node.Terminator.End = new NodeLogins(Node, _listeners, Logins, _logger).EndAsync;
+        NodeLogins logins = new(Node, _listeners, Logins, _logger);
+        foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
+        {
+            Node.OwnHandlers.Serve(
+                kind, OwnMessages.UserLogins, async (user, context) => await logins.EndAsync(user, context.Principal));
+        }
+
         _admin.Start();
         await _monitor.WaitAsync(Node.StartAsync(), _services.Time);
         _admin.OnJoined();

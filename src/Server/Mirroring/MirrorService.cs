@@ -22,8 +22,8 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
 
     public void Dispose() => _lead.Dispose();
 
-    /// <summary>Runs the JSON of a command whose sender has the given right.</summary>
-    public async Task<byte[]> RespondAsync(MirrorAccess access, byte[] json, RequestContext context)
+    /// <summary>Runs the JSON of a command whose sender has the right of the message.</summary>
+    public async Task<byte[]?> RespondAsync(OwnMessage message, byte[] json, RequestContext context)
     {
         var filter = context.TopicFilter;
         MirrorCaller caller = new(context.Principal, topic => filter?.Invoke(topic, 1) != false);
@@ -31,12 +31,12 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
         MirrorResult result = await GuardAsync(async () =>
         {
             MirrorCommand command = MirrorJson.Decode(json, MirrorJson.Default.MirrorCommand);
-            if (access == MirrorAccess.Node)
+            if (message == OwnMessages.MirrorForward)
             {
                 return await RunHereAsync(command);
             }
 
-            return access == command.Access
+            return message == command.Message
                 ? await RunAsync(command, caller)
                 : new MirrorResult(ErrorCode.ClusterAuthorizationFailed, "The command needs ALTER on the cluster");
         });
@@ -115,12 +115,12 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
 
         DescribeClusterRequest request = new()
         {
-            UnknownTags = MirrorTag.Ask(MirrorAccess.Node, MirrorJson.Encode(command)),
+            UnknownTags = OwnMessages.MirrorForward.ToFields(MirrorJson.Encode(command)),
         };
         using RpcResult sent = await channel.SendAsync(request, short.MaxValue, command.Limit);
         return sent.Response switch
         {
-            { } response when MirrorTag.ResultOf(response.UnknownTags) is { } json =>
+            { } response when OwnMessages.MirrorForward.Response.Read(response.UnknownTags) is { } json =>
                 MirrorJson.Decode(json, MirrorJson.Default.MirrorResult),
             DescribeClusterResponse { ErrorCode: ErrorCode.ClusterAuthorizationFailed } => new MirrorResult(
                 ErrorCode.PolicyViolation, "This node needs CLUSTER_ACTION. Add its principal to super.users"),

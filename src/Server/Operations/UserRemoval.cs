@@ -61,9 +61,9 @@ public sealed class UserRemoval(IUserCluster cluster, string user)
 
     /// <summary>Returns null if the controller does not know the request.</summary>
     private Task<UserRemovalData?> CallControllerAsync(bool isDryRun) => cluster.CallControllerAsync(
-        UserRemovalRequests.ForController(new() { User = user, IsDryRun = isDryRun }),
+        OwnRequests.UserRemoval(new() { User = user, IsDryRun = isDryRun }),
         (AlterUserScramCredentialsResponse response) =>
-            ResultOf(response, ErrorCode.UnsupportedSaslMechanism, UserRemovalRequests.RemovalOf(response)));
+            ResultOf(response, ErrorCode.UnsupportedSaslMechanism, OwnMessages.UserRemoval.Read(response.UnknownTags)));
 
     // A front end does not see the brokers that lack its listener. The controller names them too.
     private async Task CallBrokersAsync(UserRemovalData? removal, bool isDryRun)
@@ -76,8 +76,9 @@ public sealed class UserRemoval(IUserCluster cluster, string user)
             MetadataOffset = removal?.MetadataOffset ?? 0,
         };
         _findings.AddBrokers(brokers, await Task.WhenAll(brokers.Select(broker => cluster.CallBrokerAsync(
-            broker, UserRemovalRequests.ForBroker(logins), (DescribeUserScramCredentialsResponse response) =>
-                Outcome.Of(response.ErrorCode, response.ErrorMessage, UserRemovalRequests.LoginsOf(response))))));
+            broker, OwnRequests.UserLogins(logins), (DescribeUserScramCredentialsResponse response) => Outcome.Of(
+                response.ErrorCode, response.ErrorMessage,
+                OwnMessages.UserLogins.Response.Read(response.UnknownTags))))));
     }
 
     private Task<List<string>> DescribeCredentialsAsync() => cluster.CallControllerAsync(

@@ -88,34 +88,21 @@ internal static class MetadataAccess
         });
     }
 
-    public static ValueTask<IApiMessage?> DescribeCluster(RequestAccess access) =>
-        DenyDescribeCluster(access) is { } denial
-            ? access.Reject(denial)
-            : access.PassAsync((DescribeClusterResponse response) =>
-                response.ClusterAuthorizedOperations = RestrictCluster(access, response.ClusterAuthorizedOperations));
-
-    private static Denial? DenyDescribeCluster(RequestAccess access)
+    public static ValueTask<IApiMessage?> DescribeCluster(RequestAccess access)
     {
-        if (access.Context.Connection.Kind == ListenerKind.Controller)
+        if (access.Context.Connection.Kind == ListenerKind.Controller
+            && access.Cluster(AclOperation.Alter) is { } denial)
         {
-            return access.Cluster(AclOperation.Alter);
+            return access.Reject(denial);
         }
 
-        TaggedFields? tags = access.Request.UnknownTags;
-        Denial? health = HealthTag.QueryOf(tags) == HealthQuery.Full ? access.Cluster(AclOperation.Describe) : null;
-        MirrorAccess mirrors = MirrorTag.AccessOf(tags);
-        if (mirrors == MirrorAccess.Read)
+        if (OwnMessages.MirrorStatus.IsIn(access.Request.UnknownTags))
         {
             access.Silent.FilterTopics(AclOperation.Describe);
         }
 
-        return health ?? mirrors switch
-        {
-            MirrorAccess.Read => access.Cluster(AclOperation.Describe),
-            MirrorAccess.Change => access.Cluster(AclOperation.Alter),
-            MirrorAccess.Node => access.Cluster(AclOperation.ClusterAction),
-            _ => null,
-        };
+        return access.PassAsync((DescribeClusterResponse response) =>
+            response.ClusterAuthorizedOperations = RestrictCluster(access, response.ClusterAuthorizedOperations));
     }
 
     private static Denial? Create(RequestAccess access, string topic) =>

@@ -66,23 +66,8 @@ internal static class TransactionAccess
         access.PassUnless(access.TransactionalId(AclOperation.Write, request.TransactionalId));
 
     /// <remarks>ALTER lets an operator abort a hanging transaction (KIP-1037).</remarks>
-    public static ValueTask<IApiMessage?> WriteMarkers(RequestAccess access)
-    {
-        if (!TaggedMessages.Has(access.Request.UnknownTags, TaggedMessages.RestoreTag))
-        {
-            return access.PassUnless(
-                access.Silent.Cluster(AclOperation.Alter) is null ? null : access.Cluster(AclOperation.ClusterAction));
-        }
-
-        if (access.Cluster(AclOperation.Alter) is not { } denial)
-        {
-            return access.Pass();
-        }
-
-        access.Context.IsDenied = true;
-        return new(RestoreRequests.Respond(
-            new() { ErrorCode = denial.Error, ErrorMessage = "A restore needs ALTER on the cluster." }));
-    }
+    public static ValueTask<IApiMessage?> WriteMarkers(RequestAccess access) => access.PassUnless(
+        access.Silent.Cluster(AclOperation.Alter) is null ? null : access.Cluster(AclOperation.ClusterAction));
 
     public static ValueTask<IApiMessage?> Describe(RequestAccess access, DescribeProducersRequest request) =>
         access.PassAllowed(

@@ -34,7 +34,7 @@ internal sealed class OffsetCommits(GroupServices services)
                 CommitTimestamp = now,
                 ExpireTimestamp = retentionMs >= 0 ? now + retentionMs : -1,
                 TopicId = commit.TopicId,
-                UnknownTags = isCopy ? OffsetTags.CopyFlag() : null,
+                UnknownTags = isCopy ? OwnMessages.OffsetCopy.ToFields(true) : null,
             }));
         }
 

@@ -2,7 +2,6 @@ using System.Net;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
-using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller;
@@ -79,7 +78,7 @@ internal sealed class EnvelopeHandler(HandlerTable table, QuorumController contr
             return new EnvelopeResponse
             {
                 ResponseData = encoded.Frame.ToArray().AsMemory(sizeof(int)),
-                UnknownTags = NumberTag.CommittedOffset.ToFields(controller.CommittedEndOffset),
+                UnknownTags = OwnMessages.CommittedOffset.ToFields(controller.CommittedEndOffset),
             };
         }
         catch (UnsupportedFieldException error)

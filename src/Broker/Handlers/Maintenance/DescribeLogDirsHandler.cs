@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Network.Requests;
-using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
@@ -21,17 +20,18 @@ internal sealed class DescribeLogDirsHandler(
             ? [.. topics.SelectMany(static topic => topic.Partitions.Select(
                 index => new TopicPartition(topic.Topic, index)))]
             : null;
-        bool wantsStrays = NumberTag.StrayBytes.Read(((DescribeLogDirsRequest)request).UnknownTags) is not null;
+        bool wantsStrays = OwnMessages.StrayBytes.Read(request.UnknownTags) is not null;
         var response = new DescribeLogDirsResponse();
         foreach (LogDirectory directory in logs.Directories)
         {
             response.Results.Add(Describe(directory, wanted, wantsStrays));
         }
 
-        if (tiers is not null && TierTag.TopicsOf((DescribeLogDirsRequest)request) is { } isWanted)
+        if (tiers is not null && OwnMessages.Tiers.Read(request.UnknownTags) is { } name)
         {
-            response.UnknownTags = TierTag.Respond(
-                [.. tiers.Partitions().Where(one => one.IsListed && isWanted(one.Partition.Topic)).Select(Describe)]);
+            response.UnknownTags = OwnMessages.Tiers.Response.ToFields([.. tiers.Partitions()
+                .Where(one => one.IsListed && (name == OwnRequests.AllTopics || name == one.Partition.Topic))
+                .Select(Describe)]);
         }
 
         return ValueTask.FromResult<IApiMessage?>(response);
@@ -65,7 +65,7 @@ internal sealed class DescribeLogDirsHandler(
             return result;
         }
 
-        result.UnknownTags = wantsStrays ? NumberTag.StrayBytes.ToFields(StrayBytesOf(directory)) : null;
+        result.UnknownTags = wantsStrays ? OwnMessages.StrayBytes.ToFields(StrayBytesOf(directory)) : null;
         IEnumerable<(PartitionLog Log, bool IsFuture)> here = logs.LogsOf(directory).Select(log => (log, false))
             .Concat(logs.FuturesOf(directory).Select(log => (log, true)))
             .Where(entry => wanted is null || wanted.Contains(entry.log.TopicPartition));

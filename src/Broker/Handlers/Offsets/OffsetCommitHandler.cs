@@ -91,12 +91,12 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         RequestContext context, OffsetCommitRequest commit, List<PartitionCommit> commits,
         List<OffsetCommitResponse.OffsetCommitResponsePartition> open)
     {
-        bool isReset = commit.GenerationIdOrMemberEpoch < 0 && (OffsetTags.HasFlag(commit.UnknownTags)
+        bool isReset = commit.GenerationIdOrMemberEpoch < 0 && (OwnMessages.OffsetReset.Read(commit.UnknownTags) is true
             || context.ClientId.StartsWith(AdminClientId, StringComparison.Ordinal));
         CommitOrigin origin = new(
             commit.MemberId, commit.GroupInstanceId, commit.GenerationIdOrMemberEpoch, false, context.Version, isReset)
         {
-            IsCopy = OffsetTags.IsCopy(commit.UnknownTags),
+            IsCopy = OwnMessages.OffsetCopy.Read(commit.UnknownTags) is true,
         };
         (ErrorCode error, IReadOnlyList<ErrorCode> byPartition) = await groups.CommitAsync(
             commit.GroupId, origin, commits, context.Version <= LastWithRetention ? commit.RetentionTimeMs : -1, null);

@@ -110,7 +110,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
             return response;
         }
 
-        bool hasActivity = OffsetTags.HasFlag(fetch.UnknownTags);
+        bool hasActivity = OwnMessages.CommitActivity.Read(fetch.UnknownTags) is true;
         foreach ((string topic, IEnumerable<OffsetQueryResult.PartitionOffset> offsets) in
             ByTopic(result.Offsets, requested))
         {
@@ -157,7 +157,9 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
                 CommittedLeaderEpoch = offset.LeaderEpoch,
                 Metadata = offset.Metadata,
                 ErrorCode = offset.Error,
-                UnknownTags = hasActivity && offset.Activity is { } activity ? OffsetTags.ToFields(activity) : null,
+                UnknownTags = hasActivity && offset.Activity is { } activity
+                    ? OwnMessages.CommitActivity.Response.ToFields(activity)
+                    : null,
             })],
         };
 

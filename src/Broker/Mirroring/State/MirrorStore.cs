@@ -88,8 +88,7 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
 
     private static MirrorChangeResultData ResultOf(RpcResult sent) => sent.Response switch
     {
-        { } response when TaggedMessages.Read<MirrorChangeResultData>(response.UnknownTags, TaggedMessages.MirrorTag)
-            is { } result => result,
+        { } response when OwnMessages.MirrorChange.Response.Read(response.UnknownTags) is { } result => result,
         null or AssignReplicasToDirsResponse { ErrorCode: ErrorCode.RequestTimedOut }
             when sent.Status != RpcStatus.UnsupportedVersion => Failed(
                 ErrorCode.RequestTimedOut, "This cluster has no active controller. See 'kraftsharp cluster health'."),
@@ -120,7 +119,7 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
         AssignReplicasToDirsRequest carrier = new()
         {
             BrokerId = -1,
-            UnknownTags = TaggedMessages.ToFields(change, TaggedMessages.MirrorTag),
+            UnknownTags = OwnMessages.MirrorChange.ToFields(change),
         };
         MirrorChangeResultData result;
         using (RpcResult sent = await controller.SendAsync(carrier, maxVersion: 0, timeout))

@@ -40,7 +40,7 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
         PartitionIndex = handover.Partition.TopicPartition.Partition,
         LeaderEpoch = handover.View.LeaderEpoch,
         PartitionEpoch = handover.View.PartitionEpoch,
-        UnknownTags = TaggedMessages.ToFields(handover.Data),
+        UnknownTags = OwnMessages.Handover.ToFields(handover.Data),
     };
 
     private void OnResult(

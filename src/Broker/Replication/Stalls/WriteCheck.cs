@@ -4,27 +4,21 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>The question to which replicas a broker can write, or its answer, as a tagged field of a WriteTxnMarkers
-/// message without markers.</summary>
-/// <remarks>Brokers may send that request to each other. One that does not know the field responds without it.
-/// </remarks>
+/// <summary>The question to which replicas a broker can write, or its answer.</summary>
 /// <param name="Controller">The sender's active controller. A node whose metadata log hangs learns it no other way.
 /// </param>
 /// <param name="Replicas">The replicas in question; in an answer, those that can be written.</param>
 internal sealed record WriteCheck(LeaderAndEpoch Controller, IReadOnlyList<(Uuid TopicId, int Index)> Replicas)
 {
-    /// <summary>Returns null if the fields hold no valid check.</summary>
-    public static WriteCheck? Read(TaggedFields? fields) => TaggedMessages.Read<WriteCheckData>(fields) is { } data
-        ? new WriteCheck(
-            new LeaderAndEpoch(data.ControllerId < 0 ? null : data.ControllerId, data.ControllerEpoch),
-            data.Replicas.ConvertAll(static one => (one.TopicId, one.PartitionIndex)))
-        : null;
+    public static WriteCheck Of(WriteCheckData data) => new(
+        new LeaderAndEpoch(data.ControllerId < 0 ? null : data.ControllerId, data.ControllerEpoch),
+        data.Replicas.ConvertAll(static one => (one.TopicId, one.PartitionIndex)));
 
-    public TaggedFields ToFields() => TaggedMessages.ToFields(new WriteCheckData
+    public WriteCheckData ToData() => new()
     {
         ControllerId = Controller.LeaderId ?? -1,
         ControllerEpoch = Controller.Epoch,
         Replicas = [.. Replicas.Select(
             static one => new WriteCheckData.Replica { TopicId = one.TopicId, PartitionIndex = one.Index })],
-    });
+    };
 }

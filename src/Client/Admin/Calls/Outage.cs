@@ -14,7 +14,7 @@ internal sealed record Outage(
 {
     /// <summary>Returns null if the response reports no outage, or one that this client cannot read.</summary>
     public static Outage? Of(DescribeClusterResponse response) =>
-        HealthTag.JsonOf(response.UnknownTags) is { } json ? Parse(json, response.Brokers) : null;
+        OwnMessages.Outage.Response.Read(response.UnknownTags) is { } json ? Parse(json, response.Brokers) : null;
 
     private static Outage? Parse(byte[] json, List<DescribeClusterResponse.DescribeClusterBroker> brokers)
     {

@@ -80,7 +80,7 @@ internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
     /// <param name="address">Null to try all brokers in turn.</param>
     private async Task<Finding> AskAsync(BrokerAddress? address)
     {
-        DescribeClusterRequest request = new() { UnknownTags = HealthTag.Ask(HealthQuery.Outage) };
+        DescribeClusterRequest request = new() { UnknownTags = OwnMessages.Outage.ToFields([]) };
         TimeSpan timeout = cluster.Options.RequestTimeout;
         using BrokerResponse response = address is { } known
             ? await cluster.ChannelTo(known).SendAsync(request, VersionRange.All, timeout)

@@ -104,16 +104,13 @@ public sealed class ClusterAdmin
 
     /// <summary>Returns the JSON of the route <c>/v1/health</c>, or null if no broker reports it.</summary>
     internal Task<byte[]?> DescribeHealthAsync(CancellationToken cancellation) =>
-        AskAsync(HealthTag.Ask(HealthQuery.Full), HealthTag.JsonOf, cancellation);
+        AskAsync(OwnMessages.Health, [], cancellation);
 
-    /// <summary>Runs a command for mirrors. Returns its result, or null if no broker knows mirrors.</summary>
-    internal Task<byte[]?> CommandMirrorsAsync(MirrorAccess access, byte[] json, CancellationToken cancellation) =>
-        AskAsync(MirrorTag.Ask(access, json), MirrorTag.ResultOf, cancellation);
-
-    private async Task<byte[]?> AskAsync(
-        TaggedFields question, Func<TaggedFields?, byte[]?> read, CancellationToken cancellation)
+    /// <summary>Sends a message that DescribeCluster carries. Returns null if no broker knows it.</summary>
+    internal async Task<byte[]?> AskAsync(
+        OwnMessage<byte[], byte[]> message, byte[] question, CancellationToken cancellation)
     {
-        DescribeClusterRequest request = new() { UnknownTags = question };
+        DescribeClusterRequest request = new() { UnknownTags = message.ToFields(question) };
         if (await _calls.AnyAsync<DescribeClusterResponse, byte[]?>(request, Read, cancellation) is { } json)
         {
             return json;
@@ -132,7 +129,7 @@ public sealed class ClusterAdmin
         return null;
 
         Outcome<byte[]?> Read(DescribeClusterResponse response) =>
-            Outcome.Of(response.ErrorCode, response.ErrorMessage, read(response.UnknownTags));
+            Outcome.Of(response.ErrorCode, response.ErrorMessage, message.Response.Read(response.UnknownTags));
     }
 
     internal Task<FeatureDescription> DescribeNodeFeaturesAsync(int nodeId, CancellationToken cancellation = default) =>

@@ -170,9 +170,10 @@ public sealed class LogAdmin
         IEnumerable<int> brokers, string? topic, CancellationToken cancellation) => _calls.EachAsync(
             brokers,
             new ItemCall<int, TierSizes[], DescribeLogDirsResponse>(
-                new BrokerRoute<int>(_calls.Cluster, id => id), _ => TierTag.Ask(topic),
+                new BrokerRoute<int>(_calls.Cluster, id => id), _ => OwnRequests.Tiers(topic),
                 (response, requested) =>
-                    [(requested[0], Outcome.Of(response.ErrorCode, null, TierTag.Read(response)))]),
+                    [(requested[0], Outcome.Of(
+                        response.ErrorCode, null, OwnMessages.Tiers.Response.Read(response.UnknownTags) ?? []))]),
             cancellation);
 
     // An older broker would treat a newer special timestamp as an ordinary time.

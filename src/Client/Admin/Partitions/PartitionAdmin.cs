@@ -103,8 +103,9 @@ public sealed class PartitionAdmin
     /// <summary>Describes the partitions without a leader; null if the active controller cannot.</summary>
     internal Task<OfflinePartitionsData?> DescribeOfflineAsync(CancellationToken cancellation) =>
         _calls.AnyAsync<ListPartitionReassignmentsResponse, OfflinePartitionsData?>(
-            OfflinePartitionsQuery.NewRequest(_calls.TimeoutMs, int.MaxValue),
-            response => Outcome.Of(response.ErrorCode, response.ErrorMessage, OfflinePartitionsQuery.Read(response)),
+            OwnRequests.OfflinePartitions(_calls.TimeoutMs, int.MaxValue),
+            response => Outcome.Of(
+                response.ErrorCode, response.ErrorMessage, OwnMessages.OfflinePartitions.Read(response.UnknownTags)),
             cancellation);
 
     private static AlterPartitionReassignmentsRequest.ReassignablePartition Reassignable(

@@ -45,7 +45,7 @@ internal static class IncomingResponses
         ? new RaftResponse.Vote(
             partition.ErrorCode, Leader(partition.LeaderId, partition.LeaderEpoch), partition.VoteGranted)
         {
-            AgreesWithAmnesia = AmnesiaTag.Read(vote.UnknownTags),
+            AgreesWithAmnesia = OwnMessages.Amnesia.Read(vote.UnknownTags),
             LeaderEndpoint = EndpointIn(
                 vote.NodeEndpoints.Select(node => (node.NodeId, node.Host, (int)node.Port)), partition.LeaderId),
         }

@@ -34,7 +34,10 @@ internal sealed class OutgoingResponses(Func<PeerEndpoint?> leaderEndpoint)
             LeaderEpoch = response.Leader.Epoch,
             VoteGranted = response.Granted,
         };
-        VoteResponse message = new() { UnknownTags = AmnesiaTag.Write(response) };
+        VoteResponse message = new()
+        {
+            UnknownTags = response.AgreesWithAmnesia is { } agrees ? OwnMessages.Amnesia.ToFields(agrees) : null,
+        };
         message.Topics.Add(new() { TopicName = MetadataLog.TopicName, Partitions = [partition] });
         if (version >= 1 && EndpointOf(response.Leader) is { } node)
         {

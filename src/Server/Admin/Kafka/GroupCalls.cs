@@ -67,7 +67,7 @@ internal sealed class GroupCalls(KafkaGateway kafka)
         {
             Groups = [.. groups.Select(
                 id => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = id, Topics = null })],
-            UnknownTags = OffsetTags.Flag(),
+            UnknownTags = OwnMessages.CommitActivity.ToFields(true),
         };
         return kafka.CallAsync(coordinator, request, (OffsetFetchResponse response) => (
             from one in response.Groups
@@ -76,7 +76,7 @@ internal sealed class GroupCalls(KafkaGateway kafka)
             where partition.ErrorCode == ErrorCode.None
             select new GroupPosition(
                 one.GroupId, topic.Name, partition.PartitionIndex, partition.CommittedOffset,
-                Activity: OffsetTags.ActivityOf(partition.UnknownTags))).ToList(), OffsetsByName);
+                Activity: OwnMessages.CommitActivity.Response.Read(partition.UnknownTags))).ToList(), OffsetsByName);
     }
 
     /// <summary>Checks that the offsets of a group can be changed from outside.</summary>

@@ -15,8 +15,9 @@ internal static class RecoveryCalls
         try
         {
             return await kafka.CallAnyAsync(
-                OfflinePartitionsQuery.NewRequest(TimeoutMs, maxPartitions),
-                (ListPartitionReassignmentsResponse response) => OfflinePartitionsQuery.Read(response));
+                OwnRequests.OfflinePartitions(TimeoutMs, maxPartitions),
+                (ListPartitionReassignmentsResponse response) =>
+                    OwnMessages.OfflinePartitions.Read(response.UnknownTags));
         }
         catch (AdminHttpException)
         {

@@ -23,7 +23,8 @@ internal static class TierCalls
             try
             {
                 return await kafka.CallAsync<DescribeLogDirsResponse, TierSizes[]>(
-                    broker, TierTag.Ask(topic), TierTag.Read);
+                    broker, OwnRequests.Tiers(topic),
+                    response => OwnMessages.Tiers.Response.Read(response.UnknownTags) ?? []);
             }
             catch (AdminHttpException)
             {

@@ -1,10 +1,10 @@
-using KRaftSharp.Broker.Handlers.Controller;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Server.Balancing.Automatic;
 
-/// <summary>Sends this broker's sizes to a dedicated controller; see <see cref="DirReports"/>. Thread-safe.</summary>
+/// <summary>Sends this broker's sizes to a dedicated controller, which may be unable to ask. Thread-safe.</summary>
 internal sealed class DirReporter : IDisposable
 {
     public const long MaxPeriodMs = 5000;
@@ -30,8 +30,10 @@ internal sealed class DirReporter : IDisposable
             // The next report makes up for a failure.
             if (dirs is not null)
             {
+                AssignReplicasToDirsRequest carrier =
+                    new() { BrokerId = id, BrokerEpoch = epoch, UnknownTags = OwnMessages.DirReport.ToFields(dirs) };
                 _node.ToController.Send(
-                    DirReports.RequestOf(id, epoch, dirs), AssignReplicasToDirsRequest.HighestVersion,
+                    carrier, AssignReplicasToDirsRequest.HighestVersion,
                     TimeSpan.FromMilliseconds(MaxPeriodMs), static result => result.Dispose());
             }
         });

@@ -1,4 +1,7 @@
+using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
@@ -31,7 +34,11 @@ internal sealed class NodeBalancer : IMetadataSubscriber, IDisposable
         _node = node;
         _logger = node.Environment.Loggers.CreateLogger("kraftsharp.balance");
         Board = new BalanceBoard(() => node.Image, node.Environment.Time);
-        node.Controller?.DirReports.Received = (broker, dirs) => Board.AddReport(broker, BrokerDisks.Of(dirs));
+        node.OwnHandlers.Serve(ListenerKind.Controller, OwnMessages.DirReport, (dirs, _, carrier) =>
+        {
+            Board.AddReport(((AssignReplicasToDirsRequest)carrier).BrokerId, BrokerDisks.Of(dirs));
+            return Task.FromResult<TaggedFields?>(null);
+        });
         node.Subscribe(this);
     }
 

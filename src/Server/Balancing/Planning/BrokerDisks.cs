@@ -1,4 +1,3 @@
-using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
@@ -19,7 +18,7 @@ internal sealed record BrokerDisks(Dictionary<TopicPartition, long> Sizes, doubl
 
     /// <param name="partitions">Null for all partitions and the stray logs.</param>
     public static DescribeLogDirsRequest Request(IEnumerable<TopicPartition>? partitions) => partitions is null
-        ? new() { Topics = null, UnknownTags = NumberTag.StrayBytes.ToFields(0) }
+        ? new() { Topics = null, UnknownTags = OwnMessages.StrayBytes.ToFields(0) }
         : new()
         {
             Topics = [.. partitions.GroupBy(one => one.Topic, one => one.Partition).Select(
@@ -56,6 +55,6 @@ internal sealed record BrokerDisks(Dictionary<TopicPartition, long> Sizes, doubl
             .Distinct()];
         return new BrokerDisks(
             sizes, rooms.DefaultIfEmpty().Min(), rooms.Length,
-            response.Results.Sum(dir => NumberTag.StrayBytes.Read(dir.UnknownTags) ?? 0));
+            response.Results.Sum(dir => OwnMessages.StrayBytes.Read(dir.UnknownTags) ?? 0));
     }
 }

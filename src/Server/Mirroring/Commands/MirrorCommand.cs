@@ -27,7 +27,8 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
 
     public bool IsDryRun { get; init; }
 
-    internal MirrorAccess Access => Action == MirrorAction.Status ? MirrorAccess.Read : MirrorAccess.Change;
+    internal OwnMessage<byte[], byte[]> Message =>
+        Action == MirrorAction.Status ? OwnMessages.MirrorStatus : OwnMessages.MirrorCommand;
 
     /// <summary>The time after which a sender stops waiting for the result.</summary>
     internal TimeSpan Limit => TimeSpan.FromMilliseconds(TimeoutMs + GraceMs);

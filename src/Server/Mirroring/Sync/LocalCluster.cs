@@ -92,7 +92,7 @@ internal sealed class LocalCluster(KafkaNode node)
         }
 
         OffsetCommitRequest request = OffsetRequests.Commit(group, offsets);
-        request.UnknownTags = OffsetTags.CopyFlag();
+        request.UnknownTags = OwnMessages.OffsetCopy.ToFields(true);
         var response =
             await TryCallAsync<OffsetCommitResponse>(coordinator, request, OffsetRequests.ByTopicName.Highest);
         return response?.Topics.SelectMany(topic => topic.Partitions).Select(partition => partition.ErrorCode)

@@ -77,6 +77,32 @@ public sealed partial class AccessTableTests
         Assert.True(failures.Count == 0, string.Join('\n', failures));
     }
 
+    [Fact]
+    public void EveryOwnMessage_WithoutAcls_IsDeniedForItsRight()
+    {
+        SampleRequests samples = new("secret", _secretId, "g");
+
+        // Every client may learn that the cluster has no controller.
+        Assert.All(OwnMessages.All.Except([OwnMessages.Outage]), message =>
+        {
+            short version = ApiTable.Get(message.Carrier)!.HighestVersion;
+            IApiMessage request = samples.Create(message.Carrier, version);
+            request.UnknownTags = new() { { message.Tag, new[] { message.Prefix ?? 0 } } };
+            int node = _secured.Cluster.Nodes[1].Listeners[0].Processor.Table.Find((short)request.Key) is null ? 0 : 1;
+
+            (IApiMessage? response, string checks) = Send(request, version, node);
+
+            Assert.Contains(
+                ErrorsIn(response),
+                error => error is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed);
+            if (message.Right != OwnRight.OfCarrier)
+            {
+                Assert.Equal(
+                    $"{message.Right} Cluster", checks.Replace("_", "", StringComparison.Ordinal), ignoreCase: true);
+            }
+        });
+    }
+
     [GeneratedRegex(@"alice is Denied operation = (\w+) .* resource = (\w+):LITERAL:(\S+)")]
     private static partial Regex DeniedLine { get; }
 

@@ -11,13 +11,13 @@ public sealed class CopiedCommitTests
     [Fact]
     public void Copy_UntilTheGroupCommitsHere_MovesInBothDirections()
     {
-        Assert.Equal(ErrorCode.None, Commit(50, OffsetTags.CopyFlag()));
-        Assert.Equal(ErrorCode.None, Commit(20, OffsetTags.CopyFlag()));
+        Assert.Equal(ErrorCode.None, Commit(50, OwnMessages.OffsetCopy.ToFields(true)));
+        Assert.Equal(ErrorCode.None, Commit(20, OwnMessages.OffsetCopy.ToFields(true)));
 
         // The same offset, as a consumer commits it that has found no new record.
         Assert.Equal(ErrorCode.None, Commit(20, tags: null));
 
-        Assert.Equal(ErrorCode.PolicyViolation, Commit(90, OffsetTags.CopyFlag()));
+        Assert.Equal(ErrorCode.PolicyViolation, Commit(90, OwnMessages.OffsetCopy.ToFields(true)));
         OffsetFetchRequest fetch = new() { Groups = [new() { GroupId = "g", Topics = null }] };
         Assert.Equal(20, Call<OffsetFetchResponse>(fetch).Groups[0].Topics[0].Partitions[0].CommittedOffset);
     }

@@ -21,7 +21,8 @@ public sealed class OffsetActivityTests
         connection.ClientId = clientId;
         for (int offset = 0; offset <= 400; offset += 100)
         {
-            OffsetCommitRequest commit = new() { GroupId = "g", UnknownTags = isFlagged ? OffsetTags.Flag() : null };
+            OffsetCommitRequest commit =
+                new() { GroupId = "g", UnknownTags = isFlagged ? OwnMessages.OffsetReset.ToFields(true) : null };
             commit.Topics.Add(new()
             {
                 Name = Orders.Name,
@@ -33,7 +34,8 @@ public sealed class OffsetActivityTests
                 connection.Send<OffsetCommitResponse>(commit, 9).Await().Topics[0].Partitions[0].ErrorCode);
         }
 
-        Assert.Equal(expected, OffsetTags.ActivityOf(Fetch(OffsetTags.Flag()))!.Value.Consumed);
+        TaggedFields? fetched = Fetch(OwnMessages.CommitActivity.ToFields(true));
+        Assert.Equal(expected, OwnMessages.CommitActivity.Response.Read(fetched)!.Value.Consumed);
         Assert.Null(Fetch(null));
 
         TaggedFields? Fetch(TaggedFields? tags) => connection.Send<OffsetFetchResponse>(

@@ -19,7 +19,7 @@ public sealed class PulseTests
             byte[] bytes = new byte[length];
             random.NextBytes(bytes);
 
-            Pulse? pulse = Pulse.Read(new TaggedFields { { Pulse.Tag, bytes } });
+            Pulse? pulse = Pulse.Read(new TaggedFields { { OwnMessages.Pulse.Tag, bytes } });
 
             Assert.Equal(length >= 20 && length % 4 == 0 ? bytes : null, pulse?.ToFields()[0].Data.ToArray());
             Assert.Null(Pulse.Read(new TaggedFields { { 0, bytes } }));

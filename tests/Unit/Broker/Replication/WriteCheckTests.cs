@@ -12,7 +12,7 @@ public sealed class WriteCheckTests
     {
         WriteCheck sent = new(new(controller, 5), [(new Uuid(1, 2), 3), (new Uuid(4, 5), 0)]);
 
-        WriteCheck read = WriteCheck.Read(sent.ToFields())!;
+        WriteCheck read = WriteCheck.Of(sent.ToData());
 
         Assert.Equal(sent.Controller, read.Controller);
         Assert.Equal(sent.Replicas, read.Replicas);
@@ -21,10 +21,10 @@ public sealed class WriteCheckTests
     [Fact]
     public void Read_TruncatedField_GivesNothing()
     {
-        TaggedField whole = new WriteCheck(default, [(new Uuid(1, 2), 3)]).ToFields()[0];
+        TaggedField whole = OwnMessages.WriteCheck.ToFields(new WriteCheck(default, [(new Uuid(1, 2), 3)]).ToData())[0];
         for (int length = 0; length < whole.Data.Length; length++)
         {
-            Assert.Null(WriteCheck.Read(new TaggedFields { { whole.Tag, whole.Data[..length] } }));
+            Assert.Null(OwnMessages.WriteCheck.Read(new TaggedFields { { whole.Tag, whole.Data[..length] } }));
         }
     }
 }

@@ -40,6 +40,6 @@ public sealed class OutageTests
     {
         Brokers =
             [new() { BrokerId = 1, Host = "one", Port = 9092 }, new() { BrokerId = 2, Host = "two", Port = 9092 }],
-        UnknownTags = HealthTag.Respond(json),
+        UnknownTags = OwnMessages.Outage.Response.ToFields(json),
     });
 }

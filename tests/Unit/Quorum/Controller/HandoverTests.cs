@@ -85,7 +85,7 @@ public sealed class HandoverTests
     private AlterPartitionResponse.PartitionData Send(Uuid topicId, int broker, int leaderEpoch, HandoverData tag)
     {
         AlterPartitionRequest.PartitionData data =
-            new() { LeaderEpoch = leaderEpoch, UnknownTags = TaggedMessages.ToFields(tag) };
+            new() { LeaderEpoch = leaderEpoch, UnknownTags = OwnMessages.Handover.ToFields(tag) };
         AlterPartitionRequest request = new()
         {
             BrokerId = broker,

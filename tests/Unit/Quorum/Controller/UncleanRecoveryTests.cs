@@ -295,10 +295,10 @@ public sealed class UncleanRecoveryTests
         {
             BrokerId = id,
             BrokerEpoch = _bench.EpochOf(id),
-            UnknownTags = TaggedMessages.ToFields(new LogReportsData { Reports = [report] }),
+            UnknownTags = OwnMessages.LogReports.ToFields(new LogReportsData { Reports = [report] }),
         });
     }
 
-    private OfflinePartitionsData Describe() => OfflinePartitionsQuery.Read(
-        _bench.Call<ListPartitionReassignmentsResponse>(OfflinePartitionsQuery.NewRequest(1000, 10)))!;
+    private OfflinePartitionsData Describe() => OwnMessages.OfflinePartitions.Read(
+        _bench.Call<ListPartitionReassignmentsResponse>(OwnRequests.OfflinePartitions(1000, 10)).UnknownTags)!;
 }

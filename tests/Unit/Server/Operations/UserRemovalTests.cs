@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Network;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
@@ -27,11 +28,11 @@ public sealed class UserRemovalTests : IUserCluster
         SetPassword(2);
         foreach (var node in _secured.Cluster.Nodes)
         {
-            node.Terminator.End = (logins, _) =>
+            node.OwnHandlers.Serve(ListenerKind.Broker, OwnMessages.UserLogins, (logins, _) =>
             {
                 _atBroker(logins);
-                return Task.FromResult(logins);
-            };
+                return Task.FromResult<UserLoginsData?>(logins);
+            });
         }
     }
 
@@ -148,7 +149,7 @@ public sealed class UserRemovalTests : IUserCluster
         _secured.Allow(AclOperation.Describe, AclResourceType.Cluster, AclBinding.ClusterName);
 
         var response = _secured.Call<DescribeUserScramCredentialsResponse>(
-            UserRemovalRequests.ForBroker(new() { User = "root" }));
+            OwnRequests.UserLogins(new() { User = "root" }));
 
         Assert.Equal(ErrorCode.ClusterAuthorizationFailed, response.ErrorCode);
     }
@@ -161,7 +162,7 @@ public sealed class UserRemovalTests : IUserCluster
     Task<Outcome<T>> IUserCluster.CallBrokerAsync<TResponse, T>(
         int broker, IApiMessage request, Func<TResponse, Outcome<T>> read)
     {
-        if (UserRemovalRequests.LoginsOf(request) is { IsDryRun: false })
+        if (OwnMessages.UserLogins.Read(request.UnknownTags) is { IsDryRun: false })
         {
             _beforeClosing();
         }

@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Broker.Network.Requests;
+
+/// <summary>A node's handlers of <see cref="OwnMessages"/>. They run after the check of the message's right. A message
+/// that is malformed or has no handler is left to the carrier's handler. Thread-safe.</summary>
+internal sealed class OwnHandlers
+{
+    private readonly ConcurrentDictionary<(ListenerKind, OwnMessage), TryHandle> _handlers = new();
+
+    private delegate Task<TaggedFields?>? TryHandle(RequestContext context, IApiMessage carrier);
+
+    /// <param name="respond">Returns null for a response without the field.</param>
+    public void Serve<T, TResponse>(
+        ListenerKind kind, OwnMessage<T, TResponse> message, Func<T, RequestContext, Task<TResponse?>> respond) =>
+        Serve(kind, message, async (value, context, _) =>
+            await respond(value, context) is { } response ? message.Response.ToFields(response) : null);
+
+    /// <param name="handle">Also takes the carrier, and returns the fields of its response.</param>
+    public void Serve<T>(
+        ListenerKind kind, OwnMessage<T> message, Func<T, RequestContext, IApiMessage, Task<TaggedFields?>> handle) =>
+        _handlers[(kind, message)] = (context, carrier) =>
+            message.Read(carrier.UnknownTags) is { } value ? handle(value, context, carrier) : null;
+
+    public IRequestHandler Before(ListenerKind kind, ApiKey key, IRequestHandler handler) =>
+        OwnMessages.CarriedBy(key) is [_, ..] messages ? new Dispatcher(this, kind, messages, handler) : handler;
+
+    private sealed class Dispatcher(OwnHandlers own, ListenerKind kind, OwnMessage[] messages, IRequestHandler handler)
+        : IRequestHandler
+    {
+        public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
+        {
+            foreach (OwnMessage message in messages)
+            {
+                if (message.IsIn(request.UnknownTags) && own._handlers.TryGetValue((kind, message), out var handle))
+                {
+                    return RespondAsync(context, request, handle);
+                }
+            }
+
+            return handler.HandleAsync(context, request);
+        }
+
+        private async ValueTask<IApiMessage?> RespondAsync(
+            RequestContext context, IApiMessage request, TryHandle handle)
+        {
+            // The sender of a DescribeCluster also reads the list of brokers. Other carriers are not run.
+            IApiMessage? response =
+                request is DescribeClusterRequest ? await handler.HandleAsync(context, request) : null;
+            if (response is not DescribeClusterResponse { ErrorCode: not ErrorCode.None }
+                && handle(context, request) is { } fields)
+            {
+                response ??= MessageFactory.NewResponse(request.Key)!;
+                response.UnknownTags = await fields;
+            }
+
+            return response ?? await handler.HandleAsync(context, request);
+        }
+    }
+}

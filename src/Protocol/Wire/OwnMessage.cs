@@ -1,0 +1,50 @@
+namespace KRaftSharp.Protocol;
+
+/// <summary>The right on the cluster that a sender needs, in addition to the rule of the carrier.</summary>
+public enum OwnRight
+{
+    /// <summary>The carrier's rule is enough.</summary>
+    OfCarrier,
+    Describe,
+    Alter,
+    ClusterAction,
+}
+
+/// <summary>A row of <see cref="OwnMessages"/>.</summary>
+public abstract record OwnMessage(ApiKey Carrier, int Tag, OwnRight Right)
+{
+    /// <summary>The first byte of the field, for requests that share a tag.</summary>
+    public byte? Prefix { get; init; }
+
+    /// <summary>The response to a sender without the right, if the carrier has no place for an error.</summary>
+    public Func<TaggedFields>? Denial { get; init; }
+
+    /// <summary>True if the fields hold this message, even a malformed one.</summary>
+    public bool IsIn(TaggedFields? fields) =>
+        fields is not null && TaggedFields.DataOf(fields, Tag) is [var first, ..] && first == (Prefix ?? first);
+}
+
+/// <summary>A message with one layout.</summary>
+public record OwnMessage<T>(ApiKey Carrier, int Tag, OwnRight Right, OwnCodec<T> Codec)
+    : OwnMessage(Carrier, Tag, Right)
+{
+    /// <summary>Adds the message to the given fields, or to new ones.</summary>
+    public TaggedFields ToFields(T value, TaggedFields? fields = null)
+    {
+        byte[] bytes = Prefix is { } prefix ? [prefix, .. Codec.Encode(value)] : Codec.Encode(value);
+        (fields ??= []).Add(Tag, bytes);
+        return fields;
+    }
+
+    /// <summary>Returns a copy that outlasts the receive buffer, or null if there is no valid message.</summary>
+    public T? Read(TaggedFields? fields) =>
+        IsIn(fields) ? Codec.Decode(TaggedFields.DataOf(fields, Tag)[(Prefix is null ? 0 : 1)..].ToArray()) : default;
+}
+
+/// <summary>A request whose response has the same tag in the carrier's response.</summary>
+public sealed record OwnMessage<T, TResponse>(
+    ApiKey Carrier, int Tag, OwnRight Right, OwnCodec<T> Codec, OwnCodec<TResponse> ResponseCodec)
+    : OwnMessage<T>(Carrier, Tag, Right, Codec)
+{
+    public OwnMessage<TResponse> Response { get; } = new(Carrier, Tag, Right, ResponseCodec);
+}

@@ -1,0 +1,102 @@
+using KRaftSharp.Protocol.Messages;
+using static KRaftSharp.Protocol.OwnCodec;
+
+namespace KRaftSharp.Protocol;
+
+/// <summary>The messages that Kafka lacks. Each is a tagged field of one of Kafka's, its carrier. Apache Kafka and
+/// older releases ignore the field, and respond without it. See docs/internals/protocol.md for the purposes.</summary>
+public static class OwnMessages
+{
+    public static readonly OwnMessage<int[]> Pulse =
+        new(ApiKey.BeginQuorumEpoch, 10_000, OwnRight.ClusterAction, Integers);
+
+    public static readonly OwnMessage<int[]> PulseConnected =
+        new(ApiKey.BeginQuorumEpoch, 10_001, OwnRight.ClusterAction, Integers);
+
+    public static readonly OwnMessage<int[]> PulseResponded =
+        new(ApiKey.BeginQuorumEpoch, 10_002, OwnRight.ClusterAction, Integers);
+
+    public static readonly OwnMessage<bool?> Amnesia =
+        new(ApiKey.Vote, 10_000, OwnRight.OfCarrier, Flag);
+
+    public static readonly OwnMessage<long?> CommittedOffset =
+        new(ApiKey.Envelope, 10_000, OwnRight.OfCarrier, Number);
+
+    public static readonly OwnMessage<HandoverData> Handover =
+        new(ApiKey.AlterPartition, 10_100, OwnRight.OfCarrier, Schema<HandoverData>());
+
+    public static readonly OwnMessage<DescribeLogDirsResponse> DirReport =
+        new(ApiKey.AssignReplicasToDirs, 10_001, OwnRight.ClusterAction, Schema<DescribeLogDirsResponse>(version: 5));
+
+    public static readonly OwnMessage<LogReportsData> LogReports =
+        new(ApiKey.AssignReplicasToDirs, 10_100, OwnRight.ClusterAction, Schema<LogReportsData>());
+
+    public static readonly OwnMessage<MirrorChangeData, MirrorChangeResultData> MirrorChange = new(
+        ApiKey.AssignReplicasToDirs, 10_200, OwnRight.ClusterAction,
+        Schema<MirrorChangeData>(), Schema<MirrorChangeResultData>());
+
+    public static readonly OwnMessage<WriteCheckData, WriteCheckData> WriteCheck =
+        new(ApiKey.WriteTxnMarkers, 10_100, OwnRight.ClusterAction, Schema<WriteCheckData>(), Schema<WriteCheckData>());
+
+    public static readonly OwnMessage<CopyQueryData, CopyReportData> CopyQuery =
+        new(ApiKey.WriteTxnMarkers, 10_200, OwnRight.ClusterAction, Schema<CopyQueryData>(), Schema<CopyReportData>());
+
+    public static readonly OwnMessage<RestoreData, RestoreResultData> Restore =
+        new(ApiKey.WriteTxnMarkers, 10_201, OwnRight.Alter, Schema<RestoreData>(), Schema<RestoreResultData>())
+        {
+            Denial = static () => Restore!.Response.ToFields(new()
+            {
+                ErrorCode = ErrorCode.ClusterAuthorizationFailed,
+                ErrorMessage = "A restore needs ALTER on the cluster.",
+            }),
+        };
+
+    public static readonly OwnMessage<byte[], byte[]> Outage =
+        new(ApiKey.DescribeCluster, 10_000, OwnRight.OfCarrier, Bytes, Bytes) { Prefix = 1 };
+
+    public static readonly OwnMessage<byte[], byte[]> Health =
+        new(ApiKey.DescribeCluster, 10_000, OwnRight.Describe, Bytes, Bytes) { Prefix = 2 };
+
+    public static readonly OwnMessage<byte[], byte[]> MirrorStatus =
+        new(ApiKey.DescribeCluster, 10_100, OwnRight.Describe, Bytes, Bytes) { Prefix = 1 };
+
+    public static readonly OwnMessage<byte[], byte[]> MirrorCommand =
+        new(ApiKey.DescribeCluster, 10_100, OwnRight.Alter, Bytes, Bytes) { Prefix = 2 };
+
+    public static readonly OwnMessage<byte[], byte[]> MirrorForward =
+        new(ApiKey.DescribeCluster, 10_100, OwnRight.ClusterAction, Bytes, Bytes) { Prefix = 3 };
+
+    public static readonly OwnMessage<string, TierSizes[]> Tiers =
+        new(ApiKey.DescribeLogDirs, 10_000, OwnRight.Describe, Text, TierList);
+
+    public static readonly OwnMessage<long?> StrayBytes =
+        new(ApiKey.DescribeLogDirs, 10_001, OwnRight.Describe, Number);
+
+    public static readonly OwnMessage<OfflinePartitionsData> OfflinePartitions =
+        new(ApiKey.ListPartitionReassignments, 10_100, OwnRight.Describe, Schema<OfflinePartitionsData>());
+
+    public static readonly OwnMessage<UserRemovalData> UserRemoval =
+        new(ApiKey.AlterUserScramCredentials, 10_100, OwnRight.Alter, Schema<UserRemovalData>());
+
+    public static readonly OwnMessage<UserLoginsData, UserLoginsData> UserLogins = new(
+        ApiKey.DescribeUserScramCredentials, 10_100, OwnRight.Alter,
+        Schema<UserLoginsData>(), Schema<UserLoginsData>());
+
+    public static readonly OwnMessage<bool?> OffsetReset =
+        new(ApiKey.OffsetCommit, 10_000, OwnRight.OfCarrier, Flag);
+
+    public static readonly OwnMessage<bool?> OffsetCopy =
+        new(ApiKey.OffsetCommit, 10_001, OwnRight.OfCarrier, Flag);
+
+    public static readonly OwnMessage<bool?, OffsetActivity?> CommitActivity =
+        new(ApiKey.OffsetFetch, 10_000, OwnRight.OfCarrier, Flag, Activity);
+
+    public static IReadOnlyList<OwnMessage> All { get; } =
+    [
+        Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
+        WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
+        OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity,
+    ];
+
+    public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];
+}

@@ -1,0 +1,29 @@
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Protocol;
+
+/// <summary>Builds carriers of <see cref="OwnMessages"/> that change nothing and list little by themselves.</summary>
+public static class OwnRequests
+{
+    public const string AllTopics = "*";
+
+    public static DescribeLogDirsRequest Tiers(string? topic) =>
+        new() { Topics = [], UnknownTags = OwnMessages.Tiers.ToFields(topic ?? AllTopics) };
+
+    public static ListPartitionReassignmentsRequest OfflinePartitions(int timeoutMs, int maxPartitions) => new()
+    {
+        TimeoutMs = timeoutMs,
+        Topics = [],
+        UnknownTags = OwnMessages.OfflinePartitions.ToFields(new() { MaxPartitions = maxPartitions }),
+    };
+
+    /// <remarks>Its one deletion has no valid mechanism. It gives the response a place for an error.</remarks>
+    public static AlterUserScramCredentialsRequest UserRemoval(UserRemovalData removal) => new()
+    {
+        Deletions = [new() { Name = removal.User, Mechanism = 0 }],
+        UnknownTags = OwnMessages.UserRemoval.ToFields(removal),
+    };
+
+    public static DescribeUserScramCredentialsRequest UserLogins(UserLoginsData logins) =>
+        new() { Users = [new() { Name = logins.User }], UnknownTags = OwnMessages.UserLogins.ToFields(logins) };
+}

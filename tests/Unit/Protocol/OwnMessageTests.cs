@@ -1,0 +1,112 @@
+using KRaftSharp.Broker.Liveness;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Tests.Unit.Architecture;
+
+namespace KRaftSharp.Tests.Unit.Protocol;
+
+public sealed class OwnMessageTests
+{
+    private readonly HashSet<OwnMessage> _pinned = [];
+
+    [Fact]
+    public void EveryMessage_HasItsReleasedBytes_AndSurvivesDamage()
+    {
+        Pin(OwnMessages.Pulse, [1, -2], "10000:00000001FFFFFFFE");
+        Pin(OwnMessages.PulseConnected, [1], "10001:00000001");
+        Pin(OwnMessages.PulseResponded, [1], "10002:00000001");
+        Pin(OwnMessages.Amnesia, true, "10000:01");
+        Pin(OwnMessages.Amnesia, false, "10000:00");
+        Pin(OwnMessages.CommittedOffset, 258, "10000:0000000000000102");
+        Pin(OwnMessages.Handover, new(), "10100:0000000100");
+        Pin(OwnMessages.DirReport, new() { ThrottleTimeMs = 7 }, "10001:00050000000700000100");
+        Pin(
+            OwnMessages.LogReports, new() { Reports = [new()] },
+            "10100:00000200000000000000000000000000000000000000000000000000"
+            + "000000000000000000000000000000000000000000000000010000");
+        Pin(OwnMessages.MirrorChange, new() { Owner = "m" }, "10200:000000026D00010101FFFFFFFFFFFFFFFF00010100");
+        Pin(
+            OwnMessages.MirrorChange.Response, new() { MetadataOffset = 7 },
+            "10200:00000000000000000000000007FFFFFFFFFFFFFFFF010100");
+        Pin(OwnMessages.WriteCheck, new() { ControllerEpoch = 7 }, "10100:0000FFFFFFFF000000070100");
+        Pin(OwnMessages.CopyQuery, new() { MetadataOffset = 7 }, "10200:00000000000000000000070100");
+        Pin(OwnMessages.CopyQuery.Response, new(), "10200:00000100");
+        Pin(OwnMessages.Restore, new() { RestoreId = "r" }, "10201:000000027200004E20010100");
+        Pin(OwnMessages.Restore.Response, new() { ErrorMessage = "e" }, "10201:000000000265010100");
+        Pin(OwnMessages.Outage, [], "10000:01");
+        Pin(OwnMessages.Health, [], "10000:02");
+        Pin(OwnMessages.Health.Response, [123, 125], "10000:7B7D");
+        Pin(OwnMessages.MirrorStatus, [123, 125], "10100:017B7D");
+        Pin(OwnMessages.MirrorCommand, [123, 125], "10100:027B7D");
+        Pin(OwnMessages.MirrorForward, [123, 125], "10100:037B7D");
+        Pin(OwnMessages.MirrorCommand.Response, [123, 125], "10100:7B7D");
+        Pin(OwnMessages.Tiers, OwnRequests.AllTopics, "10000:2A");
+        Pin(
+            OwnMessages.Tiers.Response, [new("t", 1, 2, 3, 4, 5, "e")],
+            "10000:02740000000100000000000000020000000000000003000000000000000400000000000000050265");
+        Pin(OwnMessages.StrayBytes, 0, "10001:0000000000000000");
+        Pin(OwnMessages.OfflinePartitions, new() { MaxPartitions = 7 }, "10100:0000000000070100");
+        Pin(OwnMessages.UserRemoval, new() { User = "u" }, "10100:0000027500010101000000000101000000000000000000");
+        Pin(OwnMessages.UserLogins, new() { User = "u" }, "10100:0000027500000000000000000000000000000000000000000100");
+        Pin(OwnMessages.OffsetReset, true, "10000:01");
+        Pin(OwnMessages.OffsetCopy, true, "10001:01");
+        Pin(OwnMessages.CommitActivity, true, "10000:01");
+        Pin(
+            OwnMessages.CommitActivity.Response, new OffsetActivity(1, 2, 3),
+            "10000:000000000000000100000000000000020000000000000003");
+
+        Assert.Empty(OwnMessages.All.Except(_pinned));
+    }
+
+    [Fact]
+    public void Pulse_WithALargeEpoch_HasItsReleasedBytes()
+    {
+        Pulse pulse = new(1, 0x2_8000_0003, -1, 1000, [4]) { Connected = [5, 6] };
+
+        Assert.Equal(
+            "10000:000000010000000280000003FFFFFFFF000003E800000004 10001:0000000500000006 10002:",
+            TextOf(pulse.ToFields()));
+        Assert.Equal(pulse.BrokerEpoch, Pulse.Read(pulse.ToFields())!.BrokerEpoch);
+    }
+
+    [Fact]
+    public void Tags_OfOneCarrier_DoNotCollide() => Assert.All(OwnMessages.All, one =>
+    {
+        TaggedFields fields = new() { { one.Tag, new[] { one.Prefix ?? 0 } } };
+
+        Assert.Single(OwnMessages.CarriedBy(one.Carrier), other => other.IsIn(fields));
+        Assert.InRange(one.Tag, 10_000, int.MaxValue);
+    });
+
+    // A message that the list lacks would get no check of its right.
+    [Fact]
+    public void EveryMessage_IsInTheListAndInTheDocs() => Assert.All(typeof(OwnMessages).GetFields(), field =>
+    {
+        OwnMessage one = (OwnMessage)field.GetValue(null)!;
+        string row = $"| {field.Name} | {one.Carrier} | {$"{one.Tag}/{one.Prefix}".TrimEnd('/')} | {one.Right} |";
+
+        Assert.Contains(one, OwnMessages.All);
+        Assert.Contains(
+            SourceTree.Lines("docs/internals/protocol.md"), line => line.StartsWith(row, StringComparison.Ordinal));
+    });
+
+    private static string TextOf(TaggedFields fields) =>
+        string.Join(' ', fields.Select(field => $"{field.Tag}:{Convert.ToHexString(field.Data.Span)}"));
+
+    private void Pin<T>(OwnMessage<T> message, T value, string expected)
+    {
+        _pinned.Add(message);
+        TaggedFields fields = message.ToFields(value);
+        Assert.Equal(expected, TextOf(fields));
+        Assert.Equal(expected, TextOf(message.ToFields(message.Read(fields)!)));
+        Assert.Null(message.Read(null));
+
+        Prng random = new(55);
+        for (int i = 0; i < 200; i++)
+        {
+            byte[] bytes = fields[0].Data[..(1 + random.Below(fields[0].Data.Length))].ToArray();
+            bytes[random.Below(bytes.Length)] = (byte)random.Below(256);
+            _ = message.Read(new() { { message.Tag, bytes } });
+        }
+    }
+}

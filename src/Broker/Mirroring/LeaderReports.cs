@@ -33,7 +33,6 @@ internal sealed class LeaderReports(MirrorServices services)
                 == leader));
         }
 
-        await services.Store.LeaveStrandAsync();
         return reports.ToLookup(static report => report.TopicId);
     }
 
@@ -44,16 +43,12 @@ internal sealed class LeaderReports(MirrorServices services)
         where !broker.IsFenced
         select SendAsync(broker.Id, CopyQuery.Status, [], metadataOffset));
 
-    private async Task<CopyReportData?> SendAsync(int broker, CopyQuery kind, List<Uuid> topics, long metadataOffset)
+    private Task<CopyReportData?> SendAsync(int broker, CopyQuery kind, List<Uuid> topics, long metadataOffset)
     {
         CopyQueryData query = new() { Kind = (sbyte)kind, MetadataOffset = metadataOffset, TopicIds = topics };
-        TaskCompletionSource<CopyReportData?> done = new();
-        _brokers.Send<WriteTxnMarkersResponse>(
-            broker,
-            new WriteTxnMarkersRequest { UnknownTags = OwnMessages.CopyQuery.ToFields(query) },
-            WriteTxnMarkersRequest.LowestVersion,
-            response => done.SetResult(
-                OwnMessages.CopyQuery.Response.Read(response?.UnknownTags)));
-        return await done.Task;
+        return _brokers.SendAsync(
+            broker, new WriteTxnMarkersRequest { UnknownTags = OwnMessages.CopyQuery.ToFields(query) },
+            static (WriteTxnMarkersResponse? response) => OwnMessages.CopyQuery.Response.Read(response?.UnknownTags),
+            WriteTxnMarkersRequest.LowestVersion);
     }
 }

@@ -22,7 +22,10 @@ internal sealed record NodeCore(
     public ControllerLocator Controllers { get; } = new(Quorum);
 
     public BrokerConnections Peers { get; } =
-        new(Config.NodeId, Config.InterBrokerListener, Environment.Transport, () => Loader.Current);
+        new(Config.NodeId, Config.InterBrokerListener, Environment.Transport, () => Loader.Current)
+        {
+            OtherThread = Environment.OtherThread,
+        };
 
     /// <summary>The environment, with connections that <see cref="Peers"/> closes after a fencing.</summary>
     public NodeEnvironment TrackedEnvironment => Environment with
@@ -48,7 +51,7 @@ internal sealed record NodeCore(
         OwnHandlers);
 
     public MirrorServices NewMirrorServices(ControllerChannel controller) => new(
-        new MirrorStore(controller, Loader, Environment.Offload), Peers, Environment.Time,
+        new MirrorStore(controller, Loader, Environment.OtherThread), Peers, Environment.Time,
         Environment.Loggers.CreateLogger("kraftsharp.mirror"), Environment.MirrorSources);
 
     public ControllerChannel NewControllerChannel(string purpose) => new(

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Mirroring.Sources;
+using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
@@ -58,4 +59,7 @@ public sealed record NodeEnvironment(
     /// <summary>The initial producer epoch of a new transactional id. Tests set it high to reach epoch exhaustion
     /// quickly.</summary>
     internal short FirstProducerEpoch { get; init; }
+
+    /// <summary>Awaited before slow work, so that it holds no strand and no socket thread.</summary>
+    internal ThreadSwitch OtherThread => new(Offload);
 }

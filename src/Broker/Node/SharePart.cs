@@ -40,7 +40,7 @@ internal sealed class SharePart : IDisposable
         _core = core;
         _replicas = replicas;
         NodeEnvironment environment = core.Environment;
-        BrokerRequests stateCalls = new(core.Peers, "share-state", WriteTimeout);
+        BrokerRequests stateCalls = new(core.Peers, "share-state", WriteTimeout) { StaysInline = true };
         BrokerRequests letterCalls = new(core.Peers, "dead-letters", WriteTimeout);
         BrokerRequests endCalls =
             new(core.Peers, "share-lag", TimeSpan.FromMilliseconds(core.Config.GetInt("request.timeout.ms")));

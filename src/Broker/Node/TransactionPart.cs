@@ -35,8 +35,8 @@ internal sealed class TransactionPart : IDisposable
         NodeEnvironment environment = core.Environment;
         Func<MetadataImage> image = () => core.Loader.Current;
         _ids = new ProducerIdSource(replicas);
-        _brokers = new BrokerRequests(
-            core.Peers, "transactions", TimeSpan.FromMilliseconds(_options.RequestTimeoutMs));
+        TimeSpan timeout = TimeSpan.FromMilliseconds(_options.RequestTimeoutMs);
+        _brokers = new BrokerRequests(core.Peers, "transactions", timeout) { StaysInline = true };
         _writer = new MarkerWriter(replicas, _options, groups.Runtime.EndTransactionAsync);
         _markers = new MarkerSender(new MarkerSenderServices
         {

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
@@ -17,6 +18,8 @@ internal sealed class BrokerConnections(int brokerId, string listener, ITranspor
     private ClusterImage _cluster = ClusterImage.Empty;
 
     public MetadataImage Image => image();
+
+    public ThreadSwitch OtherThread { get; init; }
 
     public bool IsClosed { get; private set; }
 

@@ -12,6 +12,10 @@ internal sealed class BrokerRequests(BrokerConnections connections, string purpo
 {
     public TimeSpan Timeout => timeout;
 
+    /// <summary>True if awaited calls continue on the socket thread. This saves a client's request a wake-up, and is
+    /// only for callers that do little with the response.</summary>
+    public bool StaysInline { get; init; }
+
     /// <inheritdoc cref="BrokerConnections.ChannelTo"/>
     public IRpcChannel? ChannelTo(int broker) => connections.ChannelTo(broker, purpose);
 
@@ -35,14 +39,30 @@ internal sealed class BrokerRequests(BrokerConnections connections, string purpo
         });
     }
 
-    /// <summary>Awaitable form of <see cref="Send"/>, for a response without byte fields.</summary>
-    public Task<TResponse?> SendAsync<TResponse>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
+    /// <summary>Awaitable form of <see cref="Send"/>. The caller continues off the socket thread.</summary>
+    /// <param name="read">Copies what the caller needs from the byte fields and the tagged fields.</param>
+    public async Task<T> SendAsync<TResponse, T>(
+        int broker, IApiMessage request, Func<TResponse?, T> read, short maxVersion = short.MaxValue)
         where TResponse : class, IApiMessage
     {
-        TaskCompletionSource<TResponse?> done = new();
-        Send<TResponse>(broker, request, maxVersion, done.SetResult);
-        return done.Task;
+        TaskCompletionSource<T> done = new();
+        Send<TResponse>(broker, request, maxVersion, response => done.SetResult(read(response)));
+        T result = await done.Task;
+        await (StaysInline ? default : connections.OtherThread);
+        return result;
     }
+
+    /// <summary>Returns a response that has no byte fields, or null.</summary>
+    public Task<TResponse?> SendAsync<TResponse>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
+        where TResponse : class, IApiMessage => SendAsync(broker, request, static (TResponse? it) => it, maxVersion);
+
+    /// <summary>Returns a response with copies of its records, or null.</summary>
+    public Task<FetchResponse?> FetchAsync(int broker, FetchRequest request) =>
+        SendAsync(broker, request, static (FetchResponse? response) =>
+        {
+            response?.Responses.ForEach(one => one.Partitions.ForEach(data => data.Records = data.Records?.ToArray()));
+            return response;
+        });
 
     /// <summary>Returns a topic with its current leaders, or null if this node does not know it.</summary>
     public PeerTopic? Topic(string name) =>

@@ -21,22 +21,13 @@ internal sealed class PeerTopic(BrokerRequests brokers, TopicImage image)
     }
 
     /// <summary>Reads the batches from an offset, without waiting for new ones.</summary>
-    public Task<FetchResponse.PartitionData> ReadAsync(int partition, long offset, int maxBytes)
+    public async Task<FetchResponse.PartitionData> ReadAsync(int partition, long offset, int maxBytes)
     {
         PartitionRegistration state = image.Partitions[partition];
         FetchRequest request = PeerMessages.Fetch(image, partition, offset, maxBytes, leaderEpoch: state.LeaderEpoch);
-
-        // The caller decodes the records, which is too slow for a socket thread.
-        TaskCompletionSource<FetchResponse.PartitionData> done =
-            new(TaskCreationOptions.RunContinuationsAsynchronously);
-        brokers.Send<FetchResponse>(state.Leader, request, FetchRequest.HighestVersion, response =>
-        {
-            FetchResponse.PartitionData data =
-                response is null ? new() { ErrorCode = FailureOf(partition) } : PeerMessages.DataOf(response);
-            data.Records = data.Records?.ToArray();
-            done.SetResult(data);
-        });
-        return done.Task;
+        return await brokers.FetchAsync(state.Leader, request) is { } response
+            ? PeerMessages.DataOf(response)
+            : new() { ErrorCode = FailureOf(partition) };
     }
 
     /// <param name="timestamp">See <see cref="PeerMessages.ListOffsets"/>.</param>

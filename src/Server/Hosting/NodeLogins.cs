@@ -29,7 +29,7 @@ internal sealed class NodeLogins(
         {
             // With older metadata, the user could log in again at once.
             await node.WaitForOffsetAsync(request.MetadataOffset, MetadataTimeout);
-            await Task.Yield(); // leaves the loader's strand
+            await node.Environment.OtherThread;
             found.IsBehind = node.Image.Provenance.EndOffset < request.MetadataOffset;
         }
 

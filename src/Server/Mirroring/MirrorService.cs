@@ -27,7 +27,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
     {
         var filter = context.TopicFilter;
         MirrorCaller caller = new(context.Principal, topic => filter?.Invoke(topic, 1) != false);
-        await Task.Yield(); // leaves the socket's thread
+        await node.Environment.OtherThread;
         MirrorResult result = await GuardAsync(async () =>
         {
             MirrorCommand command = MirrorJson.Decode(json, MirrorJson.Default.MirrorCommand);

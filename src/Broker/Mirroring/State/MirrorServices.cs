@@ -35,7 +35,7 @@ internal sealed record MirrorServices(
     /// <exception cref="MirrorException">This node has no connections to other clusters.</exception>
     public async Task<SourceCluster> OpenSourceAsync(MirrorDefinition mirror)
     {
-        await Store.LeaveStrandAsync();
+        await Peers.OtherThread;
         IMirrorSource source = Sources?.Invoke(mirror, Image.Mirrors.LoginOf(mirror.Name))
             ?? throw new MirrorException(ErrorCode.UnsupportedVersion, "This node cannot connect to a source.");
         return new SourceCluster(source, mirror, Time);

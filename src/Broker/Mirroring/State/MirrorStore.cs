@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -12,7 +13,7 @@ namespace KRaftSharp.Broker.Mirroring.State;
 /// </summary>
 /// <remarks>A call returns when this node's image has the change, and otherwise throws
 /// <see cref="MirrorException"/>. After REQUEST_TIMED_OUT the change may still happen.</remarks>
-internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader loader, Action<Action>? offload)
+internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader loader, ThreadSwitch otherThread)
 {
     private static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(15);
 
@@ -75,14 +76,6 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
     public async Task<List<int>> RecordAsync(string mirror, List<MirrorChangeData.Progress> partitions) =>
         (await SendAsync(MirrorChange.Progress, new() { Owner = mirror, Partitions = partitions })).Fenced;
 
-    /// <summary>Continues on another thread, so that slow work does not hold a strand or a socket thread.</summary>
-    public Task LeaveStrandAsync()
-    {
-        TaskCompletionSource left = new();
-        (offload ?? (static work => work()))(left.SetResult);
-        return left.Task;
-    }
-
     private static MirrorChangeData Of(CopyOwner owner, IEnumerable<Uuid> topics) =>
         new() { Owner = owner.Name, IsRestore = owner.IsRestore, TopicIds = [.. topics] };
 
@@ -128,7 +121,7 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
         }
 
         await loader.WaitForOffsetAsync(result.MetadataOffset, timeout);
-        await LeaveStrandAsync();
+        await otherThread;
         if (loader.Current.Provenance.EndOffset < result.MetadataOffset)
         {
             result = Failed(ErrorCode.RequestTimedOut, "The metadata of this node lags behind the controller.");

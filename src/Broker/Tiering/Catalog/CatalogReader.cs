@@ -128,19 +128,7 @@ internal sealed class CatalogReader(
             // A new cursor, and one that has failed, needs a response at once.
             FetchRequest request = NewRequest(image!, cursors, !hasFailed && cursors.SequenceEqual(_fetched[broker]));
             _fetched[broker] = [.. cursors];
-
-            // Applying the records is too slow for a socket thread.
-            TaskCompletionSource<FetchResponse?> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            _brokers.Send<FetchResponse>(broker, request, FetchRequest.HighestVersion, response =>
-            {
-                foreach (var data in response?.Responses.SelectMany(one => one.Partitions) ?? [])
-                {
-                    data.Records = data.Records?.ToArray();
-                }
-
-                done.SetResult(response);
-            });
-            return Tuple.Create(cursors, done.Task);
+            return Tuple.Create(cursors, _brokers.FetchAsync(broker, request));
         }
     }
 }

@@ -132,7 +132,7 @@ internal sealed class AdminServices : IDisposable
             if (find(Image) is { } found)
             {
                 await Task.WhenAny(Node.ImageApplied, Task.Delay(ImageTimeout, Time));
-                await Task.Yield(); // leaves the loader's strand
+                await Node.Environment.OtherThread;
                 return found;
             }
 

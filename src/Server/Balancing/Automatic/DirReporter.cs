@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Server.Balancing.Planning;
 
 namespace KRaftSharp.Server.Balancing.Automatic;
 
@@ -25,7 +26,8 @@ internal sealed class DirReporter : IDisposable
     {
         int id = _node.Config.NodeId;
         long epoch = _node.Image.Cluster.Broker(id)?.Epoch ?? -1;
-        NodeCluster.AskDirs(_node, id, partitions: null, dirs =>
+        DescribeLogDirsRequest request = BrokerDisks.Request(null);
+        NodeCluster.RequestsOf(_node).Send<DescribeLogDirsResponse>(id, request, short.MaxValue, dirs =>
         {
             // The next report makes up for a failure.
             if (dirs is not null)

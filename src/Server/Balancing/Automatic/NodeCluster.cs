@@ -20,12 +20,7 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Calls back on any thread with a broker's response, or null. It is valid only during the call.
-    /// </summary>
-    public static void AskDirs(
-        KafkaNode node, int broker, IEnumerable<TopicPartition>? partitions, Action<DescribeLogDirsResponse?> done) =>
-        new BrokerRequests(node.Peers, "balance", Timeout).Send(
-            broker, BrokerDisks.Request(partitions), DescribeLogDirsRequest.HighestVersion, done);
+    public static BrokerRequests RequestsOf(KafkaNode node) => new(node.Peers, "balance", Timeout);
 
     /// <summary>Returns the registered brokers. A cordon counts before its broker has reported it.</summary>
     public static PlacementBroker[] BrokersOf(MetadataImage image) =>
@@ -75,10 +70,10 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
             return report;
         }
 
-        TaskCompletionSource<BrokerDisks?> done = new();
-        AskDirs(node, broker, partitions, dirs => done.SetResult(dirs is null ? null : BrokerDisks.Of(dirs)));
-        await LeaveAsync(done.Task);
-        return await done.Task ?? throw new KafkaException(
+        BrokerDisks? disks = await RequestsOf(node).SendAsync(
+            broker, BrokerDisks.Request(partitions),
+            static (DescribeLogDirsResponse? dirs) => dirs is null ? null : BrokerDisks.Of(dirs));
+        return disks ?? throw new KafkaException(
             ErrorCode.NetworkException, $"broker {broker} has not reported the sizes of its replicas");
     }
 
@@ -92,24 +87,15 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
             throw new OperationCanceledException();
         }
 
-        Task<IApiMessage> response = controller.HandleAsync(new(request.HighestVersion, -1), request).AsTask();
-        await LeaveAsync(response);
+        IApiMessage response = await controller.HandleAsync(new(request.HighestVersion, -1), request);
+        await node.Environment.OtherThread;
 
         // The next step must see this change.
         long end = controller.CommittedEndOffset;
-        await LeaveAsync(node.WaitForOffsetAsync(end, Timeout));
+        await node.WaitForOffsetAsync(end, Timeout);
+        await node.Environment.OtherThread;
         return node.Image.Provenance.EndOffset >= end
-            ? await response
+            ? response
             : throw new KafkaException(ErrorCode.RequestTimedOut, "the metadata of this node lags");
-    }
-
-    /// <summary>Waits for a task, and leaves the strand or the socket's thread that has completed it.</summary>
-    private async Task LeaveAsync(Task task)
-    {
-        await task;
-        if (node.Environment.Offload is not null)
-        {
-            await Task.Yield();
-        }
     }
 }

@@ -72,7 +72,7 @@ internal sealed class LocalCluster(KafkaNode node)
     {
         ListOffsetsResponse?[] responses = await Task.WhenAll(partitions
             .GroupBy(one => node.Image.Topics.Partition(one.Topic, one.Partition)?.Leader ?? -1)
-            .Select(led => TryCallAsync<ListOffsetsResponse>(
+            .Select(led => _brokers.SendAsync<ListOffsetsResponse>(
                 led.Key,
                 PeerMessages.ListOffsets(led.Select(one => (one.Topic, one.Partition)), PeerMessages.Latest))));
         return (from response in responses
@@ -94,7 +94,7 @@ internal sealed class LocalCluster(KafkaNode node)
         OffsetCommitRequest request = OffsetRequests.Commit(group, offsets);
         request.UnknownTags = OwnMessages.OffsetCopy.ToFields(true);
         var response =
-            await TryCallAsync<OffsetCommitResponse>(coordinator, request, OffsetRequests.ByTopicName.Highest);
+            await _brokers.SendAsync<OffsetCommitResponse>(coordinator, request, OffsetRequests.ByTopicName.Highest);
         return response?.Topics.SelectMany(topic => topic.Partitions).Select(partition => partition.ErrorCode)
             .FirstOrDefault(error => error != ErrorCode.None) ?? ErrorCode.NetworkException;
     }
@@ -142,14 +142,6 @@ internal sealed class LocalCluster(KafkaNode node)
     }
 
     private async Task<T> CallAsync<T>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
-        where T : class, IApiMessage => await TryCallAsync<T>(broker, request, maxVersion)
+        where T : class, IApiMessage => await _brokers.SendAsync<T>(broker, request, maxVersion)
         ?? throw new MirrorException(ErrorCode.NetworkException, $"Broker {broker} of this cluster does not respond");
-
-    private async Task<T?> TryCallAsync<T>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
-        where T : class, IApiMessage
-    {
-        T? response = await _brokers.SendAsync<T>(broker, request, maxVersion);
-        await Task.Yield(); // the steps are too slow for the socket's thread
-        return response;
-    }
 }

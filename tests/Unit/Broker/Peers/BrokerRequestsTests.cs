@@ -20,6 +20,23 @@ public sealed class BrokerRequestsTests
         _cluster.AdvanceUntil(() => _cluster.Nodes.TrueForAll(node => node.Image.Topics.ByName.ContainsKey(Name)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void SendAsync_UnlessItStaysInline_ContinuesThroughTheOffload(bool staysInline)
+    {
+        List<Action> offloaded = [];
+        BrokerConnections peers =
+            new(0, "none", null!, () => _cluster.Nodes[0].Image) { OtherThread = new(offloaded.Add) };
+        BrokerRequests requests = new(peers, "test", TimeSpan.FromSeconds(1)) { StaysInline = staysInline };
+
+        Task call = requests.FetchAsync(1, new());
+
+        Assert.Equal(staysInline, call.IsCompleted);
+        offloaded.ForEach(work => work());
+        Assert.True(call.IsCompletedSuccessfully);
+    }
+
     [Fact]
     public void CreateTopic_ItExists_IsNoError() => Assert.Equal(ErrorCode.None, Create());
 

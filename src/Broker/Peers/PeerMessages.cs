@@ -94,6 +94,10 @@ internal static class PeerMessages
         return request;
     }
 
+    public static IEnumerable<(string Topic, int Partition, ErrorCode Error, long Offset)> OffsetsOf(
+        ListOffsetsResponse? response) => (response?.Topics ?? []).SelectMany(
+            topic => topic.Partitions, (topic, one) => (topic.Name, one.PartitionIndex, one.ErrorCode, one.Offset));
+
     // The receiver gives up first, because a late response closes the connection.
     private static int ServerTimeoutMs(TimeSpan timeout) => (int)(timeout - TimeSpan.FromSeconds(1)).TotalMilliseconds;
 }

@@ -114,7 +114,7 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
         if (response.Message is not FetchResponse result)
         {
             ConsumerLogMessages.FetchFailed(_logger, nodeId, response.TransportError, response.Reason);
-            node.Session.Reset();
+            node.Session.Restart(); // the broker may or may not have processed the request
             Postpone(wanted.Keys, isAboutMetadata: true);
             response.Dispose();
             return;

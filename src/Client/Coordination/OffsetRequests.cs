@@ -35,6 +35,13 @@ internal static class OffsetRequests
             ],
         };
 
+    /// <summary>Asks for all offsets of groups that share a coordinator.</summary>
+    public static OffsetFetchRequest FetchAll(IEnumerable<string> groups) =>
+        new() { Groups = [.. groups.SelectMany(id => Fetch(id, partitions: null, requireStable: false).Groups)] };
+
+    public static ErrorCode FirstError(OffsetCommitResponse response) => response.Topics
+        .SelectMany(topic => topic.Partitions, (_, one) => one.ErrorCode).FirstOrDefault(one => one != ErrorCode.None);
+
     public static OffsetFetchRequest FetchOne(
         string group, IReadOnlyCollection<TopicPartition>? partitions, bool requireStable) => new()
         {

@@ -134,15 +134,16 @@ public sealed class TierRuleTests
         Assert.Equal(isFragment, OrphanRule.IsFragment(count, TimeSpan.FromHours(hours)));
 
     [Property(MaxTest = 100)]
-    public void CopyQuota_AnySegmentSize_KeepsTheRateAndUsesIt(DoNotSize<ulong> seed)
+    public void TokenBucket_AnySegmentSize_KeepsTheRateAndUsesIt(DoNotSize<ulong> seed)
     {
         Prng random = new(seed.Item);
         (int rate, int size) = (random.Between(1000, 100_000), random.Between(1, 10_000_000));
-        CopyQuota quota = new();
+        TokenBucket quota = new(QuotaWindows.OfSeconds(10, 1));
         (long nowMs, long copied) = (0, 0);
         while (copied < 50L * size)
         {
-            long waitMs = quota.Take(size, rate, QuotaWindows.Default, nowMs);
+            long waitMs = quota.ThrottleMs(rate, nowMs);
+            quota.Take(waitMs == 0 ? size : 0, rate, nowMs);
             (nowMs, copied) = (nowMs + waitMs, copied + (waitMs == 0 ? size : 0));
         }
 

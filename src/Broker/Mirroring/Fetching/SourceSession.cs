@@ -1,4 +1,5 @@
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
 
@@ -6,7 +7,7 @@ namespace KRaftSharp.Broker.Mirroring.Fetching;
 
 /// <summary>The partitions that a mirror fetches from one broker, in an incremental session (KIP-227). A request costs
 /// in proportion to the partitions that have changed.</summary>
-internal sealed class SourceSession(short maxVersion)
+internal sealed class SourceSession(short maxVersion) : FetchSessionState
 {
     private const short LastVersionWithNames = 12;
 
@@ -14,8 +15,6 @@ internal sealed class SourceSession(short maxVersion)
     private readonly Dictionary<TopicPartition, MirroredPartition> _forgotten = [];
     private readonly Dictionary<Uuid, string> _names = [];
     private readonly List<MirroredPartition> _changed = [];
-    private int _id;
-    private int _epoch;
     private int _turn;
 
     /// <summary>The highest version in which all partitions can be named.</summary>
@@ -61,8 +60,8 @@ internal sealed class SourceSession(short maxVersion)
 
     public void Fill(FetchRequest request, int partitionMaxBytes)
     {
-        (request.SessionId, request.SessionEpoch) = (_id, _epoch);
-        if (_epoch == 0)
+        Stamp(request);
+        if (IsFull)
         {
             // The size limit favours the first partitions. Without a session, the broker does not take turns.
             _turn = (_turn + 1) % _partitions.Count;
@@ -94,26 +93,10 @@ internal sealed class SourceSession(short maxVersion)
             });
         }
 
-        foreach (MirroredPartition partition in _forgotten.Values)
-        {
-            request.ForgottenTopicsData.Add(new()
-            {
-                Topic = partition.Name.Topic,
-                TopicId = partition.FetchId,
-                Partitions = [partition.Name.Partition],
-            });
-        }
-
+        AddForgotten(request, _forgotten.Values.Select(one => (one.Name.Topic, one.FetchId, one.Name.Partition)));
         _changed.Clear();
         _forgotten.Clear();
     }
-
-    /// <param name="sessionId">0 if the broker has granted no session, or has closed it.</param>
-    public void Accepted(int sessionId) =>
-        (_id, _epoch) = (sessionId, sessionId == 0 ? 0 : (_epoch % int.MaxValue) + 1);
-
-    /// <summary>Makes the next request a full fetch, which replaces the session.</summary>
-    private void Restart() => _epoch = 0;
 
     private bool Has(MirroredPartition partition) => _partitions.GetValueOrDefault(partition.Name) == partition;
 }

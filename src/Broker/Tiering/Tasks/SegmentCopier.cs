@@ -6,6 +6,7 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Reading;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Quotas;
 
 namespace KRaftSharp.Broker.Tiering.Tasks;
 
@@ -15,7 +16,8 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
     // A wait for the quota ends this often, because the quota can change.
     private const int MaxQuotaWaitMs = 1000;
 
-    private readonly CopyQuota _quota = new();
+    private readonly Lock _lock = new();
+    private TokenBucket? _quota;
 
     public TaskSlots Slots { get; } = new(() => services.Options().MaxCopies, services.Offload);
 
@@ -64,12 +66,26 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
             ? next
             : null;
 
+    /// <summary>Counts a copy and returns 0, or returns the time to wait before the next try (KIP-956).</summary>
+    /// <remarks>Kafka forgets a copy after its windows, so large segments exceed its rate. A bucket does not.</remarks>
+    private long TakeQuota(int bytes)
+    {
+        lock (_lock)
+        {
+            (long rate, QuotaWindows windows) = (services.Options().CopyBytesPerSecond, services.Options().CopyWindows);
+            long nowMs = services.Time.MonotonicMs();
+            _quota ??= new TokenBucket(windows with { Count = windows.Count - 1 }); // the current one is no burst
+            long waitMs = _quota.ThrottleMs(rate, nowMs);
+            _quota.Take(waitMs == 0 ? bytes : 0, rate, nowMs);
+            return waitMs;
+        }
+    }
+
     private async Task AwaitQuotaAsync(int bytes, CancellationToken cancellation)
     {
         long start = services.Time.GetTimestamp();
         bool hasWaited = false;
-        while (services.Options() is var options && _quota.Take(
-            bytes, options.CopyBytesPerSecond, options.CopyWindows, services.Time.MonotonicMs()) is > 0 and var waitMs)
+        while (TakeQuota(bytes) is > 0 and var waitMs)
         {
             hasWaited = true;
             await services.Time.DelayAsync(Math.Min(waitMs, MaxQuotaWaitMs));

@@ -10,9 +10,6 @@ namespace KRaftSharp.Server.Admin.Kafka;
 /// <summary>Requests about groups of all types, their members and their offsets.</summary>
 internal sealed class GroupCalls(KafkaGateway kafka)
 {
-    // The last version with topic names. Later ones use ids, which cannot be resolved for a deleted topic.
-    private const short OffsetsByName = 9;
-
     /// <summary>Lists the groups of all coordinators, sorted by id.</summary>
     public async Task<IReadOnlyList<ListedGroup>> ListAsync()
     {
@@ -57,18 +54,14 @@ internal sealed class GroupCalls(KafkaGateway kafka)
             FetchedOffsets found = FetchedOffsets.Of(response, group)!;
             AdminHttpException.ThrowIf(found.GroupError);
             return found.Committed().ToDictionary(one => (one.Key.Topic, one.Key.Partition), one => one.Value.Offset);
-        }, OffsetsByName);
+        }, OffsetRequests.ManyGroups.Highest);
     }
 
     /// <summary>Returns the committed offsets of groups that share a coordinator, with their activity.</summary>
     public Task<List<GroupPosition>> PositionsAsync(int coordinator, IEnumerable<string> groups)
     {
-        OffsetFetchRequest request = new()
-        {
-            Groups = [.. groups.Select(
-                id => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = id, Topics = null })],
-            UnknownTags = OwnMessages.CommitActivity.ToFields(true),
-        };
+        OffsetFetchRequest request = OffsetRequests.FetchAll(groups);
+        request.UnknownTags = OwnMessages.CommitActivity.ToFields(true);
         return kafka.CallAsync(coordinator, request, (OffsetFetchResponse response) => (
             from one in response.Groups
             from topic in one.Topics
@@ -76,7 +69,8 @@ internal sealed class GroupCalls(KafkaGateway kafka)
             where partition.ErrorCode == ErrorCode.None
             select new GroupPosition(
                 one.GroupId, topic.Name, partition.PartitionIndex, partition.CommittedOffset,
-                Activity: OwnMessages.CommitActivity.Response.Read(partition.UnknownTags))).ToList(), OffsetsByName);
+                Activity: OwnMessages.CommitActivity.Response.Read(partition.UnknownTags))).ToList(),
+            OffsetRequests.ManyGroups.Highest);
     }
 
     /// <summary>Checks that the offsets of a group can be changed from outside.</summary>
@@ -111,14 +105,10 @@ internal sealed class GroupCalls(KafkaGateway kafka)
         await kafka.AtCoordinatorAsync(group, coordinator => kafka.CallAsync(coordinator, request, (
             OffsetCommitResponse response) =>
         {
-            foreach (var partition in response.Topics.SelectMany(topic => topic.Partitions))
-            {
-                AdminHttpException.ThrowIf(partition.ErrorCode, partition.ErrorCode == ErrorCode.UnknownMemberId
-                    ? HasMembers(group) : null);
-            }
-
+            ErrorCode error = OffsetRequests.FirstError(response);
+            AdminHttpException.ThrowIf(error, error == ErrorCode.UnknownMemberId ? HasMembers(group) : null);
             return true;
-        }, OffsetsByName));
+        }, OffsetRequests.ByTopicName.Highest));
     }
 
     public async Task DeleteAsync(string group)

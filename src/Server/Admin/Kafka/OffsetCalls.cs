@@ -61,11 +61,9 @@ internal sealed class OffsetCalls(KafkaGateway kafka, TimeProvider time)
         request.IsolationLevel = (sbyte)(isStable ? 1 : 0);
         try
         {
-            return await kafka.CallAsync(leader, request, (ListOffsetsResponse response) => (
-                from topic in response.Topics
-                from found in topic.Partitions
-                select new Lookup((topic.Name, found.PartitionIndex), leader, found.ErrorCode, found.Offset))
-                .ToArray());
+            return await kafka.CallAsync(leader, request, (ListOffsetsResponse response) =>
+                PeerMessages.OffsetsOf(response)
+                    .Select(one => new Lookup((one.Topic, one.Partition), leader, one.Error, one.Offset)).ToArray());
         }
         catch (AdminHttpException)
         {

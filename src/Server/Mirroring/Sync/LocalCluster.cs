@@ -54,12 +54,8 @@ internal sealed class LocalCluster(KafkaNode node)
         {
             foreach (string[] some in groups.Chunk(ItemsPerRequest))
             {
-                OffsetFetchRequest request = new()
-                {
-                    Groups = [.. some.SelectMany(id => OffsetRequests.Fetch(id, null, requireStable: false).Groups)],
-                };
-                var response =
-                    await CallAsync<OffsetFetchResponse>(groups.Key, request, OffsetRequests.ManyGroups.Highest);
+                var response = await CallAsync<OffsetFetchResponse>(
+                    groups.Key, OffsetRequests.FetchAll(some), OffsetRequests.ManyGroups.Highest);
                 Array.ForEach(some, id => offsets[id] = new(FetchedOffsets.Of(response, id)!.Committed()));
             }
         }
@@ -75,11 +71,8 @@ internal sealed class LocalCluster(KafkaNode node)
             .Select(led => _brokers.SendAsync<ListOffsetsResponse>(
                 led.Key,
                 PeerMessages.ListOffsets(led.Select(one => (one.Topic, one.Partition)), PeerMessages.Latest))));
-        return (from response in responses
-                from topic in response?.Topics ?? []
-                from found in topic.Partitions
-                where found.ErrorCode == ErrorCode.None
-                select (new TopicPartition(topic.Name, found.PartitionIndex), found.Offset)).ToDictionary();
+        return responses.SelectMany(PeerMessages.OffsetsOf).Where(one => one.Error == ErrorCode.None)
+            .ToDictionary(one => new TopicPartition(one.Topic, one.Partition), one => one.Offset);
     }
 
     /// <summary>Commits offsets as copies. Returns the first error.</summary>
@@ -95,8 +88,7 @@ internal sealed class LocalCluster(KafkaNode node)
         request.UnknownTags = OwnMessages.OffsetCopy.ToFields(true);
         var response =
             await _brokers.SendAsync<OffsetCommitResponse>(coordinator, request, OffsetRequests.ByTopicName.Highest);
-        return response?.Topics.SelectMany(topic => topic.Partitions).Select(partition => partition.ErrorCode)
-            .FirstOrDefault(error => error != ErrorCode.None) ?? ErrorCode.NetworkException;
+        return response is null ? ErrorCode.NetworkException : OffsetRequests.FirstError(response);
     }
 
     public async Task<IReadOnlyList<AclBinding>> AclsAsync()

@@ -142,7 +142,6 @@ internal sealed class DiskFile : IStorageFile, IOsFile
     /// <exception cref="StorageException">It was closed and cannot be opened again.</exception>
     public SafeFileHandle Hold()
     {
-        _files.Calls.Announce();
         while (true)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);

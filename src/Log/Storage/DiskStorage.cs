@@ -25,8 +25,6 @@ public sealed class DiskStorage : IStorage
     internal DiskStorage(int maxOpenFiles, int maxWithSockets = int.MaxValue) =>
         _files = new OpenFiles(maxOpenFiles, maxWithSockets);
 
-    public DiskCalls Calls => _files.Calls;
-
     internal int OpenFileCount => _files.Count;
 
     /// <summary>Makes room for a socket. Returns false if too few descriptors would be left for the logs.</summary>
@@ -47,9 +45,9 @@ public sealed class DiskStorage : IStorage
         return new DiskFile(path, fileMode, access, _files);
     });
 
-    public bool FileExists(string path) => Guard(path, () => File.Exists(path));
+    public bool FileExists(string path) => File.Exists(path);
 
-    public bool DirectoryExists(string path) => Guard(path, () => Directory.Exists(path));
+    public bool DirectoryExists(string path) => Directory.Exists(path);
 
     public string? LinkTarget(string path) => Guard(path, () => new DirectoryInfo(path).LinkTarget);
 
@@ -167,7 +165,6 @@ public sealed class DiskStorage : IStorage
     public void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true)
     {
         string temporary = path + TemporarySuffix;
-        Calls.Announce();
         try
         {
             using (SafeFileHandle handle = DiskFile.OpenHandle(temporary, FileMode.Create, FileAccess.Write))
@@ -207,9 +204,8 @@ public sealed class DiskStorage : IStorage
         return sorted;
     }
 
-    private T Guard<T>(string path, Func<T> action)
+    private static T Guard<T>(string path, Func<T> action)
     {
-        Calls.Announce();
         try
         {
             return action();

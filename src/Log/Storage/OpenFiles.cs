@@ -18,8 +18,6 @@ internal sealed class OpenFiles(int maxOpen, int maxWithSockets)
     private int _hand;
     private int _sockets;
 
-    public DiskCalls Calls { get; } = new();
-
     public int Count
     {
         get

@@ -31,7 +31,7 @@ internal sealed class AdminPart(
     AdminOptions options, KafkaNode node, ITransport transport, ITransport toControllers, ILoggerFactory loggers,
     IReadOnlyList<SocketListener> listeners, UserLogins logins) : IAsyncDisposable
 {
-    private readonly PeerWatch _watch = new(node, toControllers, transport, ServerTimers.Shared);
+    private readonly PeerWatch _watch = new(node, toControllers, transport, TimeProvider.System);
     private readonly MirrorService _mirrors =
         new(node, LoginsOf(node.Config), TimeProvider.System, loggers.CreateLogger("kraftsharp.mirror"));
 

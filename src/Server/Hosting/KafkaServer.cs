@@ -72,7 +72,7 @@ public sealed class KafkaServer : IAsyncDisposable
             ControllerTransport = _monitor,
             ObjectStore = _store?.Store,
             Layout = _store?.Layout ?? new(),
-            PulseTime = time is ServerTimers ? new DedicatedTimers() : time,
+            PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
             GcPauseMs = new GcPauses().NextMs,
             HashSecret = new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long))),
             CheckStores = Security.Renewal.Check,

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Log.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
@@ -11,9 +10,6 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
 {
     private readonly Lock _lock = new();
     private long _lostLines;
-
-    /// <summary>Learns of each write, because the output can be a file on a disk that hangs.</summary>
-    internal DiskCalls? DiskCalls { get; init; }
 
     public ILogger CreateLogger(string categoryName) => new LineLogger(this, categoryName, levels.For(categoryName));
 
@@ -35,7 +31,6 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
             line.AppendLine().Append(error);
         }
 
-        DiskCalls?.Announce();
         lock (_lock)
         {
             try

@@ -3,7 +3,6 @@ using System.Text;
 using KRaftSharp.Broker;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Scheduling;
-using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Server.Stores;
@@ -28,11 +27,10 @@ public static class ServerRun
     {
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
         RaiseMinThreads(MinThreads);
-        DiskStorage disk = new();
-        using ThreadWatch threads = new(disk.Calls);
+        using ThreadWatch threads = new();
         TextWriter output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Utf8));
         LogLevels levels = new(level);
-        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System) { DiskCalls = disk.Calls };
+        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System);
         ILogger logger = loggers.CreateLogger("kraftsharp.server");
         HostingLogMessages.SocketThreads(logger, threads.IsInline);
         ServiceNotifier service = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
@@ -43,7 +41,7 @@ public static class ServerRun
         {
             KafkaServer server = new(
                 config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels,
-                ServerServices.None with { Storage = disk, Stores = stores ?? new() })
+                ServerServices.None with { Stores = stores ?? new() })
             {
                 UsesBothLoopbacks = usesBothLoopbacks,
             };
@@ -60,7 +58,6 @@ public static class ServerRun
                 await start;
                 LogStarted(logger, server);
                 service.Ready();
-                await StartupPages.ReleaseAsync(stop.Received);
             }
 
             BrokerLogMessages.ServerStopping(logger, config.NodeId, await stop.Received);
@@ -69,7 +66,7 @@ public static class ServerRun
             BrokerLogMessages.ServerStopped(logger, config.NodeId);
             return 0;
         }
-        catch (Exception error) when (error is NodeConfigException or StorageException)
+        catch (Exception error) when (error is NodeConfigException or Log.Storage.StorageException)
         {
             BrokerLogMessages.StartFailed(logger, error.Message);
             return Failed;

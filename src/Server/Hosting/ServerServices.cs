@@ -21,7 +21,7 @@ internal sealed record ServerServices(
     RequestInterceptor Intercept)
 {
     public static ServerServices None { get; } = new(
-        new DiskStorage(), ServerTimers.Shared, static transport => transport, static stream => stream,
+        new DiskStorage(), TimeProvider.System, static transport => transport, static stream => stream,
         static (context, request, handler) => handler.HandleAsync(context, request));
 
     /// <summary>Opens the store that the config names.</summary>

@@ -16,8 +16,6 @@ internal sealed class PoolReserve(int usualThreads)
 
     public int MinThreads => Math.Max(usualThreads, _raisedTo);
 
-    public bool IsRaised => _raisedTo > 0;
-
     /// <summary>Takes the pool's counters. Returns true if <see cref="MinThreads"/> has changed.</summary>
     public bool Check(long completedItems, long waitingItems, int threads)
     {

@@ -29,9 +29,6 @@ internal sealed partial class SocketThreadProbe : IDisposable
         _ = RespondAsync();
     }
 
-    /// <summary>True if the thread has given a sign of life since it was last asked.</summary>
-    public bool HasAnswered => _hasAnswered;
-
     /// <summary>Asks the thread for a sign of life. Returns false if it has given none since the last call.</summary>
     public bool Ask()
     {

@@ -14,27 +14,6 @@ public sealed class DiskStorageTests : IDisposable
 
     public void Dispose() => _fixture.Dispose();
 
-    [Fact]
-    public void Calls_ThatCanHang_AreAnnounced()
-    {
-        (DiskStorage storage, string path) = (new DiskStorage(), $"{_fixture.Root}/a");
-        using IStorageFile file = storage.Open(path, StorageOpenMode.OpenOrCreate);
-        int announced = 0;
-        Action[] calls =
-        [
-            () => file.Write([1], 0), () => file.Read(new byte[1], 0), file.Flush, () => storage.FileExists(path),
-            () => storage.WriteAtomically(path + "b", [1], isDurable: false), () => storage.Delete(path + "b"),
-        ];
-
-        storage.Calls.Listener = () => announced++;
-        Assert.All(calls, call =>
-        {
-            announced = 0;
-            call();
-            Assert.NotEqual(0, announced);
-        });
-    }
-
     /// <summary>/dev/null returns EINVAL, which .NET ignores as it does EROFS.</summary>
     [LinuxFact]
     public void Flush_ErrorThatTheRuntimeIgnores_Fails()

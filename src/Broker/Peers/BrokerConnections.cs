@@ -121,10 +121,6 @@ internal sealed class BrokerConnections(int brokerId, string listener, ITranspor
         public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
             inner.Send(request, maxVersion, timeout, completion);
 
-        public void Send(
-            IApiMessage request, IApiMessage? reused, short maxVersion, TimeSpan timeout,
-            Action<RpcResult> completion) => inner.Send(request, reused, maxVersion, timeout, completion);
-
         public void Disconnect() => inner.Disconnect();
 
         public void Dispose()

@@ -152,9 +152,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         }
     }
 
-    internal FetchOperation NewFetch(Action completed) => new(Sessions, _services, completed);
-
-    internal void Fetch(FetchOperation operation, in FetchPlan plan, in FetchParameters parameters, long receivedAtMs)
+    internal FetchOperation Fetch(FetchPlan plan, FetchParameters parameters, long receivedAtMs)
     {
         List<FetchEntry> active = plan.ActiveEntries(parameters.ReplicaId, _services);
         foreach (FetchEntry entry in active)
@@ -171,10 +169,13 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             FetchFilter.Apply(plan.Entries, mayRead, _image.Topics);
         }
 
-        if (operation.Start(plan, parameters, active, receivedAtMs))
+        var operation = new FetchOperation(plan, parameters, Sessions, _services, receivedAtMs);
+        if (operation.Start(active))
         {
-            Deadlines.Add(operation.Waiter!, operation.DeadlineMs);
+            Deadlines.Add(operation.Waiter, operation.DeadlineMs);
         }
+
+        return operation;
     }
 
     /// <summary>Advances a partition's log start and waits for the other replicas.</summary>

@@ -1,7 +1,6 @@
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol;
@@ -21,8 +20,7 @@ internal sealed class MarkerWriter(
     public async Task<WriteTxnMarkersResponse> WriteAsync(WriteTxnMarkersRequest request)
     {
         var response = new WriteTxnMarkersResponse();
-        TaskCompletionSource replicated = new();
-        var operation = new ProduceOperation(-1, new WakeList(), replicated.SetResult);
+        var operation = new ProduceOperation(-1);
         List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots = [];
         List<(Task<ErrorCode> End, WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult Result)> offsets = [];
         foreach (WriteTxnMarkersRequest.WritableTxnMarker marker in
@@ -72,7 +70,7 @@ internal sealed class MarkerWriter(
             }
         }
 
-        await AppendAsync(operation, replicated.Task, slots);
+        await AppendAsync(operation, slots);
         foreach ((Task<ErrorCode> end, WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult result) in offsets)
         {
             result.ErrorCode = await end;
@@ -92,8 +90,7 @@ internal sealed class MarkerWriter(
     };
 
     private async Task AppendAsync(
-        ProduceOperation operation, Task replicated,
-        List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots)
+        ProduceOperation operation, List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots)
     {
         if (operation.Appends.Count == 0)
         {
@@ -102,7 +99,7 @@ internal sealed class MarkerWriter(
 
         operation.Start();
         replicas.Run(operation, options.RequestTimeoutMs);
-        await replicated;
+        await operation.Completion;
         foreach (PartitionAppend append in operation.Appends)
         {
             slots[append.Slot].ErrorCode = append.Error;

@@ -85,7 +85,6 @@ internal static class MessageEmitter
             code.Line("internal bool HasOnlyDefaults => UnknownTags is null"
                 + string.Concat(set.Select(expression => $" && !({expression})")) + ";");
             code.Line("");
-            ReadEmitter.EmitResetToDefaults(code, model);
         }
 
         var context = new EmitContext(message, model);

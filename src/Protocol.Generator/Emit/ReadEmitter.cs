@@ -19,20 +19,6 @@ internal static class ReadEmitter
         code.Line("");
     }
 
-    /// <summary>Emits the method with which a message that is read again keeps the object of a nested struct.</summary>
-    public static void EmitResetToDefaults(CodeWriter code, StructModel model)
-    {
-        code.Open("internal void ResetToDefaults()");
-        foreach (FieldModel field in model.Fields)
-        {
-            EmitReset(code, field);
-        }
-
-        code.Line("UnknownTags = null;");
-        code.Close();
-        code.Line("");
-    }
-
     private static void EmitPlain(CodeWriter code, EmitContext context, FieldModel field)
     {
         string condition = context.PresentIf(field);
@@ -58,7 +44,7 @@ internal static class ReadEmitter
         }
         else if (field.IsLazyStruct)
         {
-            code.Line($"{FieldCode.Backing(field)}?.ResetToDefaults();");
+            code.Line($"{FieldCode.Backing(field)} = null;");
         }
         else
         {

@@ -16,7 +16,7 @@ public static class RequestFrame
     /// <param name="header">The header. Key, version and correlation id are valid after any error except
     /// <see cref="WireErrorKind.Truncated"/>.</param>
     /// <param name="body">The request; null on error.</param>
-    /// <param name="strings">A cache for repeated strings, or null.</param>
+    /// <param name="strings">The connection's own cache, or null.</param>
     public static bool TryDecode(
         ReadOnlyMemory<byte> frame,
         out RequestHeader header,
@@ -37,16 +37,8 @@ public static class RequestFrame
         ref WireReader reader, ReadOnlyMemory<byte> frame, out RequestHeader header, out IApiMessage? body,
         out WireError error)
     {
-        (header, body) = (new RequestHeader(), null);
-        return TryDecodeInto(ref reader, frame, header, ref body, out error);
-    }
-
-    /// <summary>Decodes into the objects of an earlier request, which no other code may use any longer.</summary>
-    /// <param name="body">A request of the frame's API, or null for a new one. Null on error.</param>
-    public static bool TryDecodeInto(
-        ref WireReader reader, ReadOnlyMemory<byte> frame, RequestHeader header, ref IApiMessage? body,
-        out WireError error)
-    {
+        header = new RequestHeader();
+        body = null;
         ApiInfo? api = ReadHeader(ref reader, frame, header);
         short version = header.RequestApiVersion;
         if (api is null)
@@ -55,12 +47,12 @@ public static class RequestFrame
         }
         else if (frame.Length >= FixedHeaderBytes && !api.IsKnownVersion(version))
         {
-            (error, body) = (new WireError(WireErrorKind.UnsupportedVersion, 0), null);
+            error = new WireError(WireErrorKind.UnsupportedVersion, 0);
             return false;
         }
         else if (!reader.HasError)
         {
-            body ??= MessageFactory.NewRequest(api.Key);
+            body = MessageFactory.NewRequest(api.Key);
             body!.Read(ref reader, version);
         }
 

@@ -24,17 +24,8 @@ public static class ResponseFrame
         StringCache? strings = null)
     {
         var reader = new WireReader(frame, strings);
-        (header, body) = (new ResponseHeader(), null);
-        bool isDecoded = TryDecodeInto(ref reader, key, version, header, ref body);
-        error = reader.Error;
-        return isDecoded;
-    }
-
-    /// <summary>Decodes into the objects of an earlier response, which no other code may use any longer.</summary>
-    /// <param name="body">A response of this API, or null for a new one. Null on error.</param>
-    public static bool TryDecodeInto(
-        ref WireReader reader, ApiKey key, short version, ResponseHeader header, ref IApiMessage? body)
-    {
+        header = new ResponseHeader();
+        body = null;
         ApiInfo? api = ApiTable.Get(key);
         if (api is null || !api.IsKnownVersion(version))
         {
@@ -43,10 +34,11 @@ public static class ResponseFrame
         else
         {
             header.Read(ref reader, api.ResponseHeaderVersion(version));
-            body ??= MessageFactory.NewResponse(key);
+            body = MessageFactory.NewResponse(key);
             body!.Read(ref reader, version);
         }
 
+        error = reader.Error;
         body = reader.HasError ? null : body;
         return body is not null;
     }

@@ -14,14 +14,7 @@ public interface IRpcChannel : IDisposable
     /// </summary>
     void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion);
 
-    /// <summary>Sends a request whose response the channel may decode into an object of the caller.</summary>
-    /// <param name="reused">Belongs to the channel until <paramref name="completion"/> runs. Null for a new one.
-    /// </param>
-    void Send(
-        IApiMessage request, IApiMessage? reused, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
-        Send(request, maxVersion, timeout, completion);
-
-    /// <summary>Sends a request and awaits its result. The caller continues on another thread than the socket's.
+    /// <summary>Awaitable form of <see cref="Send"/>. The caller continues on another thread than the socket's.
     /// </summary>
     Task<RpcResult> SendAsync(IApiMessage request, short maxVersion, TimeSpan timeout)
     {

@@ -1,4 +1,3 @@
-using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Testing.Nodes;
@@ -32,11 +31,8 @@ internal sealed class NodeTransport(
     {
         public PeerEndpoint Target => inner.Target;
 
-        public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
-            Send(request, null, maxVersion, timeout, completion);
-
         public void Send(
-            IApiMessage request, IApiMessage? reused, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
+            Protocol.IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
         {
             if (owner.Life.IsDead)
             {
@@ -49,7 +45,7 @@ internal sealed class NodeTransport(
                 return;
             }
 
-            inner.Send(request, reused, maxVersion, timeout, response => owner.Life.Run(() =>
+            inner.Send(request, maxVersion, timeout, response => owner.Life.Run(() =>
             {
                 if (!owner.IsCut(Target))
                 {

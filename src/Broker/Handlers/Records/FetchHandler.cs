@@ -6,6 +6,7 @@ using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
+using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Records;
@@ -21,16 +22,17 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
     private const short FirstVersionWithFollowerReads = 11;
     private const short FirstVersionWithIds = 13;
     private const short FirstVersionWithReplicaState = 15;
+    private const short FirstVersionWithHints = 16;
     private const sbyte ReadUncommitted = 0;
     private const sbyte ReadCommitted = 1;
 
-    public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
+    public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var fetch = (FetchRequest)request;
         short version = context.Version;
         if (fetch.IsolationLevel is not (ReadUncommitted or ReadCommitted) && HasKnownPartition(fetch, context))
         {
-            return new(ErrorResponses.Create(fetch, ErrorCode.UnknownServerError, version: version));
+            return ErrorResponses.Create(fetch, ErrorCode.UnknownServerError, version: version);
         }
 
         bool hasReplicaState = version >= FirstVersionWithReplicaState;
@@ -56,25 +58,34 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
         }
         else if (quotas is { Fetch.IsActive: true })
         {
-            parameters = WithQuota(parameters, quotas, context);
+            parameters = parameters with
+            {
+                MaxBytes = Math.Min(parameters.MaxBytes, quotas.MaxFetchBytes(context)),
+                Admit = bytes => quotas.AdmitFetch(context, bytes),
+            };
         }
 
         FetchPlan plan = replicas.Sessions.Plan(fetch, version, context.ReceivedAtMs);
         if (plan.Error != ErrorCode.None)
         {
-            return new(new FetchResponse { ErrorCode = plan.Error });
+            return new FetchResponse { ErrorCode = plan.Error };
         }
 
-        return ((FetchCall)(context.Call ??= new FetchCall(replicas, context))).ReadAsync(plan, parameters);
-    }
-
-    // A method of its own, so that other fetches do not allocate its closure.
-    private static FetchParameters WithQuota(FetchParameters parameters, ClientQuotas quotas, RequestContext context) =>
-        parameters with
+        FetchOperation operation = replicas.Fetch(plan, parameters, context.ReceivedAtMs);
+        context.OnAbandoned = operation.Completion.IsCompleted ? null : operation.Waiter.Expire;
+        FetchResponse response = await operation.Completion;
+        foreach (IDisposable lease in operation.Leases)
         {
-            MaxBytes = Math.Min(parameters.MaxBytes, quotas.MaxFetchBytes(context)),
-            Admit = bytes => quotas.AdmitFetch(context, bytes),
-        };
+            context.OnResponseSent(lease);
+        }
+
+        if (version >= FirstVersionWithHints)
+        {
+            AddHints(context, response, parameters.IsFollower);
+        }
+
+        return response;
+    }
 
     private bool HasKnownPartition(FetchRequest fetch, RequestContext context) => fetch.Topics.Exists(topic =>
         (context.Version >= FirstVersionWithIds
@@ -82,4 +93,30 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
             : replicas.Image.Topics.TryGet(topic.Topic, out image))
         && context.TopicFilter?.Invoke(image.Name) != false
         && topic.Partitions.Exists(partition => image.Partitions.ContainsKey(partition.Partition)));
+
+    private void AddHints(RequestContext context, FetchResponse response, bool isFollower)
+    {
+        var hints = new LeaderHints(replicas, context.ListenerName);
+        foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
+        {
+            foreach (FetchResponse.PartitionData data in topic.Partitions)
+            {
+                if (data.ErrorCode is not (ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch)
+                    || !replicas.Image.Topics.TryGet(topic.TopicId, out TopicImage? image))
+                {
+                    continue;
+                }
+
+                (int leader, int epoch) = hints.LeaderOf(new TopicPartition(image.Name, data.PartitionIndex));
+                data.CurrentLeader.LeaderId = leader;
+                data.CurrentLeader.LeaderEpoch = epoch;
+                if (!isFollower)
+                {
+                    hints.AddEndpoint(
+                        response.NodeEndpoints, leader, static node => node.NodeId,
+                        static (id, host, port, rack) => new() { NodeId = id, Host = host, Port = port, Rack = rack });
+                }
+            }
+        }
+    }
 }

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Topics;
+using KRaftSharp.Log;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -19,12 +20,14 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
     : IRequestHandler
 {
     private const short FirstVersionWithIds = 13;
+    private const short FirstVersionWithHints = 10;
     private const short AcksAll = -1;
+    private const short NoAcks = 0;
 
     // Kafka allows this client id to write to internal topics.
     private const string AdminClientId = "__admin_client";
 
-    public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
+    public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var produce = (ProduceRequest)request;
         (ErrorCode error, string? message) = ProduceChecks.CheckRequest(produce, out bool isTransactional);
@@ -33,31 +36,67 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             return Reject(context, produce, error, message);
         }
 
-        var call = (ProduceCall)(context.Call ??= new ProduceCall(replicas, context, produce));
+        var response = new ProduceResponse();
+        var operation = new ProduceOperation(produce.Acks);
         List<ProduceCandidate>? candidates = isTransactional ? [] : null;
-        foreach (ProduceRequest.TopicProduceData topic in call.Begin())
+        List<(TopicPartition, ProduceResponse.PartitionProduceResponse)> slots = [];
+        foreach (ProduceRequest.TopicProduceData topic in RequestTopics.Merge(
+            produce.TopicData, static topic => (topic.Name, topic.TopicId), static topic => topic.PartitionData,
+            static partition => partition.Index))
         {
-            Prepare(context, produce, topic, call, candidates);
+            response.Responses.Add(Prepare(context, produce, topic, operation, slots, candidates));
         }
 
-        if (call.Slots.Exists(static slot => slot.Result.ErrorCode == ErrorCode.UnknownServerError))
+        if (slots.Exists(static slot => slot.Item2.ErrorCode == ErrorCode.UnknownServerError))
         {
             // An unknown codec before v7 fails the whole request, as in Kafka.
             return Reject(context, produce, ErrorCode.UnknownServerError, null);
         }
 
-        return candidates is null ? call.AppendAsync(context.Batch) : AdmitAsync(context, produce, call, candidates);
+        if (candidates is not null)
+        {
+            await AdmitAsync(context, produce, candidates, operation, slots);
+        }
+        else if (operation.Appends.Count > 0)
+        {
+            operation.Start();
+            context.Batch.AtEnd(
+                static state =>
+                {
+                    var (handler, context, operation, timeoutMs) =
+                        ((ProduceHandler, RequestContext, ProduceOperation, int))state!;
+                    handler.Write(context, operation, timeoutMs);
+                },
+                (this, context, operation, produce.TimeoutMs));
+        }
+
+        if (operation.Appends.Count > 0)
+        {
+            context.IsCompleting = operation.HasAllResults;
+            await operation.Completion;
+            foreach (PartitionAppend append in operation.Appends)
+            {
+                Report(append, slots[append.Slot].Item2);
+            }
+        }
+
+        if (context.Version >= FirstVersionWithHints)
+        {
+            AddHints(context, response, slots);
+        }
+
+        return Finish(context, produce, response);
     }
 
     /// <summary>Verifies transactional batches with the coordinator, then appends them in the connection's request
     /// order.</summary>
-    private async ValueTask<IApiMessage?> AdmitAsync(
-        RequestContext context, ProduceRequest produce, ProduceCall call, List<ProduceCandidate> candidates)
+    private async Task AdmitAsync(
+        RequestContext context, ProduceRequest produce, List<ProduceCandidate> candidates, ProduceOperation operation,
+        List<(TopicPartition, ProduceResponse.PartitionProduceResponse Result)> slots)
     {
         TaskCompletionSource queued = new();
         Task before = context.Connection.ProducesQueued;
         context.Connection.ProducesQueued = queued.Task;
-        ValueTask<IApiMessage?> response;
         try
         {
             await before;
@@ -72,29 +111,45 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             {
                 if (candidate.Error == ErrorCode.None)
                 {
-                    call.Operation.Add(candidate.Partition, candidate.Append, candidate.Slot);
+                    operation.Add(candidate.Partition, candidate.Append, candidate.Slot);
                     continue;
                 }
 
-                call.Slots[candidate.Slot].Result.ErrorCode = candidate.Error;
-                call.Slots[candidate.Slot].Result.ErrorMessage = candidate.Message;
+                slots[candidate.Slot].Result.ErrorCode = candidate.Error;
+                slots[candidate.Slot].Result.ErrorMessage = candidate.Message;
             }
 
-            response = call.AppendAsync(batch: null);
+            if (operation.Appends.Count > 0)
+            {
+                operation.Start();
+                Write(context, operation, produce.TimeoutMs);
+            }
         }
         finally
         {
             queued.SetResult();
         }
-
-        return await response;
     }
 
-    private void Prepare(
-        RequestContext context, ProduceRequest produce, ProduceRequest.TopicProduceData topic, ProduceCall call,
+    private void Write(RequestContext context, ProduceOperation operation, int timeoutMs)
+    {
+        replicas.Run(operation, timeoutMs);
+        if (operation.IsWritten)
+        {
+            // The next receive reuses the buffer while it is in the CPU's cache, and slow followers hold no memory.
+            context.ReleaseRequest();
+        }
+    }
+
+    private ProduceResponse.TopicProduceResponse Prepare(
+        RequestContext context,
+        ProduceRequest produce,
+        ProduceRequest.TopicProduceData topic,
+        ProduceOperation operation,
+        List<(TopicPartition, ProduceResponse.PartitionProduceResponse)> slots,
         List<ProduceCandidate>? candidates)
     {
-        call.AddTopic(topic);
+        var results = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
         bool hasId = context.Version >= FirstVersionWithIds;
         TopicsImage topics = replicas.Image.Topics;
         bool isKnown = hasId
@@ -102,9 +157,9 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             : topics.TryGet(topic.Name, out image);
         foreach (ProduceRequest.PartitionProduceData data in topic.PartitionData)
         {
+            var response = new ProduceResponse.PartitionProduceResponse { Index = data.Index, BaseOffset = -1 };
+            results.PartitionResponses.Add(response);
             var name = new TopicPartition(image?.Name ?? topic.Name, data.Index);
-            int slot = call.Slots.Count;
-            ProduceResponse.PartitionProduceResponse response = call.AddSlot(name);
             ErrorCode error = !isKnown && hasId
                 ? ErrorCode.UnknownTopicId
                 : Check(context, produce, image, data);
@@ -120,13 +175,13 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
                 var append = new LeaderAppend(MemoryMarshal.AsMemory(data.Records!.Value));
                 if (candidates is null)
                 {
-                    call.Operation.Add(partition, append, slot).ExpectedOffset =
+                    operation.Add(partition, append, slots.Count).ExpectedOffset =
                         SchemasTopic.TakeExpectedOffset(name.Topic, append.Records);
                 }
                 else
                 {
                     candidates.Add(new ProduceCandidate(
-                        partition, append, slot, ProduceChecks.IsTransactional(append.Records.Span)));
+                        partition, append, slots.Count, ProduceChecks.IsTransactional(append.Records.Span)));
                 }
             }
             else if (hasId || TopicNames.IsValid(topic.Name))
@@ -135,7 +190,11 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
                     hasId && !isKnown ? topic.TopicId.ToString() : name.Topic, data.Index,
                     data.Records.GetValueOrDefault().Span, response.ErrorCode);
             }
+
+            slots.Add((name, response));
         }
+
+        return results;
     }
 
     private static ErrorCode Check(
@@ -163,7 +222,65 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             : ErrorCode.None;
     }
 
-    private static ValueTask<IApiMessage?> Reject(
-        RequestContext context, ProduceRequest produce, ErrorCode error, string? message) => new(
-        ProduceCall.Finish(context, produce, (ProduceResponse)ErrorResponses.Create(produce, error, message)));
+    private static void Report(PartitionAppend append, ProduceResponse.PartitionProduceResponse response)
+    {
+        LogAppendResult result = append.Result;
+        response.ErrorCode = append.Error;
+        response.BaseOffset = result.BaseOffset;
+        response.LogAppendTimeMs = result.LogAppendTimeMs;
+        bool isBeforeTheLog = append.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge
+            or ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError or ErrorCode.NotLeaderOrFollower;
+        response.LogStartOffset = isBeforeTheLog ? -1 : result.LogStartOffset;
+        if (result.RecordErrors is { Count: > 0 } errors)
+        {
+            response.ErrorMessage = result.ErrorMessage;
+            foreach (var record in errors)
+            {
+                response.RecordErrors.Add(new ProduceResponse.BatchIndexAndErrorMessage
+                {
+                    BatchIndex = record.BatchIndex,
+                    BatchIndexErrorMessage = record.Message,
+                });
+            }
+        }
+    }
+
+    private void AddHints(
+        RequestContext context, ProduceResponse response,
+        List<(TopicPartition, ProduceResponse.PartitionProduceResponse)> slots)
+    {
+        var hints = new LeaderHints(replicas, context.ListenerName);
+        foreach ((TopicPartition name, ProduceResponse.PartitionProduceResponse result) in slots)
+        {
+            if (result.ErrorCode == ErrorCode.NotLeaderOrFollower)
+            {
+                (result.CurrentLeader.LeaderId, result.CurrentLeader.LeaderEpoch) = hints.LeaderOf(name);
+                hints.AddEndpoint(
+                    response.NodeEndpoints, result.CurrentLeader.LeaderId, static node => node.NodeId,
+                    static (id, host, port, rack) => new() { NodeId = id, Host = host, Port = port, Rack = rack });
+            }
+        }
+    }
+
+    private static ProduceResponse? Reject(
+        RequestContext context, ProduceRequest produce, ErrorCode error, string? message) =>
+        Finish(context, produce, (ProduceResponse)ErrorResponses.Create(produce, error, message));
+
+    /// <summary>Drops the response for acks=0, where closing the connection is the only way to signal an
+    /// error.</summary>
+    private static ProduceResponse? Finish(RequestContext context, ProduceRequest produce, ProduceResponse response)
+    {
+        if (produce.Acks != NoAcks)
+        {
+            return response;
+        }
+
+        if (response.Responses.Exists(topic =>
+            topic.PartitionResponses.Exists(partition => partition.ErrorCode != ErrorCode.None)))
+        {
+            context.CloseConnection();
+        }
+
+        return null;
+    }
 }

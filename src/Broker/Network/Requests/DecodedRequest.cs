@@ -9,8 +9,4 @@ namespace KRaftSharp.Broker.Network.Requests;
 /// <param name="ElementBytes">That memory without the copies of the frame, which lengthen no garbage collection.
 /// </param>
 internal readonly record struct DecodedRequest(
-    HandlerEntry Entry, RequestHeader Header, IApiMessage? Body, short Version, long Bytes, long ElementBytes)
-{
-    /// <summary>True if the request refers to the receive buffer in places that its handler does not know.</summary>
-    public bool HasUnknownTags { get; init; }
-}
+    HandlerEntry Entry, RequestHeader Header, IApiMessage? Body, short Version, long Bytes, long ElementBytes);

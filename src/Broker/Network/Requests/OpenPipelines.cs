@@ -25,12 +25,10 @@ internal sealed class OpenPipelines
         List<RequestPipeline> stuck = [];
         foreach ((RequestPipeline pipeline, Sighting? last) in _open)
         {
-            Sighting? now = pipeline.Oldest is { } oldest
-                ? new Sighting(oldest.Number, oldest.Entry.Key, pipeline.RunningCallback)
-                : null;
+            Sighting? now = pipeline.Oldest is { } oldest ? new Sighting(oldest, pipeline.RunningCallback) : null;
             _open.TryUpdate(pipeline, now, last);
             if (now is not null && now.Request == last?.Request && ShouldClose(
-                now.Key, isBlocked: now.Callback is not null && now == last, hasLeaderMoved))
+                now.Request.Entry.Key, isBlocked: now.Callback is not null && now == last, hasLeaderMoved))
             {
                 stuck.Add(pipeline);
             }
@@ -47,5 +45,5 @@ internal sealed class OpenPipelines
         _ => hasLeaderMoved,
     };
 
-    private sealed record Sighting(long Request, ApiKey Key, int? Callback);
+    private sealed record Sighting(PendingRequest Request, int? Callback);
 }

@@ -3,19 +3,27 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>An encoded response and the buffers it refers to. Its owner disposes it once.</summary>
-public readonly struct OutgoingResponse(EncodedFrame frame, IDisposable[] buffers) : IDisposable
+/// <summary>An encoded response and the buffers it refers to.</summary>
+public sealed class OutgoingResponse(EncodedFrame frame, IReadOnlyList<IDisposable> buffers) : IDisposable
 {
     private const int MinReadBufferBytes = 16 * 1024;
+
+    private bool _isDisposed;
 
     /// <summary>The bytes, length included.</summary>
     public EncodedFrame Frame => frame;
 
     /// <summary>The memory that the response holds. Records that are sent from a file hold none.</summary>
-    public long HeapBytes { get; } = HeapBytesOf(frame) + ((long)buffers.Length * MinReadBufferBytes);
+    public long HeapBytes { get; } = HeapBytesOf(frame) + ((long)buffers.Count * MinReadBufferBytes);
 
     public void Dispose()
     {
+        if (_isDisposed)
+        {
+            return;
+        }
+
+        _isDisposed = true;
         frame.Dispose();
         foreach (IDisposable buffer in buffers)
         {

@@ -1,7 +1,5 @@
-using System.Runtime.CompilerServices;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
@@ -9,23 +7,17 @@ namespace KRaftSharp.Broker.Network.Requests;
 internal sealed class PendingRequest(
     RequestPipeline pipeline, RequestContext context, IApiMessage body, HandlerEntry entry)
 {
-    private ValueTaskAwaiter<IApiMessage?> _handling;
-    private Action? _onCompleted;
+    private IApiMessage? _responseBody;
+    private Task<IApiMessage?>? _handling;
     private RequestTimes _times;
 
     public RequestContext Context => context;
 
     public HandlerEntry Entry => entry;
 
-    public IApiMessage Body => body;
+    public int FrameBytes { get; init; }
 
-    /// <summary>The position among the requests of the connection.</summary>
-    public long Number { get; private set; }
-
-    public int FrameBytes { get; private set; }
-
-    /// <summary>The estimated memory of the body; null if the body must not outlast its frame.</summary>
-    public long? ReusableBytes { get; private set; }
+    public long ReceivedAt { init => _times.Received = value; }
 
     public bool IsDone { get; private set; }
 
@@ -38,39 +30,30 @@ internal sealed class PendingRequest(
     /// <summary>Null for a request without a response.</summary>
     public OutgoingResponse? Response { get; private set; }
 
-    /// <summary>Takes the values of a frame that was decoded into the header and the body of this object.</summary>
-    public void Begin(in DecodedRequest decoded, long number, int frameBytes, long receivedAt)
-    {
-        (Number, FrameBytes, _times.Received) = (number, frameBytes, receivedAt);
-        (IsDone, ThrottleMs) = (false, 0);
-        ReusableBytes = decoded.HasUnknownTags ? null : decoded.Bytes;
-        context.Begin(decoded.Version, pipeline.Clock.MonotonicMs(receivedAt));
-    }
-
     /// <summary>Calls the handler. Returns true if it completed synchronously.</summary>
     public bool Start()
     {
         _times.Started = pipeline.Clock.GetTimestamp();
-#pragma warning disable CA2012 // TakeResponse reads the result once, after the completion. A task would be garbage.
-        _handling = Handle().GetAwaiter();
-#pragma warning restore CA2012
+        ValueTask<IApiMessage?> handling = Handle();
         _times.Handled = pipeline.Clock.GetTimestamp();
+        if (handling.IsCompletedSuccessfully)
+        {
+            _responseBody = handling.Result;
+            return true;
+        }
+
+        _handling = handling.AsTask();
         if (_handling.IsCompleted)
         {
             return true;
         }
 
-        _handling.UnsafeOnCompleted(_onCompleted ??= OnCompleted);
+        _handling.GetAwaiter().UnsafeOnCompleted(OnCompleted);
         return false;
     }
 
-    /// <summary>Returns the handler's response, or rethrows its exception. Call it once.</summary>
-    public IApiMessage? TakeResponse()
-    {
-        ValueTaskAwaiter<IApiMessage?> handling = _handling;
-        _handling = default;
-        return handling.GetResult();
-    }
+    /// <summary>Returns the handler's response, or rethrows its exception.</summary>
+    public IApiMessage? TakeResponse() => _handling is null ? _responseBody : _handling.GetAwaiter().GetResult();
 
     public void Finish(OutgoingResponse? response)
     {
@@ -80,11 +63,7 @@ internal sealed class PendingRequest(
     }
 
     /// <summary>Records the request's statistics after the sink has received the response.</summary>
-    public void Sent()
-    {
-        Response = null;
-        entry.StatsOf(context.Version).Record(_times, ThrottleMs, pipeline.Clock);
-    }
+    public void Sent() => entry.StatsOf(context.Version).Record(_times, ThrottleMs, pipeline.Clock);
 
     private ValueTask<IApiMessage?> Handle()
     {

@@ -55,10 +55,12 @@ public sealed class RequestContext(
     /// <summary>The limit for the records of a fetch, from the memory that is free.</summary>
     public int MaxFetchBytes => connection.Memory?.Total.MaxFetchBytes ?? int.MaxValue;
 
-    /// <summary>The handler's state, which is still here when a later request reuses this context.</summary>
-    internal ReusedCall? Call { get; set; }
+    /// <summary>Ends the wait of a parked request when its connection closes. Set before the first await.</summary>
+    public Action? OnAbandoned { get; set; }
 
-    internal ResponseHeader ResponseHeader => field ??= new ResponseHeader();
+    /// <summary>Returns true when the handler no longer waits and is about to complete. Earlier responses then wait
+    /// for this one, to share its send.</summary>
+    internal Func<bool>? IsCompleting { get; set; }
 
     /// <summary>Counts a part of the response. For handlers in which one element of the request, which a client can
     /// repeat, produces a part of any size.</summary>
@@ -99,26 +101,21 @@ public sealed class RequestContext(
     /// knows. Null if all are allowed.</summary>
     internal TopicFilter? TopicFilter { get; set; }
 
-    /// <summary>Forgets what belongs to an earlier request.</summary>
-    internal void Begin(short nextVersion, long nextReceivedAtMs)
-    {
-        (version, receivedAtMs) = (nextVersion, nextReceivedAtMs);
-        (ClosesConnection, IsExemptFromQuotas, IsDenied, TopicFilter) = (false, false, false, null);
-    }
-
     internal void Hold(IDisposable? requestBuffer) => _requestBuffer = requestBuffer;
 
     /// <summary>Transfers ownership of the buffers to the response.</summary>
-    internal IDisposable[] TakeBuffers()
+    internal IReadOnlyList<IDisposable> TakeBuffers()
     {
-        IDisposable[] buffers = _afterSend?.ToArray() ?? [];
-        _afterSend?.Clear();
+        IReadOnlyList<IDisposable> buffers = _afterSend ?? (IReadOnlyList<IDisposable>)[];
+        _afterSend = null;
         return buffers;
     }
 
     internal void ReturnBuffers()
     {
-        _afterSend?.ForEach(static buffer => buffer.Dispose());
-        _afterSend?.Clear();
+        foreach (IDisposable buffer in TakeBuffers())
+        {
+            buffer.Dispose();
+        }
     }
 }

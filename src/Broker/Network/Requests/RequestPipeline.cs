@@ -20,7 +20,6 @@ public sealed class RequestPipeline
     private readonly ConcurrentQueue<ReceivedFrame> _incoming = new();
     private readonly Queue<PendingRequest> _inFlight = new();
     private readonly ReceiveBatch _batch = new();
-    private readonly SpareRequests _spares = new();
     private readonly PipelineThrottle _throttle;
     private FairQueue.Member? _member;
     private ReceivedFrame? _next;
@@ -28,7 +27,6 @@ public sealed class RequestPipeline
     private Lane? _scheduledLane;
     private Turn _turn;
     private bool _hasInputEnded;
-    private long _startedCount;
     private int _running;
     private bool _onlyOverlappingRun;
     private int _postedCompletions;
@@ -123,7 +121,7 @@ public sealed class RequestPipeline
         _batch.Open();
         Lane? needed = _scheduledLane is null ? StartRequests() : null;
         _batch.Complete();
-        if (!_inFlight.TryPeek(out PendingRequest? next) || next.IsDone || next.Context.Call?.IsCompleting != true)
+        if (!_inFlight.TryPeek(out PendingRequest? next) || next.IsDone || next.Context.IsCompleting?.Invoke() != true)
         {
             Flush();
         }
@@ -178,7 +176,7 @@ public sealed class RequestPipeline
 
             try
             {
-                if (Start(frame, _spares.Take(key)) is { } needed)
+                if (Start(frame) is { } needed)
                 {
                     return needed;
                 }
@@ -199,10 +197,10 @@ public sealed class RequestPipeline
 
     /// <summary>Starts a request, or returns the lane that it needs. It is decoded again there, so that a waiting
     /// request holds only its frame.</summary>
-    private Lane? Start(in ReceivedFrame frame, PendingRequest? spare)
+    private Lane? Start(in ReceivedFrame frame)
     {
         long limit = Scheduler is null ? long.MaxValue : LanePolicy.MaxElementBytes(_turn, Scheduler.CountElements);
-        DecodedRequest decoded = _processor.Decode(Connection, frame.Bytes, limit, spare);
+        DecodedRequest decoded = _processor.Decode(Connection, frame.Bytes, limit);
         if (decoded.Entry is null)
         {
             CloseConnection();
@@ -217,7 +215,8 @@ public sealed class RequestPipeline
             return lane;
         }
 
-        RequestContext context = spare?.Context ?? new(Connection, decoded.Header, decoded.Version, 0, _batch);
+        RequestContext context = new(
+            Connection, decoded.Header, decoded.Version, Clock.MonotonicMs(frame.ReceivedAt), _batch);
         context.Charge(decoded.Bytes);
         if (Connection.Memory is { IsClosed: true })
         {
@@ -225,8 +224,11 @@ public sealed class RequestPipeline
             return null;
         }
 
-        PendingRequest request = spare ?? new(this, context, decoded.Body!, decoded.Entry);
-        request.Begin(decoded, ++_startedCount, frame.Bytes.Length, frame.ReceivedAt);
+        PendingRequest request = new(this, context, decoded.Body!, decoded.Entry)
+        {
+            FrameBytes = frame.Bytes.Length,
+            ReceivedAt = frame.ReceivedAt,
+        };
         _inFlight.Enqueue(request);
         _oldest ??= request;
         context.Hold(frame.Owner);
@@ -316,7 +318,6 @@ public sealed class RequestPipeline
 
             Interlocked.Decrement(ref _backlog); // after Send: a login waits until both are empty
             first.Sent();
-            _spares.Offer(first);
         }
     }
 
@@ -342,7 +343,7 @@ public sealed class RequestPipeline
             }
             else
             {
-                request.Context.Call?.Abandon();
+                request.Context.OnAbandoned?.Invoke();
             }
         }
 

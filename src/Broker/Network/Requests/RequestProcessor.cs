@@ -15,8 +15,6 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
     // Byte fields other than records are copied when written to a coordinator's log or sent to the controller.
     private const int CopiesOfFrame = 4;
 
-    private readonly StringCache _repeatedNames = new();
-
     public HandlerTable Table => table;
 
     internal TimeProvider Clock => time;
@@ -44,9 +42,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         key is < 0 or (short)ApiKey.Produce ? 0 : (long)frameBytes * CopiesOfFrame;
 
     /// <param name="maxElementBytes">The memory for elements at which to stop without a body.</param>
-    /// <param name="spare">A finished request of the same API to decode into, or null.</param>
-    internal DecodedRequest Decode(
-        ConnectionContext connection, ReadOnlyMemory<byte> frame, long maxElementBytes, PendingRequest? spare = null)
+    internal DecodedRequest Decode(ConnectionContext connection, ReadOnlyMemory<byte> frame, long maxElementBytes)
     {
         if (frame.Length < FixedHeaderBytes)
         {
@@ -69,14 +65,9 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
 
         long limit = connection.MaxRequestBytes;
         long copied = CopiedBytes(key, frame.Length);
-        WireReader reader = new(frame, spare is null ? null : _repeatedNames)
-        {
-            MaxDecodedBytes = copied + Math.Min(limit - copied, maxElementBytes),
-        };
+        WireReader reader = new(frame) { MaxDecodedBytes = copied + Math.Min(limit - copied, maxElementBytes) };
         reader.TryCount(copied);
-        RequestHeader header = spare?.Context.Header ?? new RequestHeader();
-        IApiMessage? body = spare?.Body;
-        if (!RequestFrame.TryDecodeInto(ref reader, frame, header, ref body, out WireError error)
+        if (!RequestFrame.TryDecode(ref reader, frame, out RequestHeader header, out IApiMessage? body, out var error)
             && error.Fault != WireErrorKind.TooLarge)
         {
             BrokerLogMessages.FrameMalformed(
@@ -93,10 +84,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         }
 
         connection.ClientId = header.ClientId;
-        return new DecodedRequest(entry, header, body, version, reader.DecodedBytes, reader.DecodedBytes - copied)
-        {
-            HasUnknownTags = reader.HasUnknownTags,
-        };
+        return new DecodedRequest(entry, header, body, version, reader.DecodedBytes, reader.DecodedBytes - copied);
     }
 
     internal void LogOutOfMemory(ConnectionContext connection, string reason) => BrokerLogMessages.ClosedForMemory(
@@ -134,8 +122,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
 
     internal static OutgoingResponse Encode(RequestContext context, IApiMessage response)
     {
-        context.ResponseHeader.CorrelationId = context.Header.CorrelationId;
-        EncodedFrame frame = ResponseFrame.Encode(context.ResponseHeader, response, context.Version);
+        EncodedFrame frame = ResponseFrame.Encode(response, context.Version, context.Header.CorrelationId);
         if (frame.SegmentCount == 1)
         {
             context.ReturnBuffers(); // the frame has a copy of all records

@@ -64,7 +64,7 @@ internal sealed class ChannelSession(
                 return false;
             }
 
-            call.Encode(body!, version);
+            (call.Version, call.Frame) = (version, RequestFrame.Encode(body!, version, call.CorrelationId, clientId));
         }
 
         _requests.Add(call.TakeFrame());
@@ -99,11 +99,12 @@ internal sealed class ChannelSession(
             _plain = new SocketStream(socket);
             _versions = channel.Security is { } security ? await LogInAsync(security) : await NegotiateAsync();
             channel.OnWritable(this, isNew: true);
-            await ReceiveAsync((frame, owner) =>
+            while (true)
             {
+                (ReadOnlyMemory<byte> frame, IDisposable owner) = await NextFrameAsync();
                 channel.OnFrame(this, frame, owner);
-                return true;
-            });
+                _turns.EndTurn();
+            }
         }
         catch (SocketException error)
         {
@@ -185,32 +186,22 @@ internal sealed class ChannelSession(
     {
         _requests.Add(RequestFrame.Encode(request, version, NegotiatedVersions.HandshakeCorrelationId, clientId));
         await WriteAsync();
-        byte[] response = [];
-        await ReceiveAsync((frame, owner) =>
+        (ReadOnlyMemory<byte> frame, IDisposable owner) = await NextFrameAsync();
+        using (owner)
         {
-            using (owner)
-            {
-                response = frame.ToArray();
-                return false;
-            }
-        });
-        return response;
+            return frame.ToArray();
+        }
     }
 
-    /// <param name="take">Becomes the owner of a frame, and returns true if it wants the next.</param>
-    private async Task ReceiveAsync(Func<ReadOnlyMemory<byte>, IDisposable, bool> take)
+    private async ValueTask<(ReadOnlyMemory<byte> Frame, IDisposable Owner)> NextFrameAsync()
     {
         while (true)
         {
-            while (_frames.TryTake(out ReadOnlyMemory<byte> frame, out IDisposable? owner))
+            if (_frames.TryTake(out ReadOnlyMemory<byte> frame, out IDisposable? owner))
             {
-                if (!take(frame, owner!))
-                {
-                    return;
-                }
+                return (frame, owner!);
             }
 
-            _turns.EndTurn();
             if (_frames.InvalidLength is { } length)
             {
                 throw new IOException(ResponseFrame.DescribeInvalidLength(length, MaxResponseBytes));

@@ -1,41 +1,25 @@
 using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Peers.Sockets;
 
 /// <summary>An outgoing request, encoded at the caller's preferred version.</summary>
-internal sealed class OutgoingCall(string clientId)
+internal sealed class OutgoingCall(ApiKey key, int correlationId, long timeoutMs, Action<RpcResult> completion)
 {
-    private readonly RequestHeader _header = new() { ClientId = clientId };
-    private Action<RpcResult>? _completion;
-    private long _timeoutMs;
+    private Action<RpcResult>? _completion = completion;
 
-    public ApiKey Key => (ApiKey)_header.RequestApiKey;
+    public ApiKey Key => key;
 
-    public int CorrelationId => _header.CorrelationId;
-
-    /// <summary>The object to decode the response into, or null for a new one.</summary>
-    public IApiMessage? Reused { get; set; }
+    public int CorrelationId => correlationId;
 
     public long DeadlineMs { get; private set; }
 
-    public short Version => _header.RequestApiVersion;
+    public short Version { get; set; }
 
     /// <summary>The encoded request, length included; null once it was sent.</summary>
-    public EncodedFrame? Frame { get; private set; }
+    public EncodedFrame? Frame { get; set; }
 
-    /// <summary>Starts a call with an object that is new or has completed.</summary>
-    public void Begin(int correlationId, long timeoutMs, Action<RpcResult> completion) =>
-        (_header.CorrelationId, _timeoutMs, _completion) = (correlationId, timeoutMs, completion);
-
-    public void Encode(IApiMessage request, short version)
-    {
-        (_header.RequestApiKey, _header.RequestApiVersion) = ((short)request.Key, version);
-        Frame = RequestFrame.Encode(_header, request);
-    }
-
-    public void StartTimeout(long nowMs) => DeadlineMs = nowMs + _timeoutMs;
+    public void StartTimeout(long nowMs) => DeadlineMs = nowMs + timeoutMs;
 
     public EncodedFrame TakeFrame()
     {

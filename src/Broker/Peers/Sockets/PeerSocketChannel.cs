@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
-using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
@@ -21,10 +19,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
     private readonly Strand _strand = new();
     private readonly Queue<OutgoingCall> _unsent = new();
     private readonly Queue<OutgoingCall> _sent = new();
-    private readonly ConcurrentQueue<(IChannelSession, ReadOnlyMemory<byte>, IDisposable)> _received = new();
-    private readonly ResponseHeader _header = new();
     private readonly ITimer _timer;
-    private OutgoingCall? _spare;
     private IChannelSession? _session;
     private long _timerDueMs = long.MaxValue;
     private int _lastCorrelationId;
@@ -58,17 +53,15 @@ internal sealed class PeerSocketChannel : IRpcChannel
     public bool AwaitsRecords => _awaitsRecords;
 
     /// <inheritdoc/>
-    public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
-        Send(request, null, maxVersion, timeout, completion);
-
-    /// <inheritdoc/>
-    public void Send(
-        IApiMessage request, IApiMessage? reused, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
+    public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
     {
-        OutgoingCall call = Interlocked.Exchange(ref _spare, null) ?? new OutgoingCall(_clientId);
-        call.Begin(Interlocked.Increment(ref _lastCorrelationId), (long)timeout.TotalMilliseconds, completion);
-        call.Reused = reused;
-        call.Encode(request, Math.Min(maxVersion, request.HighestVersion));
+        short version = Math.Min(maxVersion, request.HighestVersion);
+        int correlationId = Interlocked.Increment(ref _lastCorrelationId);
+        OutgoingCall call = new(request.Key, correlationId, (long)timeout.TotalMilliseconds, completion)
+        {
+            Version = version,
+            Frame = RequestFrame.Encode(request, version, correlationId, _clientId),
+        };
         call.StartTimeout(_time.MonotonicMs());
         _strand.Post(static (channel, call) => ((PeerSocketChannel)channel!).OnSend((OutgoingCall)call!), this, call);
     }
@@ -115,23 +108,16 @@ internal sealed class PeerSocketChannel : IRpcChannel
         Break(session, status);
     });
 
-    internal void OnFrame(IChannelSession session, ReadOnlyMemory<byte> frame, IDisposable owner)
+    internal void OnFrame(IChannelSession session, ReadOnlyMemory<byte> frame, IDisposable owner) => _strand.Post(() =>
     {
-        _received.Enqueue((session, frame, owner));
-        _strand.Post(static (channel, _) => ((PeerSocketChannel)channel!).OnReceived(), this, null);
-    }
-
-    private void OnReceived()
-    {
-        _received.TryDequeue(out var received);
-        (IChannelSession session, ReadOnlyMemory<byte> frame, IDisposable owner) = received;
         if (!ReferenceEquals(session, _session))
         {
             owner.Dispose();
             return;
         }
 
-        if (!_sent.TryDequeue(out OutgoingCall? call) || Decode(frame, call) is not { } body)
+        if (!_sent.TryDequeue(out OutgoingCall? call)
+            || ResponseFrame.Decode(frame, call.Key, call.Version, call.CorrelationId) is not { } body)
         {
             owner.Dispose();
             call?.Fail(RpcStatus.Disconnected, Defer);
@@ -140,21 +126,11 @@ internal sealed class PeerSocketChannel : IRpcChannel
         }
 
         call.Complete(new RpcResult(RpcStatus.Ok, body, call.Version, owner));
-        Volatile.Write(ref _spare, call);
         if (_unsent.Count > 0)
         {
             Transmit();
         }
-    }
-
-    /// <summary>Returns null if the frame is malformed or belongs to another request.</summary>
-    private IApiMessage? Decode(ReadOnlyMemory<byte> frame, OutgoingCall call)
-    {
-        WireReader reader = new(frame);
-        IApiMessage? body = call.Reused;
-        return ResponseFrame.TryDecodeInto(ref reader, call.Key, call.Version, _header, ref body)
-            && _header.CorrelationId == call.CorrelationId ? body : null;
-    }
+    });
 
     private void OnSend(OutgoingCall call)
     {

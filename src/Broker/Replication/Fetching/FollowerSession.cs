@@ -1,7 +1,5 @@
-using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
@@ -9,10 +7,6 @@ namespace KRaftSharp.Broker.Replication.Fetching;
 internal sealed class FollowerSession
 {
     private readonly List<(Uuid TopicId, int Index)> _forgotten = [];
-    private readonly FetchRequest _request = new();
-    private readonly Dictionary<Uuid, FetchRequest.FetchTopic> _topics = [];
-    private readonly Spares<FetchRequest.FetchTopic> _spareTopics = new();
-    private readonly Spares<FetchRequest.FetchPartition> _sparePartitions = new();
     private int _id;
     private int _epoch;
 
@@ -39,36 +33,50 @@ internal sealed class FollowerSession
         }
     }
 
-    /// <summary>Returns the next request, and marks its partitions as in the session. The next call overwrites it.
-    /// </summary>
-    public FetchRequest NextRequest(List<FetchedPartition> listed, ReplicationOptions options, long brokerEpoch)
+    /// <summary>Fills the topics, forgotten topics and session fields, and marks the partitions as in the
+    /// session.</summary>
+    public void Fill(FetchRequest request, List<FetchedPartition> listed, int partitionMaxBytes)
     {
-        ClearRequest();
-        (_request.ReplicaState.ReplicaId, _request.ReplicaState.ReplicaEpoch) = (options.BrokerId, brokerEpoch);
-        (_request.SessionId, _request.SessionEpoch) = (_id, _epoch);
-        _request.MaxWaitMs = options.ReplicaFetchWaitMaxMs;
-        _request.MinBytes = options.ReplicaFetchMinBytes;
-        _request.MaxBytes = options.ReplicaFetchResponseMaxBytes;
+        request.SessionId = _id;
+        request.SessionEpoch = _epoch;
+        Dictionary<Uuid, FetchRequest.FetchTopic> topics = [];
         foreach (FetchedPartition partition in listed)
         {
             partition.IsListed = false;
             if (partition.IsRemoved || partition.IsPaused)
             {
                 Forget(partition);
+                continue;
             }
-            else if (partition.TryRefresh())
+
+            if (!partition.TryRefresh())
             {
-                partition.IsInSession = true;
-                Add(partition, options.ReplicaFetchMaxBytes);
+                continue;
             }
+
+            if (!topics.TryGetValue(partition.Key.TopicId, out FetchRequest.FetchTopic? topic))
+            {
+                topic = new FetchRequest.FetchTopic { TopicId = partition.Key.TopicId };
+                topics.Add(partition.Key.TopicId, topic);
+                request.Topics.Add(topic);
+            }
+
+            partition.IsInSession = true;
+            topic.Partitions.Add(new FetchRequest.FetchPartition
+            {
+                Partition = partition.Key.Index,
+                CurrentLeaderEpoch = partition.LeaderEpoch,
+                FetchOffset = partition.SentOffset,
+                LastFetchedEpoch = partition.SentLastEpoch,
+                LogStartOffset = partition.SentLogStart,
+                PartitionMaxBytes = partitionMaxBytes,
+            });
         }
 
         if (_forgotten.Count > 0)
         {
-            AddForgotten(listed);
+            AddForgotten(request, listed);
         }
-
-        return _request;
     }
 
     /// <summary>Advances the session epoch after a successful response.</summary>
@@ -85,40 +93,8 @@ internal sealed class FollowerSession
         }
     }
 
-    private void ClearRequest()
-    {
-        foreach (FetchRequest.FetchTopic topic in _request.Topics)
-        {
-            _topics.Remove(topic.TopicId); // Clear would take as long as after the largest request.
-            _sparePartitions.Collect(topic.Partitions);
-        }
-
-        _spareTopics.Collect(_request.Topics);
-        _request.ForgottenTopicsData.Clear();
-    }
-
-    private void Add(FetchedPartition partition, int maxBytes)
-    {
-        if (!_topics.TryGetValue(partition.Key.TopicId, out FetchRequest.FetchTopic? topic))
-        {
-            topic = _spareTopics.Take() ?? new();
-            topic.TopicId = partition.Key.TopicId;
-            _topics.Add(topic.TopicId, topic);
-            _request.Topics.Add(topic);
-        }
-
-        FetchRequest.FetchPartition wanted = _sparePartitions.Take() ?? new();
-        wanted.Partition = partition.Key.Index;
-        wanted.CurrentLeaderEpoch = partition.LeaderEpoch;
-        wanted.FetchOffset = partition.SentOffset;
-        wanted.LastFetchedEpoch = partition.SentLastEpoch;
-        wanted.LogStartOffset = partition.SentLogStart;
-        wanted.PartitionMaxBytes = maxBytes;
-        topic.Partitions.Add(wanted);
-    }
-
     /// <summary>Adds the forgotten partitions, except those that are listed again.</summary>
-    private void AddForgotten(List<FetchedPartition> listed)
+    private void AddForgotten(FetchRequest request, List<FetchedPartition> listed)
     {
         HashSet<(Uuid, int)> wanted =
         [
@@ -128,7 +104,7 @@ internal sealed class FollowerSession
         foreach (IGrouping<Uuid, (Uuid TopicId, int Index)> group in _forgotten
             .Where(key => _epoch != 0 && !wanted.Contains(key)).GroupBy(key => key.TopicId))
         {
-            _request.ForgottenTopicsData.Add(new FetchRequest.ForgottenTopic
+            request.ForgottenTopicsData.Add(new FetchRequest.ForgottenTopic
             {
                 TopicId = group.Key,
                 Partitions = [.. group.Select(key => key.Index).Distinct()],

@@ -10,12 +10,10 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Broker.Replication.Fetching;
 
 /// <summary>Applies one partition of a fetch response. Runs on the partition's strand.</summary>
-internal sealed class FollowerStep(FetchRound round, ILogger logger) : IFollowerStep
+internal sealed class FollowerStep(
+    FetchedPartition fetched, FetchResponse.PartitionData data, FetchRound round, ILogger logger) : IFollowerStep
 {
-    private FetchedPartition _fetched = null!;
-    private FetchResponse.PartitionData _data = null!;
-
-    public FetchedPartition Fetched => _fetched;
+    public FetchedPartition Fetched => fetched;
 
     /// <summary>The error of the append or truncation. Set before the round is notified.</summary>
     public ErrorCode Error { get; private set; }
@@ -23,31 +21,21 @@ internal sealed class FollowerStep(FetchRound round, ILogger logger) : IFollower
     /// <summary>True if the step cuts or restarts the log, which waits for the disk.</summary>
     public bool Truncates => HasDiverged || StartsInBatch;
 
-    private bool HasDiverged => _data.DivergingEpoch.EndOffset >= 0 || _data.DivergingEpoch.Epoch >= 0;
+    private bool HasDiverged => data.DivergingEpoch.EndOffset >= 0 || data.DivergingEpoch.Epoch >= 0;
 
     /// <summary>True if the leader's log starts at the requested offset, inside its first batch.</summary>
-    private bool StartsInBatch => _data.LogStartOffset >= _fetched.SentOffset
-        && _data.Records is { Length: >= sizeof(long) } records
-        && BinaryPrimitives.ReadInt64BigEndian(records.Span) < _fetched.SentOffset;
-
-    public void Begin(FetchedPartition fetched, FetchResponse.PartitionData data) =>
-        (_fetched, _data, Error) = (fetched, data, ErrorCode.None);
-
-    /// <summary>Drops the references to the partition and its records after the round.</summary>
-    public void Reset()
-    {
-        _data.Records = null;
-        (_fetched, _data) = (null!, null!);
-    }
+    private bool StartsInBatch => data.LogStartOffset >= fetched.SentOffset
+        && data.Records is { Length: >= sizeof(long) } records
+        && BinaryPrimitives.ReadInt64BigEndian(records.Span) < fetched.SentOffset;
 
     public void Run(ReplicationState state)
     {
-        PartitionLog log = _fetched.Partition.Log;
+        PartitionLog log = fetched.Partition.Log;
         try
         {
             // The log end or the epoch may have changed while the request was in flight.
-            if (state.Role == PartitionRole.Follower && state.LeaderEpoch == _fetched.LeaderEpoch
-                && log.LogEndOffset == _fetched.SentOffset && !_fetched.IsAbandoned)
+            if (state.Role == PartitionRole.Follower && state.LeaderEpoch == fetched.LeaderEpoch
+                && log.LogEndOffset == fetched.SentOffset && !fetched.IsAbandoned)
             {
                 if (HasDiverged)
                 {
@@ -91,20 +79,20 @@ internal sealed class FollowerStep(FetchRound round, ILogger logger) : IFollower
 
     private void Truncate(PartitionLog log)
     {
-        var leaders = new LogPoint(_data.DivergingEpoch.Epoch, _data.DivergingEpoch.EndOffset);
+        var leaders = new LogPoint(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
         long end = log.LogEndOffset;
         long cut = TruncationPoint(leaders, log.EndOffsetForEpoch(leaders.Epoch), end, log.HighWatermark);
         log.TruncateTo(cut);
         ReplicationLogMessages.Truncated(logger, log.TopicPartition, end, cut, leaders.Epoch);
         if (cut < end)
         {
-            _fetched.Partition.RecordEvent("truncated", truncatedFrom: end);
+            fetched.Partition.RecordEvent("truncated", truncatedFrom: end);
         }
     }
 
     private void Append(PartitionLog log, int leaderId)
     {
-        if (_data.Records is { Length: > 0 } records)
+        if (data.Records is { Length: > 0 } records)
         {
             if (StartsInBatch && log.LogStartOffset < log.LogEndOffset)
             {
@@ -112,7 +100,7 @@ internal sealed class FollowerStep(FetchRound round, ILogger logger) : IFollower
                 log.TruncateFullyAndStartAt(log.LogEndOffset);
             }
 
-            LogAppendResult result = log.AppendAsFollower(records, _fetched.LeaderEpoch);
+            LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch);
             if (!result.IsSuccess)
             {
                 Error = result.Error;
@@ -121,19 +109,19 @@ internal sealed class FollowerStep(FetchRound round, ILogger logger) : IFollower
                 return;
             }
 
-            _fetched.Partition.Traffic.Replicated(records.Length);
+            fetched.Partition.Traffic.Replicated(records.Length);
         }
 
-        long high = Math.Min(_data.HighWatermark, log.LogEndOffset);
+        long high = Math.Min(data.HighWatermark, log.LogEndOffset);
         if (high > log.HighWatermark)
         {
             log.SetHighWatermark(high);
-            _fetched.Partition.HighWatermarkGate.Signal(round.Wakes);
+            fetched.Partition.HighWatermarkGate.Signal(round.Wakes);
         }
 
-        if (_data.LogStartOffset > log.LogStartOffset && _data.LogStartOffset <= log.HighWatermark)
+        if (data.LogStartOffset > log.LogStartOffset && data.LogStartOffset <= log.HighWatermark)
         {
-            log.AdvanceLogStartOffset(_data.LogStartOffset);
+            log.AdvanceLogStartOffset(data.LogStartOffset);
         }
     }
 }

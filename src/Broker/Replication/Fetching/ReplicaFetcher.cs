@@ -21,9 +21,6 @@ internal sealed class ReplicaFetcher : IDisposable
     private readonly Dictionary<(Uuid TopicId, int Index), FetchedPartition> _partitions = [];
     private readonly List<FetchedPartition> _listed = [];
     private readonly FollowerSession _session = new();
-    private readonly FetchResponse _response = new();
-    private readonly FetchRound _round;
-    private readonly Action<RpcResult> _onResponse;
     private readonly ITimer _retry;
     private IRpcChannel? _channel;
     private int _delayedCount;
@@ -40,10 +37,6 @@ internal sealed class ReplicaFetcher : IDisposable
         _leaderId = leaderId;
         _services = services;
         _strand = new Strand { OnFatalError = services.OnStorageError };
-        Action onRoundEnded = OnRoundEnded;
-        _round = new FetchRound(() => _strand.Post(onRoundEnded), services.Logger);
-        _onResponse = result => _strand.Post(
-            static (fetcher, result) => ((ReplicaFetcher)fetcher!).OnResponse((RpcResult)result!), this, result);
         _retry = services.Time.CreateTimer(
             static state =>
             {
@@ -167,30 +160,30 @@ internal sealed class ReplicaFetcher : IDisposable
             return;
         }
 
-        FetchRequest request = _session.NextRequest(_listed, _services.Options, brokerEpoch);
+        ReplicationOptions options = _services.Options;
+        var request = new FetchRequest
+        {
+            ReplicaState = new FetchRequest.ReplicaStateValue
+            {
+                ReplicaId = options.BrokerId,
+                ReplicaEpoch = brokerEpoch,
+            },
+            MaxWaitMs = options.ReplicaFetchWaitMaxMs,
+            MinBytes = options.ReplicaFetchMinBytes,
+            MaxBytes = options.ReplicaFetchResponseMaxBytes,
+        };
+        _session.Fill(request, _listed, options.ReplicaFetchMaxBytes);
         _listed.Clear();
-        if (!HasPartitionInSession())
+        if (!_partitions.Values.Any(static partition => partition.IsInSession))
         {
             _session.Reset(_partitions.Values);
             return;
         }
 
         (_isBusy, _isAbandoned) = (true, false);
-        TimeSpan timeout = TimeSpan.FromMilliseconds(_services.Options.ReplicaSocketTimeoutMs);
-        _channel.Send(request, _response, MaxFetchVersion, timeout, _onResponse);
-    }
-
-    private bool HasPartitionInSession()
-    {
-        foreach (FetchedPartition partition in _partitions.Values)
-        {
-            if (partition.IsInSession)
-            {
-                return true;
-            }
-        }
-
-        return false;
+        TimeSpan timeout = TimeSpan.FromMilliseconds(options.ReplicaSocketTimeoutMs);
+        _channel.Send(request, MaxFetchVersion, timeout, response => _strand.Post(
+            static (fetcher, response) => ((ReplicaFetcher)fetcher!).OnResponse((RpcResult)response!), this, response));
     }
 
     private static bool NeedsFlush(FetchedPartition fetched) =>
@@ -259,6 +252,10 @@ internal sealed class ReplicaFetcher : IDisposable
         }
 
         _session.Accepted(response.SessionId);
+        var round = new FetchRound(
+            ended => _strand.Post(
+                static (fetcher, round) => ((ReplicaFetcher)fetcher!).OnRoundEnded((FetchRound)round!), this, ended),
+            result);
         foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
         {
             foreach (FetchResponse.PartitionData data in topic.Partitions)
@@ -266,15 +263,15 @@ internal sealed class ReplicaFetcher : IDisposable
                 if (_partitions.TryGetValue((topic.TopicId, data.PartitionIndex), out FetchedPartition? fetched)
                     && fetched.IsInSession)
                 {
-                    HandlePartition(fetched, data);
+                    HandlePartition(round, fetched, data);
                 }
             }
         }
 
-        _round.Run(result, _services.Offload);
+        round.Run(_services.Offload);
     }
 
-    private void HandlePartition(FetchedPartition fetched, FetchResponse.PartitionData data)
+    private void HandlePartition(FetchRound round, FetchedPartition fetched, FetchResponse.PartitionData data)
     {
         switch (data.ErrorCode)
         {
@@ -285,7 +282,7 @@ internal sealed class ReplicaFetcher : IDisposable
                     _services.Throttle.Record(data.Records?.Length ?? 0, _services.Time.MonotonicMs());
                 }
 
-                _round.Add(fetched, data);
+                round.Add(new FollowerStep(fetched, data, round, _services.Logger));
                 break;
             case ErrorCode.OffsetOutOfRange:
                 Pause(fetched);
@@ -343,9 +340,10 @@ internal sealed class ReplicaFetcher : IDisposable
         Pump();
     });
 
-    private void OnRoundEnded()
+    private void OnRoundEnded(FetchRound round)
     {
-        foreach (FollowerStep step in _round.Steps)
+        round.Dispose();
+        foreach (FollowerStep step in round.Steps)
         {
             if (step.Error == ErrorCode.None)
             {
@@ -357,7 +355,6 @@ internal sealed class ReplicaFetcher : IDisposable
             }
         }
 
-        _round.Reset();
         if (_session.IsFull)
         {
             StartSession(); // The leader granted no session, so the next request must name every partition again.

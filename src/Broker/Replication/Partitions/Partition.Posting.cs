@@ -12,7 +12,6 @@ public sealed partial class Partition
     internal void Inspect(Action action) => _strand.Post(action);
 
     /// <summary>Records the progress of a validated follower fetch.</summary>
-    /// <param name="update">Borrowed for the call. A busy strand gets a copy.</param>
     internal void Fetched(FollowerUpdate update)
     {
         if (!_strand.TryRun(
@@ -20,7 +19,7 @@ public sealed partial class Partition
         {
             _strand.Post(
                 static (partition, update) => ((Partition)partition!).OnFetchedLate((FollowerUpdate)update!),
-                this, update with { });
+                this, update);
         }
     }
 
@@ -45,8 +44,7 @@ public sealed partial class Partition
     private void OnFetchedLate(FollowerUpdate update)
     {
         using WakeScope wakes = WakeList.Open();
-        update.Wakes = wakes;
-        OnFetched(update);
+        OnFetched(update with { Wakes = wakes });
     }
 
     // A method of its own, so that appends do not allocate its closure.

@@ -5,27 +5,29 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>One produce request: appended to its partitions, then parked until it can be acknowledged.</summary>
-/// <remarks>Never reused: the deadline wheel and the partitions can hold it after it has completed.</remarks>
-/// <param name="completed">Called once, on any thread, when every append is complete or at the deadline.</param>
-internal sealed class ProduceOperation(short requiredAcks, WakeList wakeList, Action completed) : IWaiter
+internal sealed class ProduceOperation(short requiredAcks) : IWaiter
 {
-    private readonly List<PartitionAppend> _appends = new(capacity: 1);
-    private WakeScope _wakes;
+    private readonly TaskCompletionSource _completion = new();
+    private readonly List<PartitionAppend> _appends = [];
+    private readonly WakeScope _wakes = WakeList.Open();
     private int _pendingCount = 1;
     private int _done;
 
     /// <summary>-1 for all in-sync replicas, 1 or 0 for the leader alone.</summary>
     public short RequiredAcks => requiredAcks;
 
-    public List<PartitionAppend> Appends => _appends;
+    public IReadOnlyList<PartitionAppend> Appends => _appends;
 
     public bool IsDone => Volatile.Read(ref _done) != 0;
 
     /// <summary>True when no append needs the request's bytes any longer.</summary>
     public bool IsWritten => _appends.TrueForAll(static append => append.IsAppended);
 
+    /// <summary>Completes when every append is complete, or at the deadline.</summary>
+    public Task Completion => _completion.Task;
+
     /// <summary>True when only the wake-up is missing.</summary>
-    public bool HasAllResults => Volatile.Read(ref _pendingCount) == 0;
+    public bool HasAllResults() => Volatile.Read(ref _pendingCount) == 0;
 
     /// <summary>Adds an append, before <see cref="Start"/>.</summary>
     public PartitionAppend Add(Partition partition, LeaderAppend write, int slot)
@@ -39,7 +41,6 @@ internal sealed class ProduceOperation(short requiredAcks, WakeList wakeList, Ac
     public void Start()
     {
         _pendingCount = _appends.Count + 1;
-        _wakes = wakeList.OpenScope();
         foreach (PartitionAppend append in _appends)
         {
             if (append.Partition is { IsStalled: true, View.IsLeader: false })
@@ -86,7 +87,7 @@ internal sealed class ProduceOperation(short requiredAcks, WakeList wakeList, Ac
     {
         if (Interlocked.Exchange(ref _done, 1) == 0)
         {
-            completed();
+            _completion.SetResult();
         }
     }
 

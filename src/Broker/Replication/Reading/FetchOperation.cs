@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Sessions;
@@ -13,23 +12,19 @@ namespace KRaftSharp.Broker.Replication.Reading;
 /// A consumer parks at the high watermark gate of each partition, a follower at its own gate. The thread that wakes the
 /// fetch runs it. A wake-up during a run is ignored but not lost: the run reads the gates' versions first, and parking
 /// with an outdated version wakes the fetch again. A consumer of remote records also parks at the gate of each read.
-/// <para>After <see cref="TryReset"/> the object runs another fetch. Each fetch has waiters of its own, so an earlier
-/// one can at worst cause a run in vain.</para>
 /// </remarks>
-/// <param name="completed">Called once for each fetch, on any thread, also inside <see cref="Start"/>.</param>
-internal sealed class FetchOperation(FetchSessionCache sessions, PartitionServices services, Action completed)
+internal sealed class FetchOperation(
+    FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services, long receivedAtMs)
 {
-    private readonly FetchReader _reader = new(sessions, services);
-    private FollowerReports? _reports;
-    private FetchSession? _session;
-    private FollowerGate? _followerGate;
-    private long[] _gateVersions = [];
-    private volatile State _state = State.Done;
+    private readonly TaskCompletionSource<FetchResponse> _completion = new();
+    private readonly FetchReader _reader = new(plan, fetch, sessions, services);
+    private readonly FollowerGate? _followerGate = fetch.IsFollower ? services.FollowerGate(fetch.ReplicaId) : null;
+    private readonly long[] _gateVersions = new long[fetch.IsFollower ? 1 : plan.Entries.Count];
+    private volatile State _state = State.Running;
+    private volatile bool _isExpired;
     private bool _mayWait;
-    private volatile DetachableWaiter? _waiter;
+    private DetachableWaiter? _waiter;
     private DetachableWaiter? _laterWaiter;
-    private FetchResponse? _response;
-    private ExceptionDispatchInfo? _error;
 
     private enum State
     {
@@ -38,30 +33,25 @@ internal sealed class FetchOperation(FetchSessionCache sessions, PartitionServic
         Done,
     }
 
-    /// <summary>The object that gates and the deadline wheel hold in place of this fetch. Null unless it has parked.
-    /// </summary>
-    public IWaiter? Waiter => _waiter;
+    /// <summary>The object that gates and the deadline wheel hold in place of this fetch.</summary>
+    public IWaiter Waiter => _waiter ??= new DetachableWaiter { Operation = this };
 
-    /// <summary>The owners of the records in the response. The caller disposes them.</summary>
-    public List<IDisposable> Leases => _reader.Leases;
+    private bool IsDone => _state == State.Done;
+
+    /// <summary>The response. Its records are valid until the <see cref="Leases"/> are disposed.</summary>
+    public Task<FetchResponse> Completion => _completion.Task;
+
+    public IReadOnlyList<IDisposable> Leases => _reader.Leases;
 
     /// <summary>The deadline, set by <see cref="Start"/>.</summary>
     public long DeadlineMs { get; private set; }
 
-    private bool IsExpired => _waiter is { IsExpired: true };
-
-    /// <summary>Runs a fetch for the first time. Returns true if it is parked.</summary>
-    public bool Start(in FetchPlan plan, in FetchParameters fetch, List<FetchEntry> active, long receivedAtMs)
+    /// <summary>Runs the fetch for the first time. Returns true if it is parked.</summary>
+    public bool Start(List<FetchEntry> active)
     {
-        _state = State.Running;
-        _reader.Begin(plan, fetch);
-        _session = plan.Session;
-        _followerGate = fetch.IsFollower ? services.FollowerGate(fetch.ReplicaId) : null;
-        int gates = fetch.IsFollower ? 1 : plan.Entries.Count;
-        _gateVersions = gates == _gateVersions.Length ? _gateVersions : new long[gates];
         if (fetch.IsFollower)
         {
-            (_reports ??= new FollowerReports(services)).Send(active, fetch, receivedAtMs);
+            FollowerReports.Send(active, fetch, receivedAtMs, services);
             plan.Session?.DeactivateIdle();
         }
 
@@ -72,24 +62,10 @@ internal sealed class FetchOperation(FetchSessionCache sessions, PartitionServic
         waitMs = Math.Min(waitMs, _followerGate?.MaxPollMs(services.NowMs, partitions) ?? waitMs);
         waitMs = Math.Min(waitMs, _reader.PauseMs ?? waitMs);
         DeadlineMs = receivedAtMs + (_reader.Remote?.MaxWaitMs ?? waitMs);
-        return _state != State.Done;
+        return !IsDone;
     }
 
-    /// <summary>Returns the response of a completed fetch, or throws its error.</summary>
-    public FetchResponse GetResponse()
-    {
-        _error?.Throw();
-        return _response!;
-    }
-
-    /// <summary>Forgets a completed fetch. Returns false if no other fetch may start.</summary>
-    public bool TryReset()
-    {
-        (_session, _response, _waiter, _laterWaiter) = (null, null, null, null);
-        return _error is null && _gateVersions.Length <= FetchReader.MaxKeptEntries && _reader.TryReset();
-    }
-
-    private void Wake()
+    public void Wake()
     {
         if (TryUnpark())
         {
@@ -97,20 +73,23 @@ internal sealed class FetchOperation(FetchSessionCache sessions, PartitionServic
         }
     }
 
+    public void Expire()
+    {
+        _isExpired = true;
+        Wake();
+    }
+
     private bool TryUnpark() => Interlocked.CompareExchange(ref _state, State.Running, State.Parked) == State.Parked;
+
+    private WaitGate? GateAt(int index) => _followerGate ?? _reader.Entries[index].Partition?.HighWatermarkGate;
 
     private void Run()
     {
         do
         {
-            // Once it is parked, another thread can complete this fetch and start the next, while this one continues.
-            (FollowerGate? own, List<FetchEntry> entries, long[] versions) =
-                (_followerGate, _reader.Entries, _gateVersions);
-            WaitGate? GateAt(int index) => own ?? entries[index].Partition?.HighWatermarkGate;
-
-            for (int i = 0; i < versions.Length; i++)
+            for (int i = 0; i < _gateVersions.Length; i++)
             {
-                versions[i] = GateAt(i)?.Version ?? 0;
+                _gateVersions[i] = GateAt(i)?.Version ?? 0;
             }
 
             if (TryComplete())
@@ -118,22 +97,20 @@ internal sealed class FetchOperation(FetchSessionCache sessions, PartitionServic
                 return;
             }
 
-            IWaiter waiter = _waiter is null || own is not null
-                ? _waiter ??= new DetachableWaiter { Operation = this }
-                : RenewWaiter();
+            IWaiter waiter = _waiter is null || fetch.IsFollower ? Waiter : RenewWaiter();
             List<WaitGate>? remote = _reader.Remote?.Gates;
             _state = State.Parked;
-            for (int i = 0; i < versions.Length && !waiter.IsDone; i++)
+            for (int i = 0; i < _gateVersions.Length && !IsDone; i++)
             {
-                GateAt(i)?.Park(waiter, versions[i]);
+                GateAt(i)?.Park(waiter, _gateVersions[i]);
             }
 
-            for (int i = 0; i < remote?.Count && !waiter.IsDone; i++)
+            for (int i = 0; i < remote?.Count && !IsDone; i++)
             {
                 remote[i].Park(waiter, RemoteFetch.PendingVersion);
             }
         }
-        while (IsExpired && TryUnpark()); // The deadline may have passed during the run.
+        while (_isExpired && TryUnpark()); // The deadline may have passed during the run.
     }
 
     /// <summary>Withdraws the last waiter, which is still parked at the gates that have not opened. Otherwise each wake
@@ -146,26 +123,35 @@ internal sealed class FetchOperation(FetchSessionCache sessions, PartitionServic
 
     private bool TryComplete()
     {
+        FetchResponse? response;
         try
         {
-            if ((_response = _reader.TryRead(_mayWait, IsExpired)) is null)
-            {
-                return false;
-            }
+            response = _reader.TryRead(_mayWait, _isExpired);
         }
         catch (OutOfMemoryException error)
         {
             // Only this request fails. The current thread may be running the strand of a partition.
             _reader.Leases.ForEach(static lease => lease.Dispose());
-            _error = ExceptionDispatchInfo.Capture(error);
+            Finish();
+            _completion.SetException(error);
+            return true;
         }
 
-        _session?.Leave();
+        if (response is not null)
+        {
+            Finish();
+            _completion.SetResult(response);
+        }
+
+        return response is not null;
+    }
+
+    private void Finish()
+    {
+        plan.Session?.Leave();
         _state = State.Done;
         _waiter?.Operation = null;
         _laterWaiter?.Operation = null;
-        completed();
-        return true;
     }
 
     /// <summary>Releases the fetch when it completes. Gates and the deadline wheel drop their waiters much later.
@@ -173,16 +159,11 @@ internal sealed class FetchOperation(FetchSessionCache sessions, PartitionServic
     private sealed class DetachableWaiter : IWaiter
     {
         public volatile FetchOperation? Operation;
-        public volatile bool IsExpired;
 
         public bool IsDone => Operation is null;
 
         public void Wake() => Operation?.Wake();
 
-        public void Expire()
-        {
-            IsExpired = true;
-            Wake();
-        }
+        public void Expire() => Operation?.Expire();
     }
 }

@@ -8,22 +8,20 @@ namespace KRaftSharp.Broker.Replication.Reading;
 
 /// <summary>Reads the partitions of one fetch within its size limits and builds the response. Not thread-safe.
 /// </summary>
-internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices services)
+internal sealed class FetchReader(
+    FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services)
 {
-    /// <summary>The number of partitions above which the lists of a fetch are too large to keep.</summary>
-    public const int MaxKeptEntries = 64;
-
-    private readonly FetchResponses _responses = new();
-    private readonly List<FetchEntry> _changed = [];
-    private FetchPlan _plan;
-    private FetchParameters _fetch;
     private long? _pauseMs;
 
     /// <summary>The time after which a throttled replica may be read, if it has to pause only briefly.</summary>
     public long? PauseMs => _pauseMs;
 
     /// <summary>The partitions in the order of reading. The list of a consumer never changes.</summary>
-    public List<FetchEntry> Entries { get; private set; } = null!;
+    public List<FetchEntry> Entries { get; private set; } = plan.IsIncremental switch
+    {
+        false => UnknownLast(plan.Entries),
+        true => fetch.IsFollower ? plan.Entries : InReadOrder([.. plan.Entries]),
+    };
 
     /// <summary>The owners of the records in the response.</summary>
     public List<IDisposable> Leases { get; } = [];
@@ -33,26 +31,7 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
     public RemoteParts? Remote => Leases is [RemoteParts parts, ..] ? parts : null;
 
     // Such a session holds everything that the follower replicates, so idle partitions are skipped without a read.
-    private bool IsFollowerSession => _fetch.IsFollower && _plan.IsIncremental;
-
-    public void Begin(in FetchPlan plan, in FetchParameters fetch)
-    {
-        (_plan, _fetch, _pauseMs) = (plan, fetch, null);
-        Entries = plan.IsIncremental switch
-        {
-            false => UnknownLast(plan.Entries),
-            true => fetch.IsFollower ? _changed : InReadOrder([.. plan.Entries]),
-        };
-    }
-
-    /// <summary>Forgets a fetch whose leases have another owner. Returns false if no other fetch may begin.</summary>
-    public bool TryReset()
-    {
-        _changed.Clear();
-        Leases.Clear();
-        (_plan, _fetch, Entries) = (default, default, _changed);
-        return Math.Max(_changed.Capacity, Leases.Capacity) <= MaxKeptEntries && _responses.TryReset();
-    }
+    private bool IsFollowerSession => fetch.IsFollower && plan.IsIncremental;
 
     /// <summary>Returns the response, or null if the fetch has to wait for more records.</summary>
     /// <param name="mayWait">False if the request does not wait for new records. It still waits for the store.</param>
@@ -61,10 +40,10 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
         Remote?.NextRound();
         if (IsFollowerSession)
         {
-            Entries = InReadOrder(FindChanged());
+            Entries = InReadOrder(plan.ActiveEntries(fetch.ReplicaId, services).FindAll(static entry => !entry.IsIdle));
         }
 
-        int minBytes = mayWait && !isExpired ? Math.Min(_fetch.MinBytes, _fetch.MaxBytes) : 0;
+        int minBytes = mayWait && !isExpired ? Math.Min(fetch.MinBytes, fetch.MaxBytes) : 0;
         if (minBytes > 1 && !IsWorthReading(minBytes))
         {
             return null;
@@ -85,8 +64,8 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
             }
 
             // A throttled client gets no partitions. Its session is unchanged, so its next fetch reads them again.
-            return _fetch.Admit?.Invoke(bytes) is > 0 and int throttleMs
-                ? new FetchResponse { SessionId = _plan.Session?.Id ?? 0, ThrottleTimeMs = throttleMs }
+            return fetch.Admit?.Invoke(bytes) is > 0 and int throttleMs
+                ? new FetchResponse { SessionId = plan.Session?.Id ?? 0, ThrottleTimeMs = throttleMs }
                 : BuildResponse(results);
         }
         finally
@@ -98,20 +77,6 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
 
             ArrayPool<FetchResult>.Shared.Return(results, clearArray: true);
         }
-    }
-
-    private List<FetchEntry> FindChanged()
-    {
-        _changed.Clear();
-        foreach (FetchEntry entry in _plan.ActiveEntries(_fetch.ReplicaId, services))
-        {
-            if (!entry.IsIdle)
-            {
-                _changed.Add(entry);
-            }
-        }
-
-        return _changed;
     }
 
     private static List<FetchEntry> InReadOrder(List<FetchEntry> entries)
@@ -155,15 +120,15 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
                 continue;
             }
 
-            if (EntryReader.Check(entry, _fetch, view, out var diverging) != ErrorCode.None || diverging is not null
+            if (EntryReader.Check(entry, fetch, view, out var diverging) != ErrorCode.None || diverging is not null
                 || entry.FetchOffset < entry.Partition.Log.LocalStartOffset
-                || _fetch.Selector?.Select(view, entry.FetchOffset) is not null || NeedsHighWatermark(entry))
+                || fetch.Selector?.Select(view, entry.FetchOffset) is not null || NeedsHighWatermark(entry))
             {
                 return true;
             }
 
-            bytes += EntryReader.ReaderOf(entry, _fetch)
-                .Measure(entry.FetchOffset, Math.Min(entry.MaxBytes, _fetch.MaxBytes));
+            bytes += EntryReader.ReaderOf(entry, fetch)
+                .Measure(entry.FetchOffset, Math.Min(entry.MaxBytes, fetch.MaxBytes));
             if (bytes >= minBytes)
             {
                 return true;
@@ -189,8 +154,8 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
                 continue;
             }
 
-            bool isThrottled = HasThrottle(partition) && !view.Isr.Contains(_fetch.ReplicaId);
-            int maxBytes = (int)Math.Max(0, _fetch.MaxBytes - bytes);
+            bool isThrottled = HasThrottle(partition) && !view.Isr.Contains(fetch.ReplicaId);
+            int maxBytes = (int)Math.Max(0, fetch.MaxBytes - bytes);
             bool minOneBatch = bytes == 0;
             if (isThrottled)
             {
@@ -198,7 +163,7 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
                 share ??= services.Throttle.TakeShare(services.NowMs, out _pauseMs);
                 maxBytes = (int)Math.Clamp(share.Value - throttledBytes, 0, maxBytes);
                 minOneBatch = share > 0 && throttledBytes == 0;
-                if (maxBytes > 0 && IsFollowerSession && !Preloads.IsReady(entry, _fetch.ReplicaId, services))
+                if (maxBytes > 0 && IsFollowerSession && !Preloads.IsReady(entry, fetch.ReplicaId, services))
                 {
                     // Its part of the share stays unused, so that the throttle limits the loads too.
                     throttledBytes += Math.Min(maxBytes, entry.MaxBytes);
@@ -206,12 +171,12 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
                 }
             }
 
-            results[i] = EntryReader.Read(entry, _fetch, maxBytes, minOneBatch);
+            results[i] = EntryReader.Read(entry, fetch, maxBytes, minOneBatch);
             throttledBytes += isThrottled ? results[i].Records.Length : 0;
             isUrgent |= results[i].IsUrgent || NeedsHighWatermark(entry);
             if (results[i].IsRemote)
             {
-                EntryReader.ReadRemote(entry, _fetch, maxBytes, bytes == 0, Remote ?? AddRemote(), ref results[i]);
+                EntryReader.ReadRemote(entry, fetch, maxBytes, bytes == 0, Remote ?? AddRemote(), ref results[i]);
             }
 
             bytes += results[i].Records.Length;
@@ -234,19 +199,20 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
     /// <summary>True if a replication throttle applies (KIP-73). It counts all followers, but delays only those that
     /// are out of sync.</summary>
     private bool HasThrottle(Partition partition) =>
-        _fetch.IsFollower && services.Throttle.Covers(partition.TopicPartition);
+        fetch.IsFollower && services.Throttle.Covers(partition.TopicPartition);
 
     private FetchResponse BuildResponse(FetchResult[] results)
     {
+        var response = new FetchResponse();
         for (int i = 0; i < Entries.Count; i++)
         {
             ref FetchResult result = ref results[i];
-            if (_plan.IsIncremental && !result.IsNewFor(Entries[i]))
+            if (plan.IsIncremental && !result.IsNewFor(Entries[i]))
             {
                 continue;
             }
 
-            _responses.Add(Entries[i], result);
+            FetchResponses.Add(response, Entries[i], result);
             RecordSent(Entries[i], result);
             if (result.Lease is { } lease)
             {
@@ -255,29 +221,29 @@ internal sealed class FetchReader(FetchSessionCache sessions, PartitionServices 
             }
         }
 
-        FetchSession? session = _plan.WantsSession
-            ? sessions.TryCreate(Entries, _fetch.IsFollower, _fetch.UsesTopicIds, services.NowMs)
-            : _plan.Session;
-        _responses.Response.SessionId = session?.Id ?? 0;
-        return _responses.Response;
+        FetchSession? session = plan.WantsSession
+            ? sessions.TryCreate(Entries, fetch.IsFollower, fetch.UsesTopicIds, services.NowMs)
+            : plan.Session;
+        response.SessionId = session?.Id ?? 0;
+        return response;
     }
 
     /// <summary>Updates session, metrics and throttle for a result that goes into the response.</summary>
     private void RecordSent(FetchEntry entry, in FetchResult result)
     {
         // A client ignores the offsets that come with an error, and a follower those that come with a truncation.
-        bool isIgnored = result.Error != ErrorCode.None || (_fetch.IsFollower && result.Diverging is not null);
+        bool isIgnored = result.Error != ErrorCode.None || (fetch.IsFollower && result.Diverging is not null);
         entry.Sent = (isIgnored ? FetchEntry.NotSent : result.HighWatermark, result.LogStartOffset);
         if (result.Error != ErrorCode.None)
         {
-            entry.Partition?.Traffic.FetchFailed(_fetch.IsFollower);
+            entry.Partition?.Traffic.FetchFailed(fetch.IsFollower);
             return;
         }
 
-        entry.Partition!.Traffic.Fetched(result.Records.Length, _fetch.IsFollower);
+        entry.Partition!.Traffic.Fetched(result.Records.Length, fetch.IsFollower);
         if (result.Records.Length > 0)
         {
-            _plan.Session?.MoveToEnd(entry);
+            plan.Session?.MoveToEnd(entry);
             if (HasThrottle(entry.Partition))
             {
                 services.Throttle.Record(result.Records.Length, services.NowMs);

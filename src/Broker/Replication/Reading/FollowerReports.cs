@@ -8,14 +8,11 @@ namespace KRaftSharp.Broker.Replication.Reading;
 
 /// <summary>Reports the offsets of a follower's fetch to the partitions, which derive high watermark and ISR from them.
 /// </summary>
-internal sealed class FollowerReports(PartitionServices services)
+internal static class FollowerReports
 {
     private const int ReportsPerLagTime = 4;
 
-    private readonly WakeList _wakes = new();
-    private readonly FollowerUpdate _update = new();
-
-    public void Send(List<FetchEntry> entries, in FetchParameters fetch, long nowMs)
+    public static void Send(List<FetchEntry> entries, in FetchParameters fetch, long nowMs, PartitionServices services)
     {
         if (services.Lease.OnFetch(fetch.ReplicaId, nowMs, fetch.MaxWaitMs))
         {
@@ -23,7 +20,7 @@ internal sealed class FollowerReports(PartitionServices services)
         }
 
         long lagTimeMaxMs = services.Options.ReplicaLagTimeMaxMs;
-        using WakeScope wakes = _wakes.OpenScope();
+        using WakeScope wakes = WakeList.Open();
         foreach (FetchEntry entry in entries)
         {
             if (entry.Partition is not { View: var view } partition)
@@ -47,10 +44,9 @@ internal sealed class FollowerReports(PartitionServices services)
             entry.LastReport = (view, nowMs);
             if (EntryReader.Check(entry, fetch, view, out var diverging) == ErrorCode.None && diverging is null)
             {
-                _update.Fetch = new FollowerFetch(
+                var progress = new FollowerFetch(
                     fetch.ReplicaId, fetch.ReplicaEpoch, entry.FetchOffset, entry.LogStartOffset, nowMs);
-                (_update.LeaderEpoch, _update.Wakes) = (view.LeaderEpoch, wakes);
-                partition.Fetched(_update);
+                partition.Fetched(new FollowerUpdate(view.LeaderEpoch, progress, wakes));
             }
         }
     }

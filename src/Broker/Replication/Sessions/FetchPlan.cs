@@ -9,7 +9,7 @@ namespace KRaftSharp.Broker.Replication.Sessions;
 /// <param name="WantsSession">True for a full fetch that creates a session if the cache has space.</param>
 /// <param name="Entries">The partitions to read, in request order. A session's entries have their own read
 /// order.</param>
-internal readonly record struct FetchPlan(
+internal sealed record FetchPlan(
     ErrorCode Error, FetchSession? Session, bool WantsSession, List<FetchEntry> Entries)
 {
     public bool IsIncremental => Session is not null;

@@ -2,18 +2,15 @@ namespace KRaftSharp.Broker.Replication.Waiting;
 
 /// <summary>Defers wake-ups until an operation on several partitions is complete. A woken fetch then returns all of
 /// those partitions instead of only the first.</summary>
-/// <remarks>Thread-safe. Operations that follow each other can share a list: at worst, a waiter wakes early.</remarks>
+/// <remarks>Only a <see cref="WakeScope"/> refers to a list. Thread-safe.</remarks>
 internal sealed class WakeList
 {
-    private const int KeptCapacity = 16;
+    private Entry? _top;
+    private int _scopes = 1;
 
-    private readonly Queue<IWaiter> _waiters = new();
-    private int _scopes;
+    public static WakeScope Open() => new(new WakeList());
 
-    /// <summary>Returns the first scope of a new list.</summary>
-    public static WakeScope Open() => new WakeList().OpenScope();
-
-    public WakeScope OpenScope()
+    public WakeScope OpenAnother()
     {
         Interlocked.Increment(ref _scopes);
         return new WakeScope(this);
@@ -21,34 +18,43 @@ internal sealed class WakeList
 
     public void Add(IWaiter waiter)
     {
-        lock (_waiters)
+        var entry = new Entry(waiter);
+        Entry? top;
+        do
         {
-            _waiters.Enqueue(waiter);
+            top = Volatile.Read(ref _top);
+            entry.Next = top;
         }
+        while (Interlocked.CompareExchange(ref _top, entry, top) != top);
     }
 
     /// <summary>Ends one scope. The last call wakes all waiters in the order in which they were added.</summary>
     public void Close()
     {
-        if (Interlocked.Decrement(ref _scopes) == 0)
+        if (Interlocked.Decrement(ref _scopes) != 0)
         {
-            while (Take() is { } waiter)
-            {
-                waiter.Wake();
-            }
+            return;
+        }
+
+        Entry? first = null;
+        for (Entry? entry = Interlocked.Exchange(ref _top, null); entry is not null;)
+        {
+            Entry? next = entry.Next;
+            entry.Next = first;
+            first = entry;
+            entry = next;
+        }
+
+        for (; first is not null; first = first.Next)
+        {
+            first.Waiter.Wake();
         }
     }
 
-    private IWaiter? Take()
+    private sealed class Entry(IWaiter waiter)
     {
-        lock (_waiters)
-        {
-            if (!_waiters.TryDequeue(out IWaiter? waiter) && _waiters.Capacity > KeptCapacity)
-            {
-                _waiters.TrimExcess();
-            }
+        public IWaiter Waiter => waiter;
 
-            return waiter;
-        }
+        public Entry? Next { get; set; }
     }
 }

@@ -36,11 +36,10 @@ internal static class SimFrames
         return (request, version, header.CorrelationId);
     }
 
-    public static IApiMessage DecodeResponse(
-        byte[] frame, ApiKey key, short version, int correlationId, IApiMessage? reused = null)
+    public static IApiMessage DecodeResponse(byte[] frame, ApiKey key, short version, int correlationId)
     {
         var header = new ResponseHeader();
-        IApiMessage response = reused ?? MessageFactory.NewResponse(key)
+        IApiMessage response = MessageFactory.NewResponse(key)
             ?? throw new InvalidOperationException($"no response has the key {key}");
         Decode(frame, header, ApiTable.Get(key)!.ResponseHeaderVersion(version), response, version);
         return header.CorrelationId == correlationId

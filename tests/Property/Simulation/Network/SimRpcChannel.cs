@@ -13,11 +13,7 @@ internal sealed class SimRpcChannel(SimTransport transport, PeerEndpoint target,
 
     public PeerEndpoint Target => target;
 
-    public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
-        Send(request, null, maxVersion, timeout, completion);
-
-    public void Send(
-        IApiMessage request, IApiMessage? reused, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
+    public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
     {
         short version = Math.Min(maxVersion, request.HighestVersion);
         if (_isDisposed)
@@ -29,7 +25,7 @@ internal sealed class SimRpcChannel(SimTransport transport, PeerEndpoint target,
         int correlationId = _nextCorrelationId++;
         byte[] frame = SimFrames.EncodeRequest(request, version, correlationId, purpose);
         _attempt ??= new Attempt(this);
-        var pending = new Pending(correlationId, request.Key, version, completion) { Reused = reused };
+        var pending = new Pending(correlationId, request.Key, version, completion);
         Attempt attempt = _attempt;
         pending.Timer = transport.Time.CreateTimer(
             _ => attempt.End(RpcStatus.Disconnected, pending), null, timeout, Timeout.InfiniteTimeSpan);
@@ -54,8 +50,6 @@ internal sealed class SimRpcChannel(SimTransport transport, PeerEndpoint target,
         public ApiKey Key => key;
 
         public short Version => version;
-
-        public IApiMessage? Reused { get; init; }
 
         public ITimer? Timer { get; set; }
 
@@ -103,7 +97,7 @@ internal sealed class SimRpcChannel(SimTransport transport, PeerEndpoint target,
 
             Pending pending = _pending.Dequeue();
             IApiMessage response = SimFrames.DecodeResponse(frame, pending.Key, pending.Version,
-                pending.CorrelationId, pending.Reused);
+                pending.CorrelationId);
             pending.Complete(RpcStatus.Ok, response);
         }
 

@@ -18,7 +18,6 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
     private readonly Queue<Action> _threads = new();
     private readonly ManualTime _time = new();
     private readonly RequestMemory _memory;
-    private readonly RequestProcessor _processor;
     private readonly RequestPipeline _pipeline;
     private Func<RequestContext, Task<IApiMessage?>> _respond =
         static _ => Task.FromResult<IApiMessage?>(new MetadataResponse());
@@ -39,8 +38,7 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
             .Add(ApiKey.Metadata, this).Add(ApiKey.OffsetCommit, this).Add(ApiKey.Produce, this, mayOverlap: true);
         ConnectionContext connection = new(1, "A", ListenerKind.Broker, "host") { Memory = _memory.Open(Assert.Fail) };
         PauseBudget pauses = new(_time, () => _gcPause);
-        _processor = new RequestProcessor(table, _time, NullLogger.Instance);
-        _pipeline = new RequestPipeline(_processor, connection, this)
+        _pipeline = new RequestPipeline(new RequestProcessor(table, _time, NullLogger.Instance), connection, this)
         {
             Scheduler = new NodeScheduler(_time, _threads.Enqueue, sharedThreads: 1, heavyThreads: 1, pauses)
             {
@@ -190,61 +188,13 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
         TaskCompletionSource<IApiMessage?> parked = new();
         _respond = context =>
         {
-            context.Call = new Call(abandoned: () => parked.SetResult(null));
+            context.OnAbandoned = () => parked.SetResult(null);
             return parked.Task;
         };
         Receive(Small);
         _pipeline.Close();
 
         Assert.True(parked.Task.IsCompleted);
-    }
-
-    [Theory]
-    [InlineData("small", 1)]
-    [InlineData("no call", 3)]
-    [InlineData("many partitions", 3)]
-    [InlineData("unknown tag", 3)]
-    public void Requests_OneAfterAnother_ShareTheirObjectsOnlyIfThatIsSafe(string kind, int expected)
-    {
-        HashSet<RequestContext> contexts = [];
-        _respond = context =>
-        {
-            contexts.Add(context);
-            context.Call = kind == "no call" ? null : new Call();
-            return Task.FromResult<IApiMessage?>(new ProduceResponse());
-        };
-        ProduceRequest request = ProduceOf([]);
-        List<ProduceRequest.PartitionProduceData> partitions = request.TopicData[0].PartitionData;
-        partitions.AddRange(Enumerable.Repeat(partitions[0], kind == "many partitions" ? 40 : 0));
-        partitions[0].UnknownTags = kind == "unknown tag" ? new() { { 7, new byte[1] } } : null;
-
-        using EncodedFrame frame = RequestFrame.Encode(request, 9, 0, "test");
-        for (int i = 0; i < 3; i++)
-        {
-            _pipeline.Receive(frame.ToArray().AsMemory(sizeof(int)));
-        }
-
-        Assert.Equal((3, expected), (_sent, contexts.Count));
-    }
-
-    [Fact]
-    public void ReusedRequest_IsTheOldestAtTwoChecks_IsNotTakenForStuck()
-    {
-        SynchronizationContext.SetSynchronizationContext(null); // so that a completion continues at once
-        TaskCompletionSource<IApiMessage?> parked = new();
-        _respond = context =>
-        {
-            context.Call = new Call();
-            return (parked = new()).Task;
-        };
-        Receive(ProduceOf([]));
-        Assert.Empty(_processor.Pipelines.FindStuck(hasLeaderMoved: true));
-
-        parked.SetResult(new ProduceResponse());
-        Receive(ProduceOf([]));
-
-        Assert.Empty(_processor.Pipelines.FindStuck(hasLeaderMoved: true));
-        Assert.Single(_processor.Pipelines.FindStuck(hasLeaderMoved: true));
     }
 
     [Fact]
@@ -317,14 +267,5 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
         {
             thread();
         }
-    }
-
-    private sealed class Call(Action? abandoned = null) : ReusedCall
-    {
-        public override void Abandon() => abandoned?.Invoke();
-
-        public override bool TryReset() => true;
-
-        protected override IApiMessage? Respond() => null;
     }
 }

@@ -12,7 +12,6 @@ namespace KRaftSharp.Tests.Unit.Broker.Replication.Reading;
 public sealed class FetchOperationTests
 {
     private readonly ManualCluster _cluster = new ManualCluster().WithOrders(partitions: 2);
-    private int _completions;
 
     [Fact]
     public void ParkedFetch_RunsOutOfMemoryWhenWoken_FailsAlone()
@@ -20,7 +19,7 @@ public sealed class FetchOperationTests
         FetchOperation fetch = Park(_ => throw new InsufficientMemoryException());
 
         Assert.Equal(ErrorCode.None, _cluster.Connect().Produce().Result().ErrorCode);
-        Assert.Throws<InsufficientMemoryException>(fetch.GetResponse);
+        Assert.IsType<InsufficientMemoryException>(fetch.Completion.Exception?.InnerException);
     }
 
     [Fact]
@@ -39,7 +38,7 @@ public sealed class FetchOperationTests
         ReplicaManager replicas = new ManualCluster().WithOrders(partitions: 16).Nodes[1].Replicas!;
         FetchPlan plan = replicas.Sessions.Plan(Orders.From(new long[16]), version: 12, nowMs: 0);
         FetchParameters parameters = new() { ReplicaId = -1, MaxWaitMs = 60_000, MinBytes = 1, MaxBytes = 1000 };
-        replicas.Fetch(replicas.NewFetch(() => _completions++), plan, parameters, replicas.Time.MonotonicMs());
+        FetchOperation fetch = replicas.Fetch(plan, parameters, replicas.Time.MonotonicMs());
         long before = GC.GetAllocatedBytesForCurrentThread();
 
         foreach (var partition in replicas.Partitions)
@@ -49,24 +48,7 @@ public sealed class FetchOperationTests
         }
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000_000);
-        Assert.Equal(0, _completions);
-    }
-
-    [Fact]
-    public void ReusedFetch_WaiterOfTheEarlierFetchExpires_StaysParked()
-    {
-        FetchOperation fetch = Park(admit: null);
-        IWaiter earlier = fetch.Waiter!;
-        earlier.Expire();
-        Assert.True(fetch.TryReset());
-        Park(admit: null, fetch);
-
-        earlier.Expire();
-        earlier.Wake();
-
-        Assert.Equal(1, _completions);
-        _cluster.Connect().Produce();
-        Assert.Equal([0], fetch.GetResponse().Responses.Single().Partitions[0].Offsets());
+        Assert.False(fetch.Completion.IsCompleted);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -77,13 +59,11 @@ public sealed class FetchOperationTests
         return fetch;
     }
 
-    private FetchOperation Park(Func<long, int>? admit, FetchOperation? fetch = null)
+    private FetchOperation Park(Func<long, int>? admit)
     {
         ReplicaManager replicas = _cluster.Nodes[1].Replicas!;
         FetchPlan plan = replicas.Sessions.Plan(Orders.From(0, 0), version: 12, nowMs: 0);
         FetchParameters parameters = new() { ReplicaId = -1, MaxWaitMs = 60_000, MinBytes = 1, MaxBytes = 1000 };
-        fetch ??= replicas.NewFetch(() => _completions++);
-        replicas.Fetch(fetch, plan, parameters with { Admit = admit }, replicas.Time.MonotonicMs());
-        return fetch;
+        return replicas.Fetch(plan, parameters with { Admit = admit }, replicas.Time.MonotonicMs());
     }
 }

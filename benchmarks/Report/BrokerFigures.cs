@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json.Nodes;
 
 namespace KRaftSharp.Benchmarks.Report;
@@ -21,7 +22,8 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
 
     public Figures Latency { get; } = new("latency", "cluster", "p50, ms", "p99, ms", "p99.9, ms");
 
-    public Figures Start { get; } = new("start", "one node", "start until the first record, ms", "idle memory, MB");
+    public Figures Start { get; } = new(
+        "start", "one node", "start until the first record, ms", "resident memory, MB", "private memory, MB");
 
     public Figures Idle { get; } = new("idle", "% of a core", "KRaftSharp", "Kafka");
 
@@ -72,14 +74,24 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
             await Task.Delay(TimeSpan.FromSeconds(turns.Seconds + 2));
             using Process node = Process.GetProcessById(side.Pids[0]);
             run["idle_mb"] = node.WorkingSet64 / 1e6;
+            run["private_mb"] = PrivateBytesOf(node.Id) / 1e6;
             return run;
         });
         foreach ((Side side, List<JsonObject> own) in starters.Zip(runs))
         {
-            Start.Add(side.Name, [Turns.Median(own, "start_max_ms"), Turns.Median(own, "idle_mb")]);
+            string[] figures = ["start_max_ms", "idle_mb", "private_mb"];
+            Start.Add(side.Name, figures.Select(figure => Turns.Median(own, figure)));
             await side.DownAsync();
         }
     }
+
+    /// <summary>Returns the resident memory that no file on a disk backs.</summary>
+    /// <remarks><see cref="Process.PrivateMemorySize64"/> also counts pages that were never used. .NET keeps compiled
+    /// code in shared memory, which no other process maps.</remarks>
+    private static long PrivateBytesOf(int pid) => File.ReadLines($"/proc/{pid}/status")
+        .Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
+        .Where(words => words is ["RssAnon:" or "RssShmem:", _, "kB"])
+        .Sum(words => 1024 * long.Parse(words[1], CultureInfo.InvariantCulture));
 
     private static IEnumerable<double> Medians(List<JsonObject>[] runs, string figure) =>
         runs.Select(own => Turns.Median(own, figure));

@@ -9,7 +9,7 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class AllKafkaResponsesTests(OneNode node) : IClassFixture<OneNode>
 {
-    [PeersFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Peers))]
     public async Task DifferentialTester_EveryCase_AgreesWithKafka()
     {
         IReadOnlyList<string> differences = await DifferentialTester.CompareAsync(node);

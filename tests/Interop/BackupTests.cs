@@ -7,12 +7,6 @@ using KRaftSharp.Tests.Interop.Groups;
 
 namespace KRaftSharp.Tests.Interop;
 
-/// <summary>A fact that is skipped without Apache Kafka, kcat or SeaweedFS.</summary>
-public sealed class KafkaAndS3FactAttribute : FactAttribute
-{
-    public KafkaAndS3FactAttribute() => Skip = Installed.Java ?? Installed.Kcat ?? StoreServer.MissingS3;
-}
-
 /// <summary>A backup of Apache Kafka in S3, and its restore into KRaftSharp and into Kafka.</summary>
 [Trait("Category", "Long")]
 public sealed class BackupTests : IAsyncLifetime
@@ -23,12 +17,14 @@ public sealed class BackupTests : IAsyncLifetime
     private readonly ApacheKafka _kafka = new();
     private readonly ThreeNodes _nodes = new();
 
+    public static string? MissingProgram => Installed.Java ?? Installed.Kcat ?? StoreServer.MissingS3;
+
     // The test starts the nodes, so that a skipped test starts none.
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => Task.WhenAll(_kafka.DisposeAsync(), _nodes.DisposeAsync());
 
-    [KafkaAndS3Fact]
+    [FactNeeding(typeof(BackupTests), nameof(MissingProgram))]
     public async Task Backup_OfKafkaUnderLoad_LetsAJavaGroupContinueOnThreeNewNodes()
     {
         await Task.WhenAll(_kafka.InitializeAsync(), _nodes.InitializeAsync());

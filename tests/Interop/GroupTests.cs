@@ -10,7 +10,7 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class GroupTests(ThreeNodes cluster)
 {
-    [KcatFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
     public async Task Kcat_InGroup_ReadsEverythingOnce()
     {
         const string topic = "group-kcat";
@@ -28,7 +28,7 @@ public sealed class GroupTests(ThreeNodes cluster)
         Assert.Equal("", second); // resumes at the committed offsets
     }
 
-    [KafkaJsFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.KafkaJs))]
     public async Task KafkaJs_InGroup_ReadsEverything()
     {
         const string topic = "group-kafkajs";

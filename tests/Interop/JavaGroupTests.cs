@@ -9,13 +9,13 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class JavaGroupTests(ThreeNodes cluster)
 {
-    [JavaTheory]
+    [TheoryNeeding(typeof(Installed), nameof(Installed.Java))]
     [InlineData("classic")]
     [InlineData("consumer")]
     public Task Java_OneLeavesOneJoins_EverythingIsProcessed(string protocol) =>
         new GroupScenario(GroupClient.Java, protocol).RunAsync(cluster, kills: false);
 
-    [JavaTheory]
+    [TheoryNeeding(typeof(Installed), nameof(Installed.Java))]
     [InlineData("classic", "consumer")]
     [InlineData("consumer", "classic")]
     public Task Java_WhoJoinsSpeaksTheOtherProtocol_EverythingIsProcessed(string first, string last) =>

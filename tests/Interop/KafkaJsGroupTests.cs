@@ -8,7 +8,7 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class KafkaJsGroupTests(ThreeNodes cluster)
 {
-    [KafkaJsFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.KafkaJs))]
     public Task KafkaJs_OneIsKilledOneJoins_EverythingIsProcessed() =>
         new GroupScenario(GroupClient.KafkaJs).RunAsync(cluster, kills: true);
 }

@@ -7,7 +7,7 @@ namespace KRaftSharp.Tests.Interop;
 [Collection(ThreeNodesGroup.Name)]
 public sealed class KafkaJsTests(ThreeNodes cluster)
 {
-    [KafkaJsTheory]
+    [TheoryNeeding(typeof(Installed), nameof(Installed.KafkaJs))]
     [InlineData(1, "none", false)]
     [InlineData(2, "gzip", false)]
     [InlineData(3, "none", true)]

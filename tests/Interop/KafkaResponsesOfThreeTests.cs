@@ -7,7 +7,7 @@ namespace KRaftSharp.Tests.Interop;
 /// <summary>Responses of a three-node cluster match those of Apache Kafka 4.4.</summary>
 public sealed class KafkaResponsesOfThreeTests(ThreeDefaultNodes cluster) : IClassFixture<ThreeDefaultNodes>
 {
-    [PeersFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Peers))]
     public async Task DifferentialTester_EveryCase_AgreesWithKafka()
     {
         IReadOnlyList<string> differences = await DifferentialTester.CompareAsync(cluster);

@@ -8,7 +8,7 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class KcatGroupTests(ThreeNodes cluster)
 {
-    [KcatFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
     public Task Kcat_OneIsKilledOneJoins_EverythingIsProcessed() =>
         new GroupScenario(GroupClient.Kcat).RunAsync(cluster, kills: true);
 }

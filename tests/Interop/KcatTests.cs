@@ -8,7 +8,7 @@ namespace KRaftSharp.Tests.Interop;
 [Collection(ThreeNodesGroup.Name)]
 public sealed class KcatTests(ThreeNodes cluster)
 {
-    [KcatTheory]
+    [TheoryNeeding(typeof(Installed), nameof(Installed.Kcat))]
     [InlineData("none", false)]
     [InlineData("gzip", false)]
     [InlineData("snappy", false)]
@@ -35,7 +35,7 @@ public sealed class KcatTests(ThreeNodes cluster)
         }
     }
 
-    [KcatFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
     public async Task Kcat_ProducesToNewTopic_TopicIsCreated()
     {
         const string topic = "kcat-auto";
@@ -47,7 +47,7 @@ public sealed class KcatTests(ThreeNodes cluster)
         Assert.Equal("one\ntwo\n", read);
     }
 
-    [KcatFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
     public async Task Kcat_ListsMetadata_ThreeBrokersAndTheTopic()
     {
         const string topic = "kcat-list";
@@ -62,7 +62,7 @@ public sealed class KcatTests(ThreeNodes cluster)
         Assert.Equal(6, found.GetProperty("partitions").GetArrayLength());
     }
 
-    [KcatFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
     public async Task Kcat_SeeksByTimestamp_ReadsFromThere()
     {
         const string topic = "kcat-time";

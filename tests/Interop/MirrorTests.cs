@@ -26,7 +26,7 @@ public sealed class MirrorTests : IAsyncLifetime
 
     public Task DisposeAsync() => Task.WhenAll(_kafka.DisposeAsync(), _ours.DisposeAsync());
 
-    [KafkaFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Java), nameof(Installed.Kcat))]
     public async Task Migration_WithAwkwardDataAndKills_LosesAndRepeatsNothing()
     {
         await Task.WhenAll(_kafka.InitializeAsync(), _ours.InitializeAsync());

@@ -9,7 +9,7 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class PlatformaticGroupTests(ThreeNodes cluster)
 {
-    [PlatformaticTheory]
+    [TheoryNeeding(typeof(Installed), nameof(Installed.Platformatic))]
     [InlineData("classic", false)]
     [InlineData("consumer", true)]
     public Task Platformatic_OneGoesOneJoins_EverythingIsProcessed(string protocol, bool kills) =>

@@ -9,7 +9,7 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class PythonGroupTests(ThreeNodes cluster)
 {
-    [PythonFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Python))]
     public Task Python_OneLeavesOneJoins_EverythingIsProcessed() =>
         new GroupScenario(GroupClient.Python).RunAsync(cluster, kills: false);
 }

@@ -46,7 +46,7 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Nodes cluster) : ICl
         Assert.EndsWith(lines.Last(line => line.Length > 0), output.TrimEnd(), StringComparison.Ordinal);
     }
 
-    [SchemaClientsFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.SchemaClients))]
     public async Task Clients_WhileEachNodeIsKilled_KeepTheirIdsAndLoseNothing()
     {
         string running = cluster.PathOf("running");

@@ -16,7 +16,7 @@ public sealed class FullDiskTests
     private const string Topic = "filling";
     private const int ValueBytes = 20_000;
 
-    [SmallDiskFact]
+    [FactNeeding(typeof(SmallDisk), nameof(SmallDisk.Error))]
     public async Task FullDisk_GoesOffline_LosesNothingAcknowledged_AndIsBackWithRoom()
     {
         using SmallDisk disk = new(16);

@@ -13,13 +13,19 @@ public sealed class KerberosListenerTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-kdc-").FullName;
     private Process? _kdc;
 
+    public static string? MissingKerberos =>
+        ProgramFolder is null ? "kadmin.local is not installed (Debian's krb5-kdc and krb5-admin-server)" : null;
+
+    private static string? ProgramFolder => $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin".Split(':')
+        .FirstOrDefault(folder => OperatingSystem.IsLinux() && File.Exists($"{folder}/kadmin.local"));
+
     public void Dispose()
     {
         _kdc?.Kill();
         Directory.Delete(_folder, recursive: true);
     }
 
-    [KerberosFact]
+    [FactNeeding(typeof(KerberosListenerTests), nameof(MissingKerberos))]
     public async Task Gssapi_WithKeyTab_AdmitsNodesAndClients()
     {
         int port = TestServer.FreePort();
@@ -107,7 +113,7 @@ public sealed class KerberosListenerTests : IDisposable
     }
 
     private Process Start(string program, string arguments) =>
-        Process.Start(new ProcessStartInfo($"{KerberosFactAttribute.Folder}/{program}", arguments)
+        Process.Start(new ProcessStartInfo($"{ProgramFolder}/{program}", arguments)
         {
             Environment = { ["KRB5_CONFIG"] = $"{_folder}/krb5.conf", ["KRB5_KDC_PROFILE"] = $"{_folder}/krb5.conf" },
             RedirectStandardOutput = true,

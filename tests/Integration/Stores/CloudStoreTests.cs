@@ -8,7 +8,7 @@ namespace KRaftSharp.Tests.Integration.Stores;
 /// <summary>The drivers of S3 and Azure against real servers.</summary>
 public sealed class CloudStoreTests
 {
-    [S3Fact]
+    [FactNeeding(typeof(StoreServer), nameof(StoreServer.MissingS3))]
     public async Task Contract_SeaweedFs_Holds()
     {
         await using StoreServer server = await StoreServer.StartS3Async();
@@ -18,7 +18,7 @@ public sealed class CloudStoreTests
         await CheckAsync(server, api, new StoreLogin { KeyId = server.Address.Login.KeyId, Secret = "wrong" });
     }
 
-    [AzureFact]
+    [FactNeeding(typeof(StoreServer), nameof(StoreServer.MissingAzure))]
     public async Task Contract_Azurite_Holds()
     {
         await using StoreServer server = await StoreServer.StartAzureAsync();

@@ -21,7 +21,7 @@ public sealed class TieredGuideTests(TieredGuideNodes cluster) : IClassFixture<T
         Assert.Equal(lines[^1], (await cluster.RunAsync(lines[^2])).Trim());
     }
 
-    [PrometheusFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Prometheus))]
     public async Task Metrics_OfATieredNode_PassPromtool()
     {
         using HttpClient http = new();
@@ -31,7 +31,7 @@ public sealed class TieredGuideTests(TieredGuideNodes cluster) : IClassFixture<T
         await Shell.RunAsync("promtool", ["check", "metrics"], text);
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Console_Switch_TurnsTieringOnAndOffInBothWays()
     {
         await cluster.CreateTopicAsync("switched");

@@ -15,11 +15,11 @@ public sealed class PrometheusTests(MonitoredNodes cluster, ITestOutputHelper ou
 
     public void Dispose() => _http.Dispose();
 
-    [PrometheusFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Prometheus))]
     public Task AlertRules_GivenSeries_FireAsExpected() =>
         Shell.RunAsync("promtool", ["test", "rules", "tests/Interop/Monitoring/alert-cases.yml"]);
 
-    [PrometheusFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Prometheus))]
     public async Task Prometheus_LiveCluster_FillsEveryPanelAndAlertsOnALostDisk()
     {
         using MemberProcess prometheus = StartPrometheus();

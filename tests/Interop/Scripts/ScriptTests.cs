@@ -132,7 +132,7 @@ public sealed class ScriptTests : IDisposable
             sed -n 's|^test tests/\([^ ]*\) .*--filter \([^ ]*\) .*|\1 \2|p' ../bin/calls
             """));
 
-    [CheckersTheory]
+    [TheoryNeeding(typeof(Installed), nameof(Installed.Checkers))]
     [InlineData("new.sh", "#!/bin/sh\nls \"$1\"", "^shellcheck: 2 files\ntsc: 0 files\npassed")]
     [InlineData("new.sh", "#!/bin/sh\nls $1", "(?s)new.sh:2.*SC2086.*failed")]
     [InlineData("src/new.js", "import { f } from './old.js'; f(1);", "tsc: 1 files\npassed")]

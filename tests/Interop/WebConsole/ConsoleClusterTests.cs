@@ -36,7 +36,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         Assert.InRange(files.Sum(file => new FileInfo(file).Length), 1, 199_999);
     }
 
-    [ChromiumTheory]
+    [TheoryNeeding(typeof(Installed), nameof(Installed.Chromium))]
     [Trait("Category", "Long")]
     [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups balance operations")]
     [InlineData(ColorScheme.Light, 1024, "cluster/1/connections groups")]
@@ -58,7 +58,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         }
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Lists_KeyboardOnly_FilterSortAndPage()
     {
         using IAdminClient admin = cluster.CreateAdmin();
@@ -94,7 +94,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await admin.DeleteTopicsAsync(names);
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Offsets_Reset_ShowTheEffectAndNeedAnEmptyGroup()
     {
         const string Group = "team/<b>?a#%";
@@ -135,7 +135,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         idle.Close();
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task LiveTail_ControllerKilled_ContinuesAndShowsTheFailure()
     {
         await using ConsolePage overview = await console.OpenAsync("cluster");
@@ -180,7 +180,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.ShowsAsync("All replicas are in sync again", ".log");
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Pages_MajorityIsLost_NameTheNodesAndShowNoOldFigureAsCurrent()
     {
         await using ConsolePage page = await console.OpenAsync("cluster");
@@ -209,7 +209,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.Expect("#outage").ToBeEmptyAsync();
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Pages_StreamFallsSilent_SayThatTheirFiguresAreOld()
     {
         await using ConsolePage page = await console.OpenAsync("cluster");
@@ -221,7 +221,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.ShowsAsync("Node 1 does not respond", "#outage");
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Security_UserAndAclFromThePages_LimitTheNextLogin()
     {
         string host = $"127.0.0.1:{cluster.SparePort}";

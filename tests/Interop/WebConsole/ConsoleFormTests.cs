@@ -28,7 +28,7 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         enum Kind { NONE = 0; }
         """;
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Retention_TypedWithUnitsAndShortened_IsShownInWordsAndAsksFirst()
     {
         await using ConsolePage page = await console.OpenAsync("topics");
@@ -60,7 +60,7 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.SubmitAsync("compacted", ".strip");
     }
 
-    [ChromiumTheory]
+    [TheoryNeeding(typeof(Installed), nameof(Installed.Chromium))]
     [InlineData("AVRO", Avro, """{"id":1,"next":null,"state":"NEW","tags":["text"],"price":1}""")]
     [InlineData("JSON", Json, """{"id":5,"to":{"city":"text"}}""")]
     [InlineData("PROTOBUF", Protobuf, """{"id":1,"lines":[{"kind":"NONE","extra":{}}],"card":"text"}""")]
@@ -78,7 +78,7 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.SubmitAsync("Produced");
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Schema_WithAReferenceAndAnIncompatibleChange_IsExplainedAndItsTopicIsGuarded()
     {
         const string Start = """{"type":"record","name":"Letter","fields":[{"name":"to","type":"City"}""";
@@ -110,7 +110,7 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.ShowsAsync("All schemas are lost", "dialog");
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Search_JoinedConditionsOrAnotherCase_FindsTheRecord()
     {
         await console.CreateAsync("console-and", Orders(20));
@@ -125,7 +125,7 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.Expect(".records td:nth-child(4)").ToHaveTextAsync(["k17"]);
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task DeadLetter_WithARetryTopic_ShowsItsMessageAndReturnsToItsGroupOnly()
     {
         await console.CreateAsync("console-mail");
@@ -143,7 +143,7 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.ShowsAsync("This topic has no records", ".records");
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Group_AfterAReset_HasNoProgressAndShowsItsAges()
     {
         await console.CreateAsync("console-ages", Orders(60));
@@ -156,7 +156,7 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
             new Regex("Oldest unread[12].* dLast commit.* agoConsume rate0/s"));
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Cluster_StaticQuorum_OffersNoChangeOfVotersAndLabelsItsCharts()
     {
         await using ConsolePage page = await console.OpenAsync("cluster");

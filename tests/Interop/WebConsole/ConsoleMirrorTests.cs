@@ -7,7 +7,7 @@ namespace KRaftSharp.Tests.Interop.WebConsole;
 [Collection(ThreeNodesGroup.Name)]
 public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<ConsoleFixture>
 {
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Mirror_CreatedInTheConsole_IsSwitchedAndDeletedThere()
     {
         await using KafkaTestCluster source = await KafkaTestCluster.StartAsync();

@@ -13,7 +13,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
     private const string Keys = ".records td:nth-child(4)";
     private const string Exact = """{"id":9007199254740993,"price":1.10,"tag":"<img src=x>"}""";
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Records_PagedAndSearched_ComeFromAllPartitionsInTimeOrder()
     {
         await console.CreateAsync("console-pages", Orders(120));
@@ -49,7 +49,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await ListsAsync(119, 3);
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Topic_FromCreationToDeletion_KeepsWhatWasTyped()
     {
         await using ConsolePage page = await console.OpenAsync("topics");
@@ -105,7 +105,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.SubmitAsync("Deleted topic");
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Export_EachFormat_KeepsNumbersTextAndBytes()
     {
         Message<byte[], byte[]> binary = Record("a\r\nb", "", "h=1\n2");
@@ -137,7 +137,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
             """, copy.TrimEnd());
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Export_CsvReadWithAnotherSeparator_HasNoFormula()
     {
         const string Value = "a;=1+1;\"+2*2\t@SUM(1)| -3+3\n=4\r-5*5 =6+6 x a:=8#@A1~ +9^-1&A1\u00a6=2 [-1,-2] A==";
@@ -154,7 +154,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         Assert.Contains(Value.Replace("\"", "\"\""), text.Replace("'", ""));
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Schemas_TwoVersions_AreComparedAndEncodeRecords()
     {
         const string Start = """{"type":"record","name":"P","fields":[{"name":"id","type":"long"}""";
@@ -177,7 +177,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.SubmitAsync("""AVRO {"id":9007199254740993,"n":3}""", ".records");
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task DeadLetters_MoreThanOneBatch_AreReplayedOnce()
     {
         await console.CreateAsync("console-work");
@@ -192,7 +192,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.ShowsAsync("replayed already", "dialog");
     }
 
-    [ChromiumFact]
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task JsonAndDiff_GeneratedInput_LoseNothing()
     {
         await using ConsolePage page = await console.OpenAsync("transactions");

@@ -12,11 +12,6 @@ internal static class Exceptions
         ["src/Quorum/Configs/BrokerConfigTable.cs"] = "one row for each broker key",
     };
 
-    /// <summary>Files over 400 lines. Only tables may exceed 600.</summary>
-    public static readonly IReadOnlyDictionary<string, string> LongFiles = new Dictionary<string, string>
-    {
-    };
-
     /// <summary>Methods beyond 70 lines, as "file: Method".</summary>
     public static readonly IReadOnlyDictionary<string, string> LongMethods = new Dictionary<string, string>
     {

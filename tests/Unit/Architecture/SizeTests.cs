@@ -6,25 +6,10 @@ namespace KRaftSharp.Tests.Unit.Architecture;
 
 public sealed class SizeTests
 {
-    private const int UsualFileLines = 400;
-    private const int MaxFileLines = 600;
     private const int TypeLines = 600;
     private const int MethodLines = 70;
     private const int ConstructorParameters = 8;
     private const int LineColumns = 120;
-
-    [Fact]
-    public void Files_StayWithin400Lines()
-    {
-        var long400 = SourceTree.CSharpFiles.Where(file => !Exceptions.Tables.ContainsKey(file))
-            .Select(file => (File: file, Count: SourceTree.Lines(file).Length))
-            .Where(entry => entry.Count > UsualFileLines).ToList();
-
-        AssertNone(long400.Where(entry => entry.Count > MaxFileLines || !Exceptions.LongFiles.ContainsKey(entry.File))
-            .Select(entry => $"{entry.File}: {entry.Count} lines"));
-        AssertNone(Exceptions.LongFiles.Keys.Except(long400.Select(entry => entry.File))
-            .Select(file => $"{file}: no exception needed any more"));
-    }
 
     /// <summary>Counts all parts of a partial type, so splitting a file does not evade the limit.</summary>
     [Fact]

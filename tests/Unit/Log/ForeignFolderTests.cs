@@ -37,7 +37,7 @@ public sealed class ForeignFolderTests : IDisposable
         Assert.Equal(60, _node.Log.LogEndOffset);
     }
 
-    [LinuxFact]
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     public async Task Create_LinkHasLostItsFolder_IsRefusedWithoutADiskFailure()
     {
         await FillAndLinkAsync();
@@ -56,7 +56,7 @@ public sealed class ForeignFolderTests : IDisposable
         Assert.Equal(new Uuid(5, 6), PartitionMetadata.Read(_node.Files.Storage, folder));
     }
 
-    [LinuxFact]
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     public async Task Start_FolderIsALinkToAnotherDisk_LoadsIt()
     {
         await _node.FillAsync(highWatermark: 60);

@@ -15,7 +15,7 @@ public sealed class DiskStorageTests : IDisposable
     public void Dispose() => _fixture.Dispose();
 
     /// <summary>/dev/null returns EINVAL, which .NET ignores as it does EROFS.</summary>
-    [LinuxFact]
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     public void Flush_ErrorThatTheRuntimeIgnores_Fails()
     {
         File.CreateSymbolicLink($"{_fixture.Root}/a.tmp", "/dev/null");
@@ -25,7 +25,7 @@ public sealed class DiskStorageTests : IDisposable
         Assert.Throws<StorageException>(() => _fixture.Storage.WriteAtomically($"{_fixture.Root}/a", [1]));
     }
 
-    [LinuxFact]
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     public async Task Flush_AfterARoll_CoversPartitionMetadataOnlyIfItIsNew()
     {
         using PartitionLog log = _fixture.Open();
@@ -41,7 +41,7 @@ public sealed class DiskStorageTests : IDisposable
         await Assert.ThrowsAsync<StorageException>(() => log.FlushAsync().AsTask());
     }
 
-    [LinuxFact]
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     [SupportedOSPlatform("linux")]
     public void Lock_AndTheRecordLockOfKafka_ExcludeEachOther()
     {
@@ -58,7 +58,7 @@ public sealed class DiskStorageTests : IDisposable
         Assert.Equal(StorageErrorKind.Locked, LockError());
     }
 
-    [LinuxFact]
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     public void Lock_FileCannotBeOpened_IsADiskErrorAndNoConflict()
     {
         File.CreateSymbolicLink($"{_fixture.Root}/.lock", ".lock");
@@ -66,7 +66,7 @@ public sealed class DiskStorageTests : IDisposable
         Assert.Equal(StorageErrorKind.Io, LockError());
     }
 
-    [LinuxFact]
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     public void DescriptorLimit_BelowTheHardLimit_IsRaised()
     {
         Assert.Equal(0, DescriptorLimit.GetLimit(DescriptorLimit.OnLinux, out DescriptorLimit.Limit limit));

@@ -47,7 +47,7 @@ public sealed class OpenFilesTests : IDisposable
         files.ForEach(static file => file.Dispose());
     }
 
-    [LinuxFact]
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     public void Flush_WriteBackFailedBeforeTheFileWasClosed_Fails()
     {
         string path = $"{_directory}/failing";

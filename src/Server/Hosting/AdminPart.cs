@@ -53,10 +53,8 @@ internal sealed class AdminPart(
     public void Start()
     {
         ILogger logger = loggers.CreateLogger("kraftsharp.registry");
-        CpuShare share = new(node.Config.GetInt(OwnConfigs.SearchCpuPercent), ClientBytes, TimeProvider.System);
-        HttpBudget budget = new(
-            BytePool.HeapLimitBytes, share, TimeProvider.System,
-            static () => (GC.GetTotalPauseDuration(), GC.GetTotalAllocatedBytes()));
+        CpuShare share = new(node.Config.GetInt(OwnConfigs.SearchCpuPercent), CountTraffic, TimeProvider.System);
+        HttpBudget budget = new(BytePool.HeapLimitBytes, share, TimeProvider.System);
         _registry = new LocalRegistry(node, TimeProvider.System, budget.Registry, logger);
 
         // A node without an endpoint needs the services only when the tool asks for the health.
@@ -84,9 +82,10 @@ internal sealed class AdminPart(
         _registryServer.Start();
     }
 
-    // The registry must not give way to its own writes.
-    private long ClientBytes() => node.Replicas?.Traffic.Where(one => one.Topic != SchemasTopic.Name)
-        .Sum(one => one.BytesIn + one.BytesOut + one.ReplicationBytesIn) ?? 0;
+    // Producers wait for a follower too. But the registry must not give way to its own writes.
+    private long CountTraffic() =>
+        node.Listeners.Where(one => one.Kind == ListenerKind.Broker).Sum(one => one.Processor.ClientTraffic.Requests)
+        + (node.Replicas?.Traffic.Where(one => one.Topic != SchemasTopic.Name).Sum(one => one.ReplicationBytesIn) ?? 0);
 
     private async Task<byte[]?> ReportAsync(bool isFull)
     {

@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Admission;
 using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers.Sockets;
@@ -103,7 +104,7 @@ public sealed class KafkaServer : IAsyncDisposable
         };
 
         ITransport NewTransport(IPeerSecurity? security) => services.Transport(
-            new SocketTransport($"node-{config.NodeId}", time, loggers.CreateLogger("kraftsharp.transport"))
+            new SocketTransport(ClientTraffic.IdOf(config.NodeId), time, loggers.CreateLogger("kraftsharp.transport"))
             {
                 Security = security,
                 SetupTimeouts = new(

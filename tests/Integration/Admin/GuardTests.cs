@@ -15,7 +15,7 @@ public sealed class GuardTests
     private const int Megabyte = 1 << 20;
 
     private readonly HttpBudget _budget =
-        new(64 * Megabyte, new CpuShare(100, () => 0, TimeProvider.System), TimeProvider.System, () => default);
+        new(64 * Megabyte, new CpuShare(100, () => 0, TimeProvider.System), TimeProvider.System);
 
     [Fact]
     public async Task Token_WithARole_GrantsOnlyThatRole()

@@ -21,6 +21,8 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
 
     internal OpenPipelines Pipelines { get; } = new();
 
+    internal ClientTraffic ClientTraffic { get; } = new();
+
     /// <summary>Calls the handlers. Must be set before the first request.</summary>
     internal RequestInterceptor Intercept { get; set; } =
         static (context, request, handler) => handler.HandleAsync(context, request);
@@ -101,6 +103,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
             IApiMessage? result = request.TakeResponse();
             request.ThrottleMs = Quotas?.Throttle(
                 request.Context, request.Entry.Key, result, request.FrameBytes, request.Handling) ?? 0;
+            ClientTraffic.Add(request.Context.ClientId, request.Entry.Key, result);
             response = result is null ? null : Encode(request.Context, result);
             return true;
         }

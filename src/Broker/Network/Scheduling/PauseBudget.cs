@@ -30,21 +30,9 @@ internal sealed class PauseBudget(TimeProvider time, Func<TimeSpan> totalPause)
     /// <summary>Runs a turn, and returns the time for which the lane must rest afterwards.</summary>
     public TimeSpan Run(Action turn)
     {
-        TimeSpan before = Begin();
-        turn();
-        return End(before);
-    }
-
-    /// <summary>Starts a turn, and returns the argument for <see cref="End"/>.</summary>
-    public TimeSpan Begin()
-    {
         _hasOtherClients = false;
-        return totalPause();
-    }
-
-    /// <summary>Ends a turn, and returns the time for which the lane must rest.</summary>
-    public TimeSpan End(TimeSpan before)
-    {
+        TimeSpan before = totalPause();
+        turn();
         long now = time.GetTimestamp();
         _credit += (time.GetElapsedTime(_countedAt, now) / TimePerPause) - (totalPause() - before);
         _credit = new TimeSpan(Math.Clamp(_credit.Ticks, -MaxRest.Ticks / TimePerPause, MaxCredit.Ticks));

@@ -13,6 +13,9 @@ internal sealed class CpuShare(int percent, Func<long> traffic, TimeProvider tim
     private long _traffic;
     private bool _hadTraffic;
 
+    /// <summary>The share as seconds of work for each second.</summary>
+    public double Rate => percent / 100.0;
+
     /// <summary>True if work must give way to clients.</summary>
     public bool HasTraffic => PauseAfter(SampleInterval) > TimeSpan.Zero;
 

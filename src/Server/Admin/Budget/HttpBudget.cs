@@ -14,9 +14,7 @@ internal sealed class HttpBudget
 
     private readonly long[] _rejections = new long[Enum.GetValues<BudgetLimit>().Length];
 
-    /// <param name="collector">Returns the pauses and the allocated bytes of the process so far.</param>
-    public HttpBudget(
-        long heapBytes, CpuShare share, TimeProvider time, Func<(TimeSpan Paused, long Allocated)> collector)
+    public HttpBudget(long heapBytes, CpuShare share, TimeProvider time)
     {
         (Share, Time) = (share, time);
         Memory = new FairLimit(heapBytes / 16 * 3, "bytes of memory for HTTP requests");
@@ -28,9 +26,8 @@ internal sealed class HttpBudget
             MaxDecodedBytes: (int)Math.Min(heapBytes / 128, 64 << 20));
         int cores = Environment.ProcessorCount;
         ScanThreads = Math.Min(cores, (int)Math.Clamp(heapBytes / HeapBytesPerScanThread, 2, MaxScanThreads));
-        GarbageDebts garbage = new(time, collector);
-        ShortTurns = new TurnQueue(share, garbage, time, Math.Clamp(ScanThreads / 2, 2, MaxTurnThreads));
-        LongTurns = new TurnQueue(share, garbage, time, threads: 1, () => collector().Paused);
+        ShortTurns = new TurnQueue(share, time, Math.Clamp(ScanThreads / 2, 2, MaxTurnThreads));
+        LongTurns = new TurnQueue(share, time, threads: 1);
     }
 
     public CpuShare Share { get; }

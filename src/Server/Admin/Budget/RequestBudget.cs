@@ -14,8 +14,8 @@ internal sealed class RequestBudget(HttpBudget budget, WorkKey key, Cancellation
 
     public WorkKey Key => key;
 
-    /// <summary>All routes of a caller share one line for long turns, so that another caller waits for one turn at
-    /// most.</summary>
+    /// <summary>All routes of a caller share one account for long turns, so that another caller waits for one turn
+    /// at most.</summary>
     public WorkKey LongKey => key with { Kind = "" };
 
     public CancellationToken Aborted => aborted;

@@ -22,9 +22,8 @@ internal sealed class TurnMeter : IDisposable
     public TurnMeter(CpuShare share, CancellationToken cancellation) =>
         (_share, _cancellation, Current.Value) = (share, cancellation, this);
 
-    public long AllocatedBytes => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore;
-
-    public long ProcessedBytes => _bytes;
+    /// <summary>The bytes that the turn has allocated and processed.</summary>
+    public long Bytes => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore + _bytes;
 
     /// <summary>The callback for a decoder, which calls it after as much work as this counts.</summary>
     public static Action SpendCheck { get; } = static () => Spend(BytesPerCheck);

@@ -150,7 +150,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         {
             if (output.Length > HttpTransfers.PieceBytes)
             {
-                budget.ShortTurns.Charge(call.Budget.Key, output.Length, TurnMeter.PerSentByte * output.Length);
+                budget.ShortTurns.Charge(call.Budget.Key, output.Length + (TurnMeter.PerSentByte * output.Length));
             }
         }
     }

@@ -6,16 +6,16 @@ namespace KRaftSharp.Tests.Unit.Server.Admin;
 public sealed class HttpBudgetTests
 {
     private const int Megabyte = 1 << 20;
+    private const long BytesPerSecond = 500_000_000;
     private static readonly WorkKey Greedy = new("greedy", "pages");
 
     private readonly ManualTime _time = new(0);
     private readonly HttpBudget _budget;
     private bool _hasTraffic;
     private long _traffic;
-    private (TimeSpan Paused, long Allocated) _collector;
 
     public HttpBudgetTests() => _budget = new(
-        256 * Megabyte, new CpuShare(10, () => _traffic += _hasTraffic ? 1 : 0, _time), _time, () => _collector);
+        256 * Megabyte, new CpuShare(10, () => _traffic += _hasTraffic ? 1 : 0, _time), _time);
 
     [Fact]
     public void Leases_OfAGreedyCaller_LeaveRoomForOthersAndForItsOtherRoutes()
@@ -82,7 +82,7 @@ public sealed class HttpBudgetTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Turns_AfterASecondOfWork_RestOnlyThatLineAndOnlyBesideTraffic(bool hasTraffic)
+    public async Task Turns_AfterASecondOfWork_DelayOnlyThatRouteAndOnlyBesideTraffic(bool hasTraffic)
     {
         await WorkASecondAsync(hasTraffic);
 
@@ -91,65 +91,76 @@ public sealed class HttpBudgetTests
         if (hasTraffic)
         {
             Assert.False(next.IsCompleted);
-            _time.Advance(4100); // nine seconds, less the credit
+            _time.Advance(5100); // ten seconds, less the burst
         }
 
         Assert.Equal(2, await next);
     }
 
     [Fact]
-    public async Task Turns_ThatWouldWaitTooLong_AreRejectedAtOnce()
+    public async Task Turns_ThatWaitTooLong_AreRejected()
     {
-        await WorkASecondAsync(hasTraffic: true);
-        using CancellationTokenSource caller = new();
-        Task[] turns = [.. new int[7].Select(_ => _budget.ShortTurns.RunAsync(Greedy, () => 0, caller.Token))];
+        TaskCompletionSource<int> response = new();
+        Task<int>[] calls =
+            [.. new int[9].Select(_ => _budget.ShortTurns.StartAsync(Greedy, () => response.Task, default))];
+        await _budget.ShortTurns.RunAsync(Greedy, () => 0, default);
 
-        Assert.Equal(BudgetLimit.Cpu, (await Assert.ThrowsAsync<BudgetException>(() => turns[6])).Limit);
-        await caller.CancelAsync();
-        await Task.WhenAll(turns).ContinueWith(_ => { }, TaskScheduler.Default);
-        Assert.Equal((true, 0), (turns[0].IsCanceled, _budget.ShortTurns.Count));
+        _time.Advance(20_000);
+
+        Assert.Equal(BudgetLimit.Cpu, (await Assert.ThrowsAsync<BudgetException>(() => calls[8])).Limit);
+        response.SetResult(1);
+        Assert.Equal((8, 0), ((await Task.WhenAll(calls[..8])).Sum(), _budget.ShortTurns.Count));
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Admit_LineThatOwesMoreThanOneRest_RejectsUntilItHasPaidOrTrafficEnds(bool keepsTraffic)
+    public async Task Admit_DelayAbove15Seconds_RejectsUntilItIsShorterOrTrafficEnds(bool keepsTraffic)
     {
         await WorkASecondAsync(hasTraffic: true);
         _budget.ShortTurns.Admit(Greedy);
 
-        _budget.ShortTurns.Charge(Greedy, allocated: 0, processed: 1_000_000_000);
+        _budget.ShortTurns.Charge(Greedy, 2 * BytesPerSecond);
 
         Assert.Equal(BudgetLimit.Cpu, Assert.Throws<BudgetException>(() => _budget.ShortTurns.Admit(Greedy)).Limit);
         _budget.ShortTurns.Admit(Greedy with { Kind = "overview" });
         _hasTraffic = keepsTraffic;
-        _time.Advance(keepsTraffic ? 7100 : 1000); // 27 seconds, less the credit and one rest
+        _time.Advance(keepsTraffic ? 10_100 : 1000); // 30 seconds, less the burst and the longest delay
         _budget.ShortTurns.Admit(Greedy);
     }
 
     [Theory]
-    [InlineData(true, 200, 0, true)]
-    [InlineData(true, 50, 0, false)] // one full collection
-    [InlineData(true, 200, 100, false)] // the garbage of Kafka clients
-    [InlineData(false, 200, 0, false)]
-    public async Task Admit_AfterPausesForACallersGarbage_RejectsOnlyItsHeavyLines(
-        bool hasTraffic, int pausedMs, long otherGigabytes, bool isRejected)
+    [InlineData(3, "", 25)]
+    [InlineData(3, "other", 55)]
+    [InlineData(3, "other other other", 55)]
+    [InlineData(3, "other greedy", 115)]
+    [InlineData(1000, "", 120)]
+    public void Charge_BesideThrottledRoutes_DividesTheShareByCallerAndThenByRoute(
+        int workSeconds, string throttledOwners, int throttleSeconds)
     {
-        await WorkASecondAsync(hasTraffic);
-        WorkKey schemas = Greedy with { Kind = "schemas" };
+        _hasTraffic = true;
+        foreach ((int route, string owner) in throttledOwners.Split(' ', StringSplitOptions.RemoveEmptyEntries).Index())
+        {
+            _budget.ShortTurns.Charge(new WorkKey(owner, $"{route}"), BytesPerSecond);
+        }
 
-        _collector = (TimeSpan.FromMilliseconds(pausedMs), (100 * Megabyte) + (otherGigabytes << 30));
-        _budget.ShortTurns.Charge(schemas, allocated: 100 * Megabyte);
+        _budget.ShortTurns.Charge(new WorkKey("console", "overview"), Megabyte);
+        _budget.ShortTurns.Charge(Greedy, workSeconds * BytesPerSecond);
+
+        _time.Advance(((throttleSeconds - 15) * 1000) - 100);
+        Assert.Throws<BudgetException>(() => _budget.ShortTurns.Admit(Greedy));
+        _time.Advance(200);
+        _budget.ShortTurns.Admit(Greedy);
+    }
+
+    [Fact]
+    public void Charge_WithoutTraffic_CostsNothingLater()
+    {
+        _budget.ShortTurns.Charge(Greedy, 1000 * BytesPerSecond);
         _hasTraffic = true;
         _time.Advance(50);
 
-        Assert.Equal([isRejected, isRejected], [Rejects(Greedy), Rejects(schemas)]);
-        _budget.ShortTurns.Charge(Greedy with { Kind = "overview" }, allocated: Megabyte);
-        Assert.False(Rejects(Greedy with { Kind = "overview" }));
-        _time.Advance(81_000); // 140 seconds, less the credit
-        Assert.False(Rejects(Greedy));
-
-        bool Rejects(WorkKey key) => Record.Exception(() => _budget.ShortTurns.Admit(key)) is BudgetException;
+        Assert.Null(Record.Exception(() => _budget.ShortTurns.Admit(Greedy)));
     }
 
     [Fact]
@@ -183,7 +194,7 @@ public sealed class HttpBudgetTests
             Greedy,
             () =>
             {
-                TurnMeter.Spend(500_000_000);
+                TurnMeter.Spend(BytesPerSecond);
                 return 0;
             },
             default);

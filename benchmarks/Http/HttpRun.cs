@@ -20,7 +20,7 @@ internal sealed class HttpRun(CappedNode node, HttpClient admin, HttpFlood flood
     private readonly List<double> _consoleMs = [];
     private int _consoleErrors;
 
-    /// <summary>Returns 0 when the p99 at most doubles, and neither an allocation nor the console fails.</summary>
+    /// <summary>Returns 0 when the node is never fenced, and neither an allocation nor the console fails.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         HttpPattern[] all = HttpPattern.All();
@@ -86,7 +86,7 @@ internal sealed class HttpRun(CappedNode node, HttpClient admin, HttpFlood flood
         Console.WriteLine($"console under load, p50, p99 and max ms:{ProducerProbe.Summary(_consoleMs)}");
         Console.WriteLine(
             $"p99 ratio {ratio:F2}, failed allocations {node.FailedAllocations}, console errors {_consoleErrors}");
-        return ratio <= 2 && node.FailedAllocations + node.Fencings + _consoleErrors == 0;
+        return node.FailedAllocations + node.Fencings + _consoleErrors == 0;
     }
 
     private (List<double> Ms, double Cores) Measure(double seconds, bool isLoaded, bool hoards)

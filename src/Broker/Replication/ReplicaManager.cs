@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
+using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Broker.Replication.Throttling;
 using KRaftSharp.Broker.Replication.Waiting;
@@ -198,6 +199,19 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 
         return deletion;
     }
+
+    /// <summary>Passes the last contact with the voters to the lease of the leaders.</summary>
+    internal void RenewLease(long? contactMs, int timeoutMs) =>
+        _services.Lease.Renew(_services.NowMs, contactMs, timeoutMs);
+
+    /// <inheritdoc cref="RejectedBatches.Add"/>
+    internal void NoteRejected(string topic, int partition, ReadOnlySpan<byte> records, ErrorCode error) =>
+        _services.Rejected.Add(topic, partition, records, error, _services.NowMs);
+
+    internal void ReadRemoteWith(IRemoteReads reads) => _services.RemoteReads = reads;
+
+    /// <inheritdoc cref="FetcherManager.Replace"/>
+    internal void ReplaceFetcher(int leaderId) => _fetchers.Replace(leaderId);
 
     /// <summary>Returns the error for a partition that this node does not serve.</summary>
     internal ErrorCode MissingPartitionError(string topic, int partition) =>

@@ -47,3 +47,18 @@ stop pod1
 write_record 127.0.0.12 three
 expect_records 127.0.0.12 'one two three'
 passed "preStop delays the second pod until the first is back; no record is lost"
+
+# Pod 1 is down and behind. Pod 2 gets a new volume, and the only complete pod starts last.
+stop pod2
+stop pod0
+mount -t tmpfs none pod2/var/lib/kafka/data
+for id in 1 2; do
+  select_pod $id
+  start pod$id "${inside[@]}" /etc/kafka/docker/run
+done
+wait_for pod2 'The quorum waits for node 0'
+select_pod 0
+start pod0 "${inside[@]}" /etc/kafka/docker/run
+for id in 0 1 2; do wait_for pod$id 'Kafka Server started'; done
+expect_records 127.0.0.12 'one two three'
+passed "a pod with a new volume waits for the complete one, and joins without a command"

@@ -23,8 +23,8 @@ cd "$root"
 export KRAFTSHARP_PRECOMPILE=${KRAFTSHARP_PRECOMPILE:-wait} # no compiler may outlive the tests
 export DOTNET_TieredPGO=0 # compilers and tests run too briefly to gain from profile-guided optimization
 logs=$(mktemp -d)
-computing=''
-trap '[ -z "$computing" ] || kill -- "-$computing" 2>/dev/null; rm -rf "$logs"' EXIT
+groups=''
+trap '[ -z "$groups" ] || kill -- $groups 2>/dev/null; rm -rf "$logs"' EXIT
 
 step() { printf '%s  %s\n' "$(date +%H:%M:%S)" "$*"; }
 
@@ -68,7 +68,7 @@ condition_of() {
   elif [ "$1" = Interop.Waiting ]; then
     echo 'Category=Waiting'
   elif [ "$1" = Interop ] && has_part Interop.Waiting; then
-    echo 'Category!=Waiting&Category!=Long'
+    echo 'Category!=Waiting'
   fi
 }
 
@@ -117,32 +117,45 @@ if [ -n "$installing" ] && ! wait "$installing"; then
   cat "$logs/missing"
   fail "a client or checker could not be installed"
 fi
-if has_part Interop; then
-  # Its nodes start sooner from the precompiled copy.
-  build_tool
-  export KRAFTSHARP_TEST_TOOL=${tool_command[1]}
-fi
+if has_part Interop; then KRAFTSHARP_PRECOMPILE=off build_tool; fi
+
+# name_cases WHAT FOLDER: says whether the tests find a full set of Kafka's recordings.
+name_cases() { if [ -d "$2" ]; then echo "$1: all, from $2"; else echo "$1: the subset in this repository"; fi; }
+if has_part Unit; then name_cases "Kafka's bytes" "${KRAFTSHARP_VECTORS:-../shared/kafka-protocol/vectors}"; fi
+if has_part Interop; then name_cases "Kafka's responses" "${KRAFTSHARP_PEERS:-../shared/peers}"; fi
 
 # CPU-bound tests run at low priority, in parallel with tests that mostly wait for sockets and processes.
 step "tests"
 # Most processes of the tests live for seconds, and would spend a fifth of their CPU time on compiling methods again.
 export DOTNET_TC_CallCountThreshold=0x2000
-set -m # a process group of its own, which ends with this script
-{
+# beside COMMAND...: runs it in a process group of its own, which ends with this script.
+beside() {
+  set -m
+  "$@" </dev/null &
+  groups+=" -$!"
+  set +m
+}
+compute() {
   run Unit nice
   run Property nice
   if [ -z "$quick$filter" ]; then
     check_format || echo format >>"$logs/failed-checks"
     nice scripts/check.sh lint || echo lint >>"$logs/failed-checks"
   fi
-  run Interop.Waiting
-} </dev/null &
-computing=$!
-set +m
-run Integration
+}
+beside compute
+beside run Integration
+integration=$!
+if has_part Interop; then
+  # Its nodes start sooner from the precompiled copy.
+  build_tool
+  export KRAFTSHARP_TEST_TOOL=${tool_command[1]}
+fi
+beside run Interop.Waiting
+wait "$integration" || true
 run Interop
-wait "$computing" || true
-computing=''
+wait
+groups=''
 
 passed=0 failed=0 skipped=0
 [ ! -f "$logs/failed-checks" ] || failed=$(($(wc -l <"$logs/failed-checks")))

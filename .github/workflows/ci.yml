@@ -26,16 +26,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # the version of a package counts the commits
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-dotnet@v4
+      - uses: ./.github/actions/setup
         with:
-          global-json-file: global.json
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-      - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS
-        with:
-          init-shell: none
+          kafka: 'true'
       - run: .ci/run
         env:
           CI: 'true'

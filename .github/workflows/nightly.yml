@@ -17,24 +17,69 @@ jobs:
         include:
           - name: simulate
             command: scripts/check.sh simulate --seconds 3600
+          - name: properties
+            command: scripts/check.sh properties --seconds 3600
           - name: mutate
             command: scripts/check.sh mutate
           - name: models
             command: scripts/check.sh models
-          # Network namespaces and small file systems need root.
           - name: chaos
-            command: sudo --preserve-env env "PATH=$PATH" scripts/check.sh chaos --minutes 30
+            command: scripts/check.sh chaos --minutes 30
+            packages: iproute2 nftables e2fsprogs
+          - name: rolling-restart
+            command: scripts/check.sh rolling-restart
+            packages: iproute2 nftables e2fsprogs
+          - name: upgrade
+            command: scripts/check.sh upgrade
+            packages: iproute2 nftables e2fsprogs
+          - name: install
+            command: scripts/check.sh install
+            packages: gcc libc6-dev zlib1g-dev iproute2 jq skopeo kubernetes-client lintian systemd xz-utils
           - name: platforms
             command: scripts/check.sh platforms
           - name: pages
             command: scripts/check.sh pages
+          - name: commands
+            command: scripts/check.sh commands
+          - name: copies
+            command: scripts/check.sh copies
+            kafka: true
+          - name: kafka-tools
+            command: scripts/check.sh kafka-tools
+            kafka: true
+          - name: soak-client
+            command: scripts/soak.sh client && scripts/soak.sh compaction && scripts/soak.sh operations
+            kafka: true
+          - name: soak-java
+            command: scripts/soak.sh groups java && scripts/soak.sh exactly-once java && scripts/soak.sh share
+            kafka: true
+          - name: soak-mixed
+            command: scripts/soak.sh mixed together && scripts/soak.sh mixed move
+            kafka: true
+          - name: soak-secure
+            command: scripts/soak.sh secure
+            packages: krb5-kdc krb5-user libsasl2-modules-gssapi-mit
+            kafka: true
     runs-on: ubuntu-latest
     timeout-minutes: 240
+    # The scripts install programs by the names of Debian's packages. Namespaces and small file systems need privileges.
+    container:
+      image: debian:12
+      options: --init --privileged
+    env:
+      CI: 'true'
     steps:
+      - name: Install the tools that the image lacks
+        run: >-
+          apt-get -q update && apt-get -q -y install --no-install-recommends
+          bzip2 ca-certificates curl git libicu72 procps ${{ matrix.packages }}
       - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
         with:
-          global-json-file: global.json
+          fetch-depth: 0 # the upgrade builds an earlier release
+      - uses: ./.github/actions/setup
+        with:
+          kafka: ${{ matrix.kafka }}
+      - run: scripts/lib/install-clients.sh
       - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v4
         if: always() && matrix.name == 'chaos'

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Mirrors a running Apache Kafka, and restores a backup of it, with Java clients. Then follows docs/mirror.md.
-# A full test.sh leaves these tests out.
+# These tests are part of a full test.sh.
 #   check.sh copies
 # It needs Java, kcat, SeaweedFS (which it installs with micromamba) and KRAFTSHARP_KAFKA_HOME.
 set -euo pipefail

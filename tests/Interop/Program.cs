@@ -2,16 +2,22 @@ using System.Globalization;
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
 using KRaftSharp.Tests.Interop.Groups;
+using KRaftSharp.Tests.Interop.Native;
 using KRaftSharp.Tests.Interop.Tiering;
 using Xunit.Sdk;
 
 namespace KRaftSharp.Tests.Interop;
 
-/// <summary>Runs a scenario for scripts/soak.sh, on the cluster that the script has started.</summary>
+/// <summary>Runs a scenario for scripts/soak.sh or scripts/check.sh.</summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] arguments)
     {
+        if (arguments is ["native", var binary])
+        {
+            return await ReportAsync(NativeRun.RunAsync(binary));
+        }
+
         if (arguments is ["tiered", var plugin, var storeUrl, var portBase])
         {
             return await ReportAsync(new TieredMove(

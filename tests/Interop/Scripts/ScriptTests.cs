@@ -122,6 +122,18 @@ public sealed class ScriptTests : IDisposable
             """));
 
     [Theory]
+    [InlineData(0, 0, "8 passed, 0 failed, 2 skipped\nexit 0\n")]
+    [InlineData(0, 1, "7 passed, 1 failed, 2 skipped\nexit 1\n")]
+    [InlineData(1, 0, "7 passed, 1 failed, 2 skipped\nexit 1\n")]
+    public async Task Ci_TestsAndNativeBinary_BothDecideTheResult(int tests, int native, string end) => Assert.EndsWith(
+        end, await RunAsync($"""
+            cp -R "$origin/.ci" .
+            echo 'echo 7 passed, {tests} failed, 2 skipped; exit {tests}' >scripts/test.sh
+            echo 'exit {native}' >scripts/check.sh
+            bash .ci/run && echo exit 0 || echo exit $?
+            """), StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("--quick", "Unit Category!=Slow\nProperty Category!=Slow\n")]
     [InlineData("--filter OneTests.run", "Property (FullyQualifiedName~OneTests.run)\n")]
     public async Task Test_WithAnOption_RunsOnlyTheProjectsThatCanMatch(string option, string runs) => Assert.Equal(

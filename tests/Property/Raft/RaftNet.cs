@@ -61,7 +61,8 @@ internal sealed partial class RaftNet
             Start(node);
         }
 
-        long atMs = 300;
+        // The only first voter waits for the bootstrap servers.
+        long atMs = _sets is [{ Count: 1 }] ? 2300 : 300;
         foreach (RaftFault fault in _plan.Faults)
         {
             atMs += fault.AfterMs;

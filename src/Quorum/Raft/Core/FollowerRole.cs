@@ -18,11 +18,6 @@ internal sealed class FollowerRole(
     // promised a later leader to acknowledge nothing more to this one.
     private ReplicaKey FetchKey => state.HasAmnesia ? new ReplicaKey(-1, default) : options.OwnKey;
 
-    // A node that was formatted as the only voter may be the new disk of a cluster that has grown since. So it first
-    // asks the bootstrap servers.
-    private bool IsAloneInNewCluster =>
-        state is { IsOnlyVoter: true, MayBeFounder: true } && peers.Fetch.Values.All(slot => slot.Failures > 0);
-
     // A removed voter can still be a candidate, and so can one that an earlier leader has tried to add. Neither exists
     // while the first leader has removed none, and neither counts the vote of another node outside the voters.
     private bool KnowsAllCandidates => log.KRaftVersion == 0 || !log.IsVoter
@@ -31,7 +26,7 @@ internal sealed class FollowerRole(
 
     public void PollUnattached(long nowMs)
     {
-        if ((nowMs >= elections.DueMs(state.DeadlineMs) || IsAloneInNewCluster) && state.MayStandForElection)
+        if (nowMs >= elections.DueMs(state.DeadlineMs) && state.MayStandForElection)
         {
             state.BecomeProspective(nowMs, "no leader");
             return;

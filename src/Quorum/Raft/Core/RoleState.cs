@@ -68,7 +68,10 @@ internal sealed class RoleState(
         else
         {
             BecomeUnattached(nowMs, Epoch, "start");
-            long aloneMs = MayBeFounder ? options.ElectionTimeoutMs : 0; // for the bootstrap servers to respond
+
+            // A node that was formatted as the only voter may be the new disk of a cluster that has grown since. So it
+            // first asks the other bootstrap servers, and each address of their names.
+            long aloneMs = MayBeFounder && peers.Fetch.Count > 0 ? options.RequestTimeoutMs : 0;
             DeadlineMs = !log.CanLead ? long.MaxValue : nowMs + (IsOnlyVoter ? aloneMs : timing.FirstElection());
         }
     }

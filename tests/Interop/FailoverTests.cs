@@ -59,6 +59,29 @@ public sealed class FailoverTests(ThreeNodes cluster) : IClassFixture<ThreeNodes
         AssertCountsRise(found);
     }
 
+    [Fact]
+    public async Task NewDisk_BesideAStaleVoterWhileTheThirdIsDown_WaitsAndLosesNoTopic()
+    {
+        await cluster.KillAsync(3);
+        await cluster.ToolAsync("topics", "create", "wiped", "--partitions", "3", "-r", "3");
+        await cluster.ProduceAsync("wiped", Flights.Lines);
+        await Task.WhenAll(cluster.KillAsync(1), cluster.KillAsync(2));
+        Directory.Delete(cluster.PathOf("2"), recursive: true);
+
+        Task starting = Task.WhenAll(cluster.StartAsync(2), cluster.StartAsync(3));
+        using HttpClient http = new();
+        Uri url = new($"http://{cluster.AdminAddressOf(3)}/v1/health");
+        string health = "";
+        await Wait.UntilAsync(
+            async () => await Record.ExceptionAsync(async () => health = await http.GetStringAsync(url)) is null
+                && health.Contains("The quorum waits for node 1", StringComparison.Ordinal),
+            () => health);
+        await Task.WhenAll(cluster.StartAsync(1), starting);
+
+        await WaitUntilInSyncAsync("wiped");
+        Flights.AssertSame(await ReadAsync("wiped"));
+    }
+
     private async Task KillEachInTurnAsync()
     {
         // This includes the active controller.
@@ -66,17 +89,17 @@ public sealed class FailoverTests(ThreeNodes cluster) : IClassFixture<ThreeNodes
         {
             await cluster.KillAsync(node);
             await cluster.StartAsync(node);
-            await WaitUntilInSyncAsync();
+            await WaitUntilInSyncAsync("failover");
         }
     }
 
     /// <summary>Waits for full ISRs, because the topic tolerates only one missing replica.</summary>
-    private async Task WaitUntilInSyncAsync()
+    private async Task WaitUntilInSyncAsync(string topic)
     {
         using IAdminClient admin = cluster.CreateAdmin();
         await Wait.UntilAsync(() =>
         {
-            List<PartitionMetadata> partitions = admin.GetMetadata("failover", Wait.Patience).Topics[0].Partitions;
+            List<PartitionMetadata> partitions = admin.GetMetadata(topic, Wait.Patience).Topics[0].Partitions;
             return partitions.Count > 0
                 && partitions.TrueForAll(partition => partition.InSyncReplicas.Length == ThreeNodes.Count);
         });

@@ -183,7 +183,9 @@ internal sealed class FollowerRole(
     {
         if (state.Follower is { } follower)
         {
-            peers.Fetch[follower.LeaderId].BackOff(nowMs, options.RetryBackoffMs);
+            follower.DamagePauseMs =
+                Math.Min(Math.Max(2 * follower.DamagePauseMs, options.RetryBackoffMs), options.FetchTimeoutMs / 4);
+            peers.Fetch[follower.LeaderId].BackOff(nowMs, follower.DamagePauseMs);
         }
     }
 

@@ -209,6 +209,7 @@ internal sealed class RaftReplica
         }
         else if (_state.Follower is { } follower)
         {
+            follower.DamagePauseMs = 0;
             _log.Commit(Math.Min(follower.LeaderHighWatermark, _log.EndOffset));
         }
     }

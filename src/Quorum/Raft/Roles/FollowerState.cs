@@ -35,6 +35,9 @@ internal sealed class FollowerState(int leaderId, long fetchDeadlineMs)
     /// <summary>The leader's high watermark in the last response.</summary>
     public long LeaderHighWatermark { get; set; }
 
+    /// <summary>The last pause after damaged bytes from the leader. It doubles until the log changes.</summary>
+    public int DamagePauseMs { get; set; }
+
     /// <summary>The snapshot that is being downloaded.</summary>
     public LogPoint? Snapshot { get; set; }
 

@@ -76,6 +76,21 @@ public sealed class AmnesiaTests
         Assert.Equal(RaftRole.Follower, node.Replica.Role);
     }
 
+    [Fact]
+    public void Follower_LeaderSendsDamagedBytes_PausesLongerEachTime()
+    {
+        ReplicaFixture node = new();
+        node.Follow(4);
+
+        foreach (int pauseMs in new[] { 20, 40, 80, 160, 320, 500, 500 })
+        {
+            node.Respond(2, _ => true, NotLeader(2) with { Error = ErrorCode.None, Records = new byte[1] });
+            node.Give(RaftInput.AppendRejected.Instance);
+            Assert.Equal(pauseMs, node.WakeAtMs - node.NowMs);
+            node.Advance(pauseMs);
+        }
+    }
+
     private static RaftResponse.Vote Granted(int epoch) => new(ErrorCode.None, new LeaderAndEpoch(null, epoch), true);
 
     private static RaftResponse.Fetch NotLeader(int? named) =>

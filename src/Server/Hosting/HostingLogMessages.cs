@@ -30,8 +30,9 @@ internal static partial class HostingLogMessages
     [LoggerMessage(4281, LogLevel.Warning, "dynamic configuration {Key} has no effect: {Reason}")]
     public static partial void DynamicKeyIgnored(ILogger logger, string key, string reason);
 
-    [LoggerMessage(4289, LogLevel.Debug, "socket threads handle requests themselves: {IsInline}")]
-    public static partial void SocketThreads(ILogger logger, bool isInline);
+    [LoggerMessage(4289, LogLevel.Warning,
+        "requests need more CPU time, because socket threads cannot handle them inline: {Reason}")]
+    public static partial void NotInline(ILogger logger, string reason);
 
     [LoggerMessage(4282, LogLevel.Warning,
         "max.connections.per.ip.overrides: host {Host} does not resolve; its limit applies only to addresses "

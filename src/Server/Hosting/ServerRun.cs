@@ -32,7 +32,11 @@ public static class ServerRun
         LogLevels levels = new(level);
         using LineLoggerFactory loggers = new(output, levels, TimeProvider.System);
         ILogger logger = loggers.CreateLogger("kraftsharp.server");
-        HostingLogMessages.SocketThreads(logger, threads.IsInline);
+        if (!OperatingSystem.IsWindows() && threads.WhyNotInline is { } reason)
+        {
+            HostingLogMessages.NotInline(logger, reason);
+        }
+
         ServiceNotifier service = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
         using StopSignals stop = new();
         using PosixSignalRegistration quit = IgnoreQuit(logger);

@@ -31,8 +31,13 @@ internal sealed class ThreadWatch : IDisposable
         new Thread(Run) { IsBackground = true, Name = "kraftsharp watch" }.Start();
     }
 
-    /// <summary>True if socket threads handle requests themselves.</summary>
-    public bool IsInline => _sweep is not null;
+    /// <summary>The reason why socket threads do not handle requests themselves, or null if they do.</summary>
+    public string? WhyNotInline => (_sweep, Environment.GetEnvironmentVariable(InlineCompletions)) switch
+    {
+        (not null, _) => null,
+        (_, null or "1") => $"this release does not know the sockets of .NET {Environment.Version}; run it on .NET 10",
+        _ => $"{InlineCompletions} turns that off; unset it",
+    };
 
     public void Dispose() => _isDisposed = true;
 

@@ -68,6 +68,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Logger = settings.Logger,
             IsrChanges = _isrChanges,
             Fetchers = _fetchers,
+            IsClosed = topicId => _image.Mirrors.Closed(topicId) is not null,
             LogStarts = new LogStartSaver(settings.Logs, settings.OnStorageError),
             Throttle = _throttles.Leader,
             Offload = settings.Offload,

@@ -37,10 +37,10 @@ internal sealed class DeadLetterTopics(
             return $"its name must begin with '{prefix}' and not with '{ReservedPrefix}'";
         }
 
-        if (now.Topics.TryGet(queue, out TopicImage? topic))
+        if (now.Topics.TryGet(queue, out _))
         {
             return IsTrue(configs.TopicValue(now.Configs, queue, IsQueue))
-                ? now.Mirrors.CheckWritable(topic.Id, queue)
+                ? null
                 : $"the topic does not set {IsQueue}";
         }
 

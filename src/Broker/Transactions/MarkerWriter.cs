@@ -85,7 +85,6 @@ internal sealed class MarkerWriter(
 
         // A marker without a producer ends no transaction. Kafka has no specific error for it.
         _ when marker.ProducerId < 0 || marker.ProducerEpoch < 0 => ErrorCode.UnknownServerError,
-        _ when replicas.Image.Mirrors.Closed(partition.TopicId) is not null => ErrorCode.PolicyViolation,
         _ => ErrorCode.None,
     };
 

@@ -168,6 +168,7 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             if (error == ErrorCode.None
                 && replicas.Image.Mirrors.CheckWritable(partition?.TopicId ?? image!.Id, name.Topic) is { } closed)
             {
+                // The partition would refuse too, but only after the batch has added it to a transaction.
                 (response.ErrorCode, response.ErrorMessage) = (ErrorCode.PolicyViolation, closed);
             }
             else if (partition is not null)

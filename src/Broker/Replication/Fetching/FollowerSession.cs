@@ -1,16 +1,13 @@
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
 /// <summary>The follower side of an incremental fetch session (KIP-227). Sends only changes.</summary>
-internal sealed class FollowerSession
+internal sealed class FollowerSession : FetchSessionState
 {
     private readonly List<(Uuid TopicId, int Index)> _forgotten = [];
-    private int _id;
-    private int _epoch;
-
-    public bool IsFull => _epoch == 0;
 
     /// <summary>Removes a partition from the leader's session with the next request.</summary>
     public void Forget(FetchedPartition partition)
@@ -25,7 +22,7 @@ internal sealed class FollowerSession
     /// <summary>Makes the next request a full fetch, which replaces the session.</summary>
     public void Reset(IEnumerable<FetchedPartition> all)
     {
-        _epoch = 0;
+        Restart();
         _forgotten.Clear();
         foreach (FetchedPartition partition in all)
         {
@@ -37,8 +34,7 @@ internal sealed class FollowerSession
     /// session.</summary>
     public void Fill(FetchRequest request, List<FetchedPartition> listed, int partitionMaxBytes)
     {
-        request.SessionId = _id;
-        request.SessionEpoch = _epoch;
+        Stamp(request);
         Dictionary<Uuid, FetchRequest.FetchTopic> topics = [];
         foreach (FetchedPartition partition in listed)
         {
@@ -79,20 +75,6 @@ internal sealed class FollowerSession
         }
     }
 
-    /// <summary>Advances the session epoch after a successful response.</summary>
-    public void Accepted(int sessionId)
-    {
-        if (_epoch == 0)
-        {
-            _id = sessionId;
-            _epoch = sessionId == 0 ? 0 : 1;
-        }
-        else
-        {
-            _epoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
-        }
-    }
-
     /// <summary>Adds the forgotten partitions, except those that are listed again.</summary>
     private void AddForgotten(FetchRequest request, List<FetchedPartition> listed)
     {
@@ -101,16 +83,8 @@ internal sealed class FollowerSession
             .. listed.Where(partition => !partition.IsRemoved && !partition.IsPaused)
                 .Select(partition => partition.Key),
         ];
-        foreach (IGrouping<Uuid, (Uuid TopicId, int Index)> group in _forgotten
-            .Where(key => _epoch != 0 && !wanted.Contains(key)).GroupBy(key => key.TopicId))
-        {
-            request.ForgottenTopicsData.Add(new FetchRequest.ForgottenTopic
-            {
-                TopicId = group.Key,
-                Partitions = [.. group.Select(key => key.Index).Distinct()],
-            });
-        }
-
+        AddForgotten(
+            request, from key in _forgotten where !IsFull && !wanted.Contains(key) select ("", key.TopicId, key.Index));
         _forgotten.Clear();
     }
 }

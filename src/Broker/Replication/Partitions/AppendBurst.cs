@@ -36,7 +36,7 @@ internal sealed class AppendBurst
             PartitionAppend append = entry.Append;
             ErrorCode error = mayBeReplaced
                 ? ErrorCode.NotLeaderOrFollower
-                : CheckAppend(state, append.Operation.RequiredAcks);
+                : CheckAppend(append.Partition, state, append.Operation.RequiredAcks);
             if (error == ErrorCode.None && append.ExpectedOffset >= 0
                 && (append.ExpectedOffset != logEndOffset || _appends.Count > 0))
             {
@@ -121,8 +121,14 @@ internal sealed class AppendBurst
 
     /// <summary>Returns the error that prevents an append, or None.</summary>
     /// <param name="leaderEpoch">The required leader epoch, or null for any.</param>
-    public static ErrorCode CheckAppend(ReplicationState state, short requiredAcks, int? leaderEpoch = null)
+    public static ErrorCode CheckAppend(
+        Partition partition, ReplicationState state, short requiredAcks, int? leaderEpoch = null)
     {
+        if (partition.Services.IsClosed(partition.TopicId))
+        {
+            return ErrorCode.PolicyViolation;
+        }
+
         if (state.Role != PartitionRole.Leader || (leaderEpoch ?? state.LeaderEpoch) != state.LeaderEpoch)
         {
             return ErrorCode.NotLeaderOrFollower;

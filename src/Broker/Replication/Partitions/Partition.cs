@@ -229,7 +229,7 @@ public sealed partial class Partition
 
     private void OnAppend(LeaderAppend append, int leaderEpoch, Action<LogAppendResult> appended)
     {
-        ErrorCode error = AppendBurst.CheckAppend(_state, requiredAcks: -1, leaderEpoch);
+        ErrorCode error = AppendBurst.CheckAppend(this, _state, requiredAcks: -1, leaderEpoch);
         if (error != ErrorCode.None)
         {
             appended(new LogAppendResult { Error = error, BaseOffset = -1, LastOffset = -1 });

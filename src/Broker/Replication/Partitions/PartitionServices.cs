@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Throttling;
 using KRaftSharp.Broker.Replication.Waiting;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -27,6 +28,9 @@ internal sealed class PartitionServices
     public required IFollowedPartitions Fetchers { get; init; }
 
     public required LogStartSaver LogStarts { get; init; }
+
+    /// <summary>Returns true for a topic that only a mirror or a restore may write.</summary>
+    public required Func<Uuid, bool> IsClosed { get; init; }
 
     /// <summary>The leader-side replication throttle.</summary>
     public required ReplicationThrottle Throttle { get; init; }

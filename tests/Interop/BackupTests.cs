@@ -8,7 +8,7 @@ using KRaftSharp.Tests.Interop.Groups;
 namespace KRaftSharp.Tests.Interop;
 
 /// <summary>A backup of Apache Kafka in S3, and its restore into KRaftSharp and into Kafka.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Waiting")]
 public sealed class BackupTests : IAsyncLifetime
 {
     private const string Topic = "orders";

@@ -9,7 +9,7 @@ using KRaftSharp.Tests.Interop.Groups;
 namespace KRaftSharp.Tests.Interop;
 
 /// <summary>A migration from Apache Kafka into three nodes, with kills on both sides.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Waiting")]
 public sealed class MirrorTests : IAsyncLifetime
 {
     private const string Orders = "orders";

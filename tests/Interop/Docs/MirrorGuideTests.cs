@@ -3,7 +3,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 namespace KRaftSharp.Tests.Interop.Docs;
 
 /// <summary>Follows the two procedures of docs/mirror.md, each with two single nodes.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Waiting")]
 public sealed class MirrorGuideTests(DevNodes ports) : IClassFixture<DevNodes>
 {
     private const string Functions = """

@@ -17,7 +17,7 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
     public Task ConsoleBlocks_RunInOrder_PrintTheShownOutput(string name) => _shell.FollowAsync(name);
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Waiting")]
     public async Task Brokers_AddedReplacedAndRemoved_KeepTheRecords()
     {
         string[] steps = [.. GuideShell.Page("docs/brokers.md").Blocks("sh").Select(block => block.TrimEnd())];

@@ -37,7 +37,6 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
     }
 
     [TheoryNeeding(typeof(Installed), nameof(Installed.Chromium))]
-    [Trait("Category", "Long")]
     [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups balance operations")]
     [InlineData(ColorScheme.Light, 1024, "cluster/1/connections groups")]
     [InlineData(ColorScheme.Dark, 360, "cluster topics?layout=map ~?record=0-0 ~/configs?show=set groups/@ metadata")]

@@ -79,7 +79,8 @@ internal sealed class MarkerWriter(
         return response;
     }
 
-    private ErrorCode Check(WriteTxnMarkersRequest.WritableTxnMarker marker, Partition? partition) => partition switch
+    private static ErrorCode Check(
+        WriteTxnMarkersRequest.WritableTxnMarker marker, Partition? partition) => partition switch
     {
         null => ErrorCode.UnknownTopicOrPartition,
 

@@ -3,7 +3,6 @@ using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
-using KRaftSharp.Tests.Unit.Log.Storage;
 
 namespace KRaftSharp.Tests.Unit.Log;
 

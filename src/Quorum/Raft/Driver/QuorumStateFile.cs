@@ -49,9 +49,12 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
                 leader >= 0 ? leader : null,
                 voted >= 0 ? new ReplicaKey(voted, directoryId) : null)
             {
-                Amnesia = !root.TryGetProperty(AmnesiaField, out JsonElement amnesia) ? Amnesia.None
-                    : amnesia.ValueEquals(nameof(Amnesia.NoState)) ? Amnesia.NoState
-                    : Amnesia.LostRecords,
+                Amnesia = root.TryGetProperty(AmnesiaField, out JsonElement amnesia) switch
+                {
+                    false => Amnesia.None,
+                    true when amnesia.ValueEquals(nameof(Amnesia.NoState)) => Amnesia.NoState,
+                    true => Amnesia.LostRecords,
+                },
             };
         }
         catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException

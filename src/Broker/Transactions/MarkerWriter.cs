@@ -81,13 +81,13 @@ internal sealed class MarkerWriter(
 
     private static ErrorCode Check(
         WriteTxnMarkersRequest.WritableTxnMarker marker, Partition? partition) => partition switch
-    {
-        null => ErrorCode.UnknownTopicOrPartition,
+        {
+            null => ErrorCode.UnknownTopicOrPartition,
 
-        // A marker without a producer ends no transaction. Kafka has no specific error for it.
-        _ when marker.ProducerId < 0 || marker.ProducerEpoch < 0 => ErrorCode.UnknownServerError,
-        _ => ErrorCode.None,
-    };
+            // A marker without a producer ends no transaction. Kafka has no specific error for it.
+            _ when marker.ProducerId < 0 || marker.ProducerEpoch < 0 => ErrorCode.UnknownServerError,
+            _ => ErrorCode.None,
+        };
 
     private async Task AppendAsync(
         ProduceOperation operation, List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots)

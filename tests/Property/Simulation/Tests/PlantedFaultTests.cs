@@ -14,7 +14,7 @@ public sealed class PlantedFaultTests
 
     /// <summary>Disables the syncs of one quorum file.</summary>
     [Theory]
-    [InlineData("quorum-state", "quorum-state is damaged")]
+    [InlineData("quorum-state", "epoch never decreases")]
     [InlineData(".log", "an elected leader holds all that is committed")]
     public void Quorum_NoSyncBeforeItCounts_IsCaught(string file, string property) =>
         AssertCaught(new QuorumSimulation { NeverSynced = file }, property);

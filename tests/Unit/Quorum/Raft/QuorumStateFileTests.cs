@@ -42,8 +42,9 @@ public sealed class QuorumStateFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_NoFile_IsEpochZero() => Assert.Equal(
-        new ElectionState(0, null, null), new QuorumStateFile(_fixture.Storage, _fixture.Root).Read());
+    public void Read_NoFile_IsEpochZeroWithAmnesia() => Assert.Equal(
+        new ElectionState(0, null, null) { Amnesia = Amnesia.NoState },
+        new QuorumStateFile(_fixture.Storage, _fixture.Root).Read());
 
     [Fact]
     public void Read_KafkasVersion1_HasTheDirectory()

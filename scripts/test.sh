@@ -80,11 +80,12 @@ run() {
   condition=$(condition_of "$part")
   [ -z "$filter" ] || condition+="${condition:+&}(FullyQualifiedName~$filter)"
   [ -z "$condition" ] || selection=(--filter "$condition")
-  "$@" dotnet test "$project" -c Release --no-build --nologo "${selection[@]}" \
+  KRAFTSHARP_TEST_NOTES=$log.notes "$@" dotnet test "$project" -c Release --no-build --nologo "${selection[@]}" \
     --logger "trx;LogFileName=$artifacts/tests/$part.trx" >"$log" 2>&1 || code=$?
   echo "$code" >"$log.code"
   { step "tests/$part, $((SECONDS - begun)) s"
     grep -vE '^(Test run for|VSTest version|Starting test execution|A total of|Additionally, path|Results File|No test )|^ *$' "$log" || true
+    [ ! -f "$log.notes" ] || cat "$log.notes"
   } >"$log.shown"
   cat "$log.shown"
 }
@@ -118,11 +119,6 @@ if [ -n "$installing" ] && ! wait "$installing"; then
   fail "a client or checker could not be installed"
 fi
 if has_part Interop; then KRAFTSHARP_PRECOMPILE=off build_tool; fi
-
-# name_cases WHAT FOLDER: says whether the tests find a full set of Kafka's recordings.
-name_cases() { if [ -d "$2" ]; then echo "$1: all, from $2"; else echo "$1: the subset in this repository"; fi; }
-if has_part Unit; then name_cases "Kafka's bytes" "${KRAFTSHARP_VECTORS:-../shared/kafka-protocol/vectors}"; fi
-if has_part Interop; then name_cases "Kafka's responses" "${KRAFTSHARP_PEERS:-../shared/peers}"; fi
 
 # CPU-bound tests run at low priority, in parallel with tests that mostly wait for sockets and processes.
 step "tests"

@@ -12,6 +12,17 @@ internal static class Repository
         Environment.GetEnvironmentVariable("KRAFTSHARP_ARTIFACTS") is { Length: > 0 } own ? own : PathOf("artifacts"),
         name);
 
+    /// <summary>Lets scripts/test.sh print which of Kafka's recordings a run has used.</summary>
+    /// <param name="fullSet">Their folder, or null for the subset in the repository.</param>
+    public static void NoteRecordings(string what, string? fullSet)
+    {
+        if (Environment.GetEnvironmentVariable("KRAFTSHARP_TEST_NOTES") is { Length: > 0 } notes)
+        {
+            string source = fullSet is null ? "the subset in the repository" : $"all, from {Path.GetFullPath(fullSet)}";
+            File.AppendAllText(notes, $"{what}: {source}\n");
+        }
+    }
+
     private static string FindRoot()
     {
         string? folder = AppContext.BaseDirectory;

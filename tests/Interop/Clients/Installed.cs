@@ -55,11 +55,14 @@ internal static class Installed
     private static string? FindKafkaJars(string? home) => string.IsNullOrEmpty(home) ? null : Path.Combine(
         Array.Find([Path.Combine(home, "libs"), Path.Combine(home, "server")], Directory.Exists) ?? home, "*");
 
-    private static string? FindPeers() => new[]
+    private static string? FindPeers()
     {
-        Environment.GetEnvironmentVariable("KRAFTSHARP_PEERS"),
-        Repository.PathOf("..", "shared", "peers"),
-    }.FirstOrDefault(Directory.Exists);
+        string? folder = Array.Find(
+            [Environment.GetEnvironmentVariable("KRAFTSHARP_PEERS"), Repository.PathOf("..", "shared", "peers")],
+            Directory.Exists);
+        Repository.NoteRecordings("Kafka's responses", Shell.Exists("java") ? folder : null);
+        return folder;
+    }
 
     private static string? Missing(string program, string package) =>
         Reason(Shell.Exists(program), $"{program} is not installed (Debian's package {package})");

@@ -62,6 +62,7 @@ internal static class VectorFiles
         string folder = Environment.GetEnvironmentVariable("KRAFTSHARP_VECTORS") is { Length: > 0 } named
             ? named
             : Path.Combine(Root, "..", "shared", "kafka-protocol", "vectors");
+        Repository.NoteRecordings("Kafka's bytes", Directory.Exists(folder) ? folder : null);
         return Directory.Exists(folder) ? folder : Own;
     }
 }

@@ -246,6 +246,11 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         }
 
         request.Features.Add(new() { Name = KnownFeatures.LogReports, MaxSupportedVersion = 1 });
+        if (_identity.MaxPartitions is { } limit)
+        {
+            request.Features.Add(PartitionLimit.ToFeature(limit));
+        }
+
         return request;
     }
 

@@ -46,7 +46,8 @@ internal sealed class BrokerPart
         _directories = new DirectoryPart(core, storage);
         _logs = _directories.Logs;
         _identity = new BrokerIdentity(
-            core.ClusterId, environment.Random.NextUuid(), _directories, _logs.CleanShutdownBrokerEpoch);
+            core.ClusterId, environment.Random.NextUuid(), _directories, _logs.CleanShutdownBrokerEpoch,
+            NodeOptionsFactory.MaxPartitions(core.Config, environment.HeapLimitBytes));
         _lifecycle = new BrokerLifecycle(
             core.Config, _identity, _heartbeats, environment.Time, core.Logger, environment.OnFatalError);
         Tiering = TieringOptions.IsEnabled(core.Config)

@@ -32,6 +32,9 @@ public sealed record NodeEnvironment(
     /// <summary>Returns the recent or expected pause for garbage collection.</summary>
     internal Func<long> GcPauseMs { get; init; } = static () => 0;
 
+    /// <summary>The memory that the process may use. Null where a run must not depend on the machine.</summary>
+    internal long? HeapLimitBytes { get; init; }
+
     /// <summary>A random value for keyed hashes. Unlike <see cref="Random"/>, clients cannot predict it.</summary>
     internal Uuid HashSecret { get; init; }
 

@@ -1,6 +1,8 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
@@ -57,6 +59,11 @@ internal static class NodeOptionsFactory
             MaxIdleIntervalMs = config.GetInt("metadata.max.idle.interval.ms"),
             UncleanElectionIntervalMs = config.GetLong("unclean.leader.election.interval.ms"),
             InterBrokerListenerName = config.InterBrokerListener,
+            InternalTopics =
+            [
+                TopicNames.ConsumerOffsets, TopicNames.TransactionState, TopicNames.ShareGroupState,
+                TopicNames.RemoteLogMetadata, SchemasTopic.Name,
+            ],
             MutationWindows = Windows(config, "controller.quota"),
             Tokens = new DelegationTokenOptions
             {
@@ -65,6 +72,13 @@ internal static class NodeOptionsFactory
                 ExpiryTimeMs = config.GetLong("delegation.token.expiry.time.ms"),
                 ExpiryCheckIntervalMs = config.GetLong("delegation.token.expiry.check.interval.ms"),
             },
+        };
+
+    public static long? MaxPartitions(NodeConfig config, long? heapBytes) =>
+        config.GetInt(OwnConfigs.MaxBrokerPartitions) switch
+        {
+            > 0 and int configured => configured,
+            _ => heapBytes is { } bytes ? PartitionLimit.ForHeap(bytes) : null,
         };
 
     public static MetadataLoaderOptions Loader(NodeConfig config) => new()

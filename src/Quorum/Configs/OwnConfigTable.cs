@@ -34,6 +34,9 @@ internal static class OwnConfigTable
             "The time in which a connection must complete its TLS handshake and SASL login."),
         new(OwnConfigs.AuthenticationMaxPending, ConfigType.Int, "4096", new ConfigValidator.Range(1, null),
             "The maximum number of connections of one listener that have not logged in yet."),
+        new(OwnConfigs.MaxBrokerPartitions, ConfigType.Int, "0", new ConfigValidator.Range(0, null),
+            "The most partitions that the controller gives this broker, as leader or follower. With 0, the limit "
+            + "follows from the broker's memory."),
         new(OwnConfigs.SilenceTimeout, ConfigType.Int, "1000", new ConfigValidator.Range(0, null),
             "The time after which a node that a majority of the controllers no longer hears is replaced. Disabled by "
             + "0, and by setting broker.session.timeout.ms or controller.quorum.fetch.timeout.ms."),

@@ -20,6 +20,7 @@ public static class OwnConfigs
     public const string SearchCpuPercent = "kraftsharp.search.cpu.percent";
     public const string AuthenticationTimeout = "kraftsharp.authentication.timeout.ms";
     public const string AuthenticationMaxPending = "kraftsharp.authentication.max.pending";
+    public const string MaxBrokerPartitions = "kraftsharp.max.broker.partitions";
     public const string SilenceTimeout = "kraftsharp.silence.timeout.ms";
     public const string DiskStallTimeout = "kraftsharp.disk.stall.timeout.ms";
     public const string RemoteStorageUrl = "kraftsharp.remote.storage.url";

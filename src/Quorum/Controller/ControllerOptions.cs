@@ -44,6 +44,9 @@ public sealed record ControllerOptions
     /// <summary>The maximum number of records in one append. Larger decisions are rejected, as in Kafka.</summary>
     public int MaxRecordsPerDecision { get; init; } = 10_000;
 
+    /// <summary>The topics that brokers create for themselves, also above a <see cref="PartitionLimit"/>.</summary>
+    public IReadOnlyList<string> InternalTopics { get; init; } = [];
+
     /// <summary>controller.quota.window.num and controller.quota.window.size.seconds.</summary>
     public QuotaWindows MutationWindows { get; init; } = QuotaWindows.Default;
 

@@ -15,6 +15,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
     {
         CreatePartitionsResponse response = new();
         List<VersionedRecord> records = [];
+        PartitionBudget budget = new(state.Image);
         HashSet<string> seen = [];
         HashSet<string> duplicates =
             [.. request.Topics.Where(topic => !seen.Add(topic.Name)).Select(topic => topic.Name)];
@@ -30,7 +31,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
         {
             ApiError error = duplicates.Contains(topic.Name)
                 ? new ApiError(ErrorCode.InvalidRequest, "Duplicate topic name.")
-                : Grow(topic, quota, isForCopy, records);
+                : Grow(topic, quota, isForCopy, budget, records);
             response.Results.Add(new CreatePartitionsResponse.CreatePartitionsTopicResult
             {
                 Name = topic.Name,
@@ -51,7 +52,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
 
     private ApiError Grow(
         CreatePartitionsRequest.CreatePartitionsTopic wanted, MutationQuota quota, bool isForCopy,
-        List<VersionedRecord> records)
+        PartitionBudget budget, List<VersionedRecord> records)
     {
         if (!state.Image.Topics.TryGet(wanted.Name, out TopicImage? topic))
         {
@@ -96,6 +97,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
         ApiError error = wanted.Assignments is { } assigned
             ? assignments.Manual(assigned.Select(one => one.BrokerIds), existing, factor, partitions)
             : assignments.Place(additional, factor, partitions);
+        error = error.IsFailure ? error : budget.Take(partitions.SelectMany(static partition => partition.Replicas));
         for (int i = 0; !error.IsFailure && i < partitions.Count; i++)
         {
             records.Add(new VersionedRecord(

@@ -25,6 +25,7 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
             ErrorMessage = null,
         };
         List<VersionedRecord> records = [];
+        PartitionBudget budget = new(state.Image);
         // If a partition is repeated, each entry applies to the result of the earlier ones.
         Dictionary<(Uuid, int), PartitionRegistration> changed = [];
         foreach (AlterPartitionReassignmentsRequest.ReassignableTopic topic in request.Topics)
@@ -33,7 +34,8 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
             response.Responses.Add(result);
             foreach (AlterPartitionReassignmentsRequest.ReassignablePartition wanted in topic.Partitions)
             {
-                ApiError error = Alter(topic.Name, wanted, request.AllowReplicationFactorChange, changed, records);
+                ApiError error = Alter(
+                    topic.Name, wanted, request.AllowReplicationFactorChange, budget, changed, records);
                 result.Partitions.Add(new()
                 {
                     PartitionIndex = wanted.PartitionIndex,
@@ -102,6 +104,7 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
         string name,
         AlterPartitionReassignmentsRequest.ReassignablePartition wanted,
         bool mayChangeFactor,
+        PartitionBudget budget,
         Dictionary<(Uuid, int), PartitionRegistration> changed,
         List<VersionedRecord> records)
     {
@@ -118,7 +121,7 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
 
         partition = changed.GetValueOrDefault((topic.Id, id)) ?? partition;
         ApiError error = wanted.Replicas is { } replicas
-            ? Begin(topic, id, partition, replicas, mayChangeFactor, out VersionedRecord? record)
+            ? Begin(topic, id, partition, replicas, mayChangeFactor, budget, out VersionedRecord? record)
             : Cancel(topic, id, partition, out record);
         if (record is { } change)
         {
@@ -131,7 +134,7 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
 
     private ApiError Begin(
         TopicImage topic, int id, PartitionRegistration partition, List<int> target, bool mayChangeFactor,
-        out VersionedRecord? record)
+        PartitionBudget budget, out VersionedRecord? record)
     {
         record = null;
         ApiError error = assignments.CheckManual(target, replicationFactor: null);
@@ -146,6 +149,13 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
             return new(
                 ErrorCode.InvalidReplicationFactor,
                 $"The replication factor is changed from {factor} to {target.Count}");
+        }
+
+        // A replica that leaves frees its room only when the move has ended.
+        error = budget.Take(target.Except(partition.Replicas));
+        if (error.IsFailure)
+        {
+            return error;
         }
 
         // Replicas that an earlier reassignment is still adding stay in the adding set.

@@ -9,10 +9,13 @@ namespace KRaftSharp.Quorum.Controller;
 /// <summary>Handles CreateTopics.</summary>
 internal sealed class TopicCreation(ControllerState state, ConfigControl configs, ReplicaAssignments assignments)
 {
+    private const int MaxExemptPartitions = 200;
+
     public ControllerDecision Create(CreateTopicsRequest request, MutationQuota quota)
     {
         CreateTopicsResponse response = new();
         List<VersionedRecord> records = [];
+        PartitionBudget budget = new(state.Image);
         HashSet<string> seen = [];
         HashSet<string> duplicates =
             [.. request.Topics.Where(topic => !seen.Add(topic.Name)).Select(topic => topic.Name)];
@@ -34,7 +37,7 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
             };
             ApiError error = duplicates.Contains(topic.Name)
                 ? new ApiError(ErrorCode.InvalidRequest, "Duplicate topic name.")
-                : Create(topic, quota, records, result);
+                : Create(topic, quota, budget, records, result);
             result.ErrorCode = error.Code;
             result.ErrorMessage = error == MutationQuota.Exceeded ? null : error.MessageOrDefault;
             response.Topics.Add(result);
@@ -84,6 +87,7 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
     private ApiError Create(
         CreateTopicsRequest.CreatableTopic topic,
         MutationQuota quota,
+        PartitionBudget budget,
         List<VersionedRecord> records,
         CreateTopicsResponse.CreatableTopicResult result)
     {
@@ -110,6 +114,14 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
         if (!quota.TryTake(partitions.Count))
         {
             return MutationQuota.Exceeded;
+        }
+
+        // The first group or transaction of a full cluster must still work.
+        bool isExempt = state.Options.InternalTopics.Contains(topic.Name) && partitions.Count <= MaxExemptPartitions;
+        error = budget.Take(isExempt ? [] : partitions.SelectMany(static partition => partition.Replicas));
+        if (error.IsFailure)
+        {
+            return error;
         }
 
         Uuid id = NewTopicId();

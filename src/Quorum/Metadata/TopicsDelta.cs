@@ -9,6 +9,7 @@ public sealed class TopicsDelta
 {
     private readonly SortedDictionary<Uuid, TopicDelta> _changed = [];
     private readonly SortedDictionary<Uuid, TopicImage> _deleted = [];
+    private readonly Dictionary<int, int> _replicaChanges = [];
 
     // Consecutive records of a topic share one copy of its partitions and of the topics.
     private (TopicDelta Delta, ImmutableSortedDictionary<int, PartitionRegistration>.Builder Partitions)? _open;
@@ -43,6 +44,11 @@ public sealed class TopicsDelta
         }
 
         _after = After.Without(topic);
+        foreach (PartitionRegistration partition in topic.Partitions.Values)
+        {
+            CountReplicas(partition.Replicas, -1);
+        }
+
         _changed.Remove(id);
         if (Before.TryGet(id, out TopicImage? old))
         {
@@ -58,6 +64,13 @@ public sealed class TopicsDelta
 
     internal void SetPartition(Uuid topicId, int partition, PartitionRegistration registration)
     {
+        int[] before = PartitionToChange(topicId, partition)?.Replicas ?? [];
+        if (before != registration.Replicas)
+        {
+            CountReplicas(before, -1);
+            CountReplicas(registration.Replicas, 1);
+        }
+
         Open(topicId)[partition] = registration;
         _open!.Value.Delta.Set(partition, registration);
     }
@@ -118,7 +131,21 @@ public sealed class TopicsDelta
             _after = _after.With(delta.After);
         }
 
+        if (_replicaChanges.Count > 0)
+        {
+            _after = _after.WithReplicaChanges(_replicaChanges);
+            _replicaChanges.Clear();
+        }
+
         return this;
+    }
+
+    private void CountReplicas(int[] brokers, int change)
+    {
+        foreach (int id in brokers)
+        {
+            _replicaChanges[id] = _replicaChanges.GetValueOrDefault(id) + change;
+        }
     }
 
     private TopicDelta DeltaOf(Uuid id)

@@ -24,6 +24,9 @@ public sealed record TopicsImage
     private ImmutableSortedDictionary<string, string> ByUnifiedName { get; init; } =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
+    /// <summary>The number of replicas by broker, so that a request need not count all partitions.</summary>
+    private ImmutableDictionary<int, int> ReplicaCounts { get; init; } = ImmutableDictionary<int, int>.Empty;
+
     public int Count => ById.Count;
 
     /// <summary>All topics in the order of their names.</summary>
@@ -45,6 +48,9 @@ public sealed record TopicsImage
     public PartitionRegistration? Partition(Uuid topicId, int partition) =>
         TryGet(topicId, out TopicImage? topic) ? topic.Partitions.GetValueOrDefault(partition) : null;
 
+    /// <summary>Returns the number of a broker's replicas, with those that a move adds or removes.</summary>
+    public int ReplicasOn(int brokerId) => ReplicaCounts.GetValueOrDefault(brokerId);
+
     public bool Equals(TopicsImage? other) => other is not null
         && ImageMaps.Same(ById, other.ById) && ImageMaps.Same(ByName, other.ByName);
 
@@ -61,7 +67,7 @@ public sealed record TopicsImage
             return this with { ById = ById.SetItem(topic.Id, topic) };
         }
 
-        return new()
+        return this with
         {
             ById = ById.SetItem(topic.Id, topic),
             ByName = ByName.SetItem(topic.Name, topic.Id),
@@ -71,7 +77,14 @@ public sealed record TopicsImage
         };
     }
 
-    internal TopicsImage Without(TopicImage topic) => new()
+    /// <param name="changes">The difference for each broker.</param>
+    internal TopicsImage WithReplicaChanges(Dictionary<int, int> changes) => this with
+    {
+        ReplicaCounts = ReplicaCounts.SetItems(
+            changes.Select(change => KeyValuePair.Create(change.Key, ReplicasOn(change.Key) + change.Value))),
+    };
+
+    internal TopicsImage Without(TopicImage topic) => this with
     {
         ById = ById.Remove(topic.Id),
         ByName = ByName.Remove(topic.Name),

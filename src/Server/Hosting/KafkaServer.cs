@@ -67,7 +67,6 @@ public sealed class KafkaServer : IAsyncDisposable
         };
         _store = store is null ? null : OpenStore(config, store, loggers);
         Prng random = new((ulong)Random.Shared.NextInt64());
-        byte[] secret = Guid.NewGuid().ToByteArray(); // as secure as RandomNumberGenerator, which would load OpenSSL
         NodeEnvironment environment = new(services.Storage, transport, time, random, loggers)
         {
             ControllerTransport = _monitor,
@@ -75,7 +74,8 @@ public sealed class KafkaServer : IAsyncDisposable
             Layout = _store?.Layout ?? new(),
             PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
             GcPauseMs = new GcPauses().NextMs,
-            HashSecret = new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long))),
+            HeapLimitBytes = BytePool.HeapLimitBytes,
+            HashSecret = NewSecret(),
             CheckStores = Security.Renewal.Check,
             NewConfigSources = static () => new LimitedSources(),
             MirrorSources = AdminPart.LoginsOf(config).SourcesOn(time, services.Transport),
@@ -245,4 +245,10 @@ public sealed class KafkaServer : IAsyncDisposable
 
     private static int? BufferBytes(NodeConfig config, string key) =>
         config.GetInt(key) is > 0 and int bytes ? bytes : null;
+
+    private static Uuid NewSecret()
+    {
+        byte[] secret = Guid.NewGuid().ToByteArray(); // as secure as RandomNumberGenerator, which would load OpenSSL
+        return new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long)));
+    }
 }

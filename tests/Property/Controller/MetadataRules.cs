@@ -30,6 +30,10 @@ internal sealed class MetadataRules
         {
             Assert.True(broker.Epoch >= _brokerEpochs.GetValueOrDefault(broker.Id, -1), "broker epochs only grow");
             _brokerEpochs[broker.Id] = broker.Epoch;
+            Assert.Equal(
+                image.Topics.ById.Values.SelectMany(topic => topic.Partitions.Values)
+                    .Count(partition => partition.Replicas.Contains(broker.Id)),
+                image.Topics.ReplicasOn(broker.Id));
         }
 
         Assert.True(

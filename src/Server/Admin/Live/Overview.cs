@@ -47,7 +47,7 @@ internal sealed class Overview(AdminServices services)
                 census.Topics, census.Partitions, census.Offline.Count, census.UnderReplicated.Count,
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
             reach.Health(
-                ClusterHealth.Reasons(image, census, await offline),
+                ClusterHealth.Reasons(image, census, await offline).Concat(CapacityHealth.Reasons(image)),
                 ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))),
             samples, services.Node.Quorum.KRaftVersion > 0);
     }

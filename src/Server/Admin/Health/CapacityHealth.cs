@@ -1,0 +1,34 @@
+using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Warns of brokers that are near their <see cref="PartitionLimit"/>.</summary>
+internal static class CapacityHealth
+{
+    private const double WarningRatio = 0.8;
+
+    public static IEnumerable<HealthReason> Reasons(MetadataImage image)
+    {
+        (int Id, string Text)[] full =
+        [
+            .. from broker in image.Cluster.Brokers.Values
+               let held = image.Topics.ReplicasOn(broker.Id)
+               let limit = PartitionLimit.Of(broker)
+               where held >= WarningRatio * limit
+               select (broker.Id, $"Broker {broker.Id} has {held} partitions, and its limit is {limit}."),
+        ];
+        if (full.Length > 0)
+        {
+            yield return new HealthReason(
+                HealthStatus.Yellow, "partition-limit",
+                $"There is little or no room for new partitions on {Amounts.Of(full.Length, "broker")}",
+                [.. full.Select(one => $"{one.Id}")])
+            {
+                Details = [.. full.Select(one => one.Text), PartitionLimit.Remedy],
+            };
+        }
+    }
+}

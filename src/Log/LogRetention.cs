@@ -27,21 +27,40 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         }
     }
 
-    public int ApplyRetention(long nowMs) => log.Guard(() =>
+    public int ApplyRetention(long nowMs, RetentionReport? report) => log.Guard(() =>
     {
-        int count = DeleteBelowLogStart();
+        long first = log.Segments.All is [var oldest, ..] ? oldest.BaseOffset : 0;
+        int count = Report(DeleteBelowLogStart(), "the log start offset ", log.StartOffset);
         LogOptions options = log.Options;
         if (options.Tiering is { } tiering && (!tiering.IsCopyDisabled || log.HasRemoteRecords))
         {
-            count += DeleteCopied(tiering, nowMs);
+            int old = CountOlder(tiering.LocalRetentionMs, nowMs, LocalNewestMs);
+            int deleted = DeleteCopied(Math.Max(old, CountExcess(tiering.LocalRetentionBytes)));
+            count += deleted <= old
+                ? Report(deleted, "local.retention.ms=", tiering.LocalRetentionMs)
+                : Report(deleted, "local.retention.bytes=", tiering.LocalRetentionBytes);
         }
         else if (options.IsDeleted)
         {
-            count += DeleteOldest(CountOlder(options.RetentionMs, nowMs, index => log.Segments.All[index].NewestMs));
-            count += DeleteOldest(CountExcess(options.RetentionBytes));
+            int old = CountOlder(options.RetentionMs, nowMs, index => log.Segments.All[index].NewestMs);
+            count += Report(DeleteOldest(old), "retention.ms=", options.RetentionMs);
+            int excess = CountExcess(options.RetentionBytes);
+            count += Report(DeleteOldest(excess), "retention.bytes=", options.RetentionBytes);
         }
 
         return count;
+
+        int Report(int segments, string rule, long value)
+        {
+            if (segments > 0)
+            {
+                long end = log.Segments.All[0].BaseOffset;
+                report?.Invoke(first, end - 1, $"{rule}{value}");
+                first = end;
+            }
+
+            return segments;
+        }
     });
 
     public int DeleteSegmentsBelowLogStart() => log.Guard(DeleteBelowLogStart);
@@ -58,11 +77,9 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
     }
 
     /// <summary>Applies local retention to the segments that have a recorded copy.</summary>
-    private int DeleteCopied(TopicTieringOptions tiering, long nowMs)
+    private int DeleteCopied(int due)
     {
         LogSegment[] segments = log.Segments.All;
-        int due = Math.Max(
-            CountOlder(tiering.LocalRetentionMs, nowMs, LocalNewestMs), CountExcess(tiering.LocalRetentionBytes));
         int count = 0;
         while (count < due && count + 1 < segments.Length && segments[count + 1].BaseOffset <= log.Tiered?.CopiedEnd)
         {

@@ -257,7 +257,7 @@ public sealed class PartitionLog : IDisposable
     /// keeps its start.</summary>
     /// <returns>The number of deleted segments.</returns>
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
-    public int ApplyRetention(long nowMs) => _retention.ApplyRetention(nowMs);
+    public int ApplyRetention(long nowMs, RetentionReport? report = null) => _retention.ApplyRetention(nowMs, report);
 
     /// <summary>Forgets producers whose last record is older than producer.id.expiration.ms.</summary>
     public void RemoveExpiredProducers(long nowMs) => _state.Producers.RemoveExpired(nowMs);

@@ -1,11 +1,18 @@
+using KRaftSharp.Protocol.Scheduling;
+
 namespace KRaftSharp.Tests;
 
 /// <summary>A manual clock. Timers fire in order while it is advanced.</summary>
-internal sealed class ManualTime(long nowMs = 1_000_000) : TimeProvider
+internal sealed class ManualTime(long nowMs = 1_000_000) : TimeProvider, IExpiryClock
 {
     private readonly List<ManualTimer> _timers = [];
 
     public long NowMs { get; private set; } = nowMs;
+
+    /// <summary>False for a clock that no majority confirms.</summary>
+    public bool IsConfirmed { get; set; } = true;
+
+    public long ExpiryMs => IsConfirmed ? NowMs : TimeExtensions.NothingExpiresMs;
 
     public override long TimestampFrequency => 1000;
 

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Groups.Offsets;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Groups;
@@ -13,11 +14,12 @@ internal static class OffsetExpiry
 
     public static IReadOnlyList<CoordinatorRecord> Tombstones(GroupShard shard, GroupServices services)
     {
-        long now = services.WallClockMs;
+        long now = services.Time.ExpiryClockMs();
         List<CoordinatorRecord> records = [];
         foreach (Group group in shard.Groups)
         {
             bool isAllGone = true;
+            int before = records.Count;
             foreach ((TopicPartition partition, CommittedOffset offset) in shard.Offsets.Of(group.Id))
             {
                 if (records.Count < MaxRecords && !shard.Offsets.IsPending(group.Id, partition)
@@ -29,6 +31,11 @@ internal static class OffsetExpiry
                 {
                     isAllGone = false;
                 }
+            }
+
+            if (records.Count - before is > 0 and int expired)
+            {
+                BrokerLogMessages.OffsetsExpired(services.Logger, group.Id, expired);
             }
 
             if (isAllGone && group is { IsEmpty: true, MayExpire: true } && !shard.Offsets.HasPending(group.Id)

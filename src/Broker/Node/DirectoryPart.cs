@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -44,7 +45,11 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
             Time = environment.Time,
             Random = environment.Random.Fork(),
             ForEach = environment.ForEach,
-            ProducerIdExpirationMs = () => producerExpiration.Value,
+
+            // A log also drops old producers whenever it loads a snapshot, as at a start.
+            ProducerIdExpirationMs = () => environment.Time.ExpiryClockMs() == TimeExtensions.NothingExpiresMs
+                ? long.MaxValue
+                : producerExpiration.Value,
             Report = text => BrokerLogMessages.LogReport(core.Logger, core.Config.NodeId, text),
             Warn = text => ReplicationLogMessages.StorageWarning(core.Logger, core.Config.NodeId, text),
             LogFailed = (_, error) => HandleError(error),

@@ -35,6 +35,7 @@ internal sealed class GroupPart
                 new GroupServices(options, environment.Time, RandomOf(seed, partition, environment.Time), _image)
                 {
                     Configs = _configs,
+                    Logger = core.Logger,
                 },
                 timers),
             Time = environment.Time,

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Apis;
+using KRaftSharp.Broker.Clocks;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Liveness;
@@ -15,6 +16,7 @@ using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
@@ -38,6 +40,7 @@ public sealed class KafkaNode
     private readonly NodeStorage _storage;
     private readonly ControllerChannel _userChannel;
     private readonly SilenceDetector? _silence;
+    private readonly ClockWatch? _clocks;
 
     /// <exception cref="NodeConfigException">The storage is unformatted or belongs to another node or
     /// cluster.</exception>
@@ -69,20 +72,23 @@ public sealed class KafkaNode
         _userChannel = _core.NewControllerChannel("user-requests");
         UserRequests = new UserRequests(_core.NewApiServices(), _userChannel, _core.Loader);
         _silence = SilenceConfig.TimeoutMs(config) is { } timeoutMs ? NewSilenceDetector(timeoutMs, quorum) : null;
+        _clocks = config.GetInt(OwnConfigs.MaxClockSkew) is > 0 and int maxSkewMs ? NewClockWatch(maxSkewMs) : null;
+        TimeProvider time = _clocks?.Clock ?? environment.Time;
         if (config.IsController)
         {
             _controller = new ControllerPart(_core, _silence, new QuorumController(
                 NodeOptionsFactory.Controller(
                     config, properties.ClusterId,
                     NodeStorage.ReadBootstrap(environment.Storage, _storage.MetadataDirectory)),
-                quorum, environment.Transport, NewStrand(), environment.Time, environment.Random.Fork(),
+                quorum, environment.Transport, NewStrand(), time, environment.Random.Fork(),
                 environment.Loggers.CreateLogger("kraftsharp.controller")));
         }
 
         MirrorServices mirrors = _core.NewMirrorServices(_userChannel);
         if (config.IsBroker)
         {
-            _broker = new BrokerPart(_core with { Environment = _core.TrackedEnvironment }, _storage, mirrors);
+            _broker = new BrokerPart(
+                _core with { Environment = _core.TrackedEnvironment with { Time = time } }, _storage, mirrors);
         }
 
         Mirrors = new MirrorOperations(mirrors, _broker?.Mirrors);
@@ -115,6 +121,9 @@ public sealed class KafkaNode
     internal ControllerChannel ToController => _userChannel;
 
     internal OwnHandlers OwnHandlers => _core.OwnHandlers;
+
+    /// <inheritdoc cref="ClockWatch.Wrong"/>
+    internal IReadOnlyList<WrongClock> WrongClocks => _clocks?.Wrong ?? [];
 
     public IQuorum Quorum => _core.Quorum;
 
@@ -192,6 +201,12 @@ public sealed class KafkaNode
         }));
         _core.Loader.Subscribe(Authorizer);
         _core.Loader.Subscribe(Peers);
+        if (_clocks is not null)
+        {
+            // Before the broker, so that the other nodes count by the time it has partitions.
+            _core.Loader.Subscribe(_clocks);
+        }
+
         _controller?.Start(_core.Loader);
         Task unfenced = _broker?.StartAsync(_core.Loader) ?? Task.CompletedTask;
         await _core.Quorum.StartAsync();
@@ -216,6 +231,7 @@ public sealed class KafkaNode
         Peers.Close();
         _userChannel.Dispose();
         _silence?.Dispose();
+        _clocks?.Dispose();
         _controller?.Shutdown();
         await _core.Quorum.ShutdownAsync();
         _storage.Close();
@@ -232,6 +248,14 @@ public sealed class KafkaNode
         _userChannel.ControllerChanged();
         _controller?.ControllerChanged();
         _broker?.ControllerChanged();
+    }
+
+    private ClockWatch NewClockWatch(int maxSkewMs)
+    {
+        PeerNodes nodes = new(Config, Environment.ControllerTransport, Environment.Transport);
+        ClockWatch watch = new(maxSkewMs, nodes, Quorum, Environment.Time, _core.Logger);
+        watch.Serve(OwnHandlers);
+        return watch;
     }
 
     private SilenceDetector NewSilenceDetector(int timeoutMs, RaftDriver quorum)

@@ -52,6 +52,7 @@ internal sealed class TransactionPart : IDisposable
             Options = _options,
             Markers = _markers,
             WallClockMs = environment.Time.WallClockMs,
+            ExpiryClockMs = environment.Time.ExpiryClockMs,
             ServerVersion = () => core.Loader.Current.Features.LevelOf(VersionFeature),
             CoordinatorEpoch = partition => runtime!.EpochOf(partition),
             Run = (partition, operation) => runtime!.Run(partition, operation),

@@ -73,10 +73,12 @@ internal sealed class LogMaintenance : IDisposable
         }
     }
 
-    private void ApplyRetention() => OnEach(log => log.ApplyRetention(_services.Time.WallClockMs()));
+    private void ApplyRetention() => OnEach(log => log.ApplyRetention(
+        _services.Time.ExpiryClockMs(), (first, last, reason) => BrokerLogMessages.RetentionDeleted(
+            _services.Logger, log.TopicPartition, "local offsets", first, last, reason)));
 
     // This also forgets live producers whose records carry old timestamps, so it has its own, long interval.
-    private void ExpireProducers() => OnEach(log => log.RemoveExpiredProducers(_services.Time.WallClockMs()));
+    private void ExpireProducers() => OnEach(log => log.RemoveExpiredProducers(_services.Time.ExpiryClockMs()));
 
     private void Flush() => OnEach(log =>
     {

@@ -11,6 +11,9 @@ internal sealed record TransactionServices
 
     public required Func<long> WallClockMs { get; init; }
 
+    /// <summary>Returns the time by which idle transactional ids are removed.</summary>
+    public Func<long> ExpiryClockMs { get => field ?? WallClockMs; init; }
+
     /// <summary>The finalized level of transaction.version.</summary>
     public required Func<short> ServerVersion { get; init; }
 

@@ -172,7 +172,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     private CoordinatorDecision RemoveExpired()
     {
         timers.Set(ExpireTimer, services.Options.ExpireIntervalMs, RemoveExpired);
-        long now = services.WallClockMs();
+        long now = services.ExpiryClockMs();
         List<CoordinatorRecord> tombstones =
         [
             .. _known.Values

@@ -1,4 +1,5 @@
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log.Cleaning;
 
@@ -43,7 +44,8 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
             return batch.Bytes;
         }
 
-        bool needsHorizon = (hasTombstones || isObsoleteMarker) && !batch.HasDeleteHorizon;
+        bool needsHorizon = (hasTombstones || isObsoleteMarker) && !batch.HasDeleteHorizon
+            && round.NowMs != TimeExtensions.NothingExpiresMs;
         return kept == count && !needsHorizon
             ? batch.Bytes
             : WithKept(batch, needsHorizon ? round.NowMs + round.DeleteRetentionMs : batch.DeleteHorizonMs);

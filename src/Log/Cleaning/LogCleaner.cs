@@ -115,7 +115,7 @@ public sealed class LogCleaner
     /// <summary>Claims the dirtiest log that is due and not being cleaned.</summary>
     private CleanerTarget? Choose()
     {
-        long nowMs = _services.Time.WallClockMs();
+        long nowMs = _services.Time.ExpiryClockMs();
         CleanerTarget? best = null;
         double bestRatio = -1;
         lock (_lock)

@@ -29,7 +29,7 @@ internal sealed class LogCleaning(
         long startedMs = time.MonotonicMs();
         (Task flush, CleaningStart start) = await target.RunAsync(Flush);
         await flush;
-        if (await target.RunAsync(() => CleaningPlan.Make(_log, start, time.WallClockMs())) is not { } plan)
+        if (await target.RunAsync(() => CleaningPlan.Make(_log, start, time.ExpiryClockMs())) is not { } plan)
         {
             return false;
         }
@@ -99,7 +99,7 @@ internal sealed class LogCleaning(
     private async Task<bool> CleanAsync()
     {
         var round = new CleaningRound(
-            map, new CleanedTransactions(), Stats.EndOffset, _producers, time.WallClockMs(),
+            map, new CleanedTransactions(), Stats.EndOffset, _producers, time.ExpiryClockMs(),
             Plan.Options.DeleteRetentionMs);
         List<LogSegment> segments = [.. Plan.Segments.TakeWhile(segment => segment.BaseOffset < round.EndOffset)];
         using var filter = new BatchFilter(round);

@@ -3,10 +3,18 @@ namespace KRaftSharp.Protocol.Scheduling;
 /// <summary>Helpers for reading the injected clock and setting its timers.</summary>
 public static class TimeExtensions
 {
+    /// <summary>A time before all timestamps, at which nothing has expired.</summary>
+    public const long NothingExpiresMs = -1;
+
     private const long MaxTimerMs = uint.MaxValue - 1;
 
     /// <summary>Returns milliseconds since the Unix epoch. It can jump, so use it only for timestamps.</summary>
     public static long WallClockMs(this TimeProvider time) => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Returns the wall clock, or <see cref="NothingExpiresMs"/> while it may be wrong. Use it for every
+    /// deletion by age.</summary>
+    public static long ExpiryClockMs(this TimeProvider time) =>
+        time is IExpiryClock clock ? clock.ExpiryMs : time.WallClockMs();
 
     /// <summary>Returns monotonic milliseconds, for deadlines and durations.</summary>
     public static long MonotonicMs(this TimeProvider time) => time.MonotonicMs(time.GetTimestamp());

@@ -16,6 +16,9 @@ public static class OwnMessages
     public static readonly OwnMessage<int[]> PulseResponded =
         new(ApiKey.BeginQuorumEpoch, 10_002, OwnRight.ClusterAction, Integers);
 
+    public static readonly OwnMessage<bool?, long?> Clock =
+        new(ApiKey.ApiVersions, 10_000, OwnRight.OfCarrier, Flag, Number);
+
     public static readonly OwnMessage<bool?> Amnesia =
         new(ApiKey.Vote, 10_000, OwnRight.OfCarrier, Flag);
 
@@ -95,7 +98,7 @@ public static class OwnMessages
     [
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
-        OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity,
+        OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

@@ -22,6 +22,7 @@ public static class OwnConfigs
     public const string AuthenticationMaxPending = "kraftsharp.authentication.max.pending";
     public const string MaxBrokerPartitions = "kraftsharp.max.broker.partitions";
     public const string SilenceTimeout = "kraftsharp.silence.timeout.ms";
+    public const string MaxClockSkew = "kraftsharp.clock.max.skew.ms";
     public const string DiskStallTimeout = "kraftsharp.disk.stall.timeout.ms";
     public const string RemoteStorageUrl = "kraftsharp.remote.storage.url";
     public const string MetricsAliases = "kraftsharp.metrics.aliases";

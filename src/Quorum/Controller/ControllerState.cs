@@ -22,6 +22,9 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>Returns the time in milliseconds since the Unix epoch, for delegation tokens.</summary>
     public Func<long> WallClockMs { get; init; } = static () => 0;
 
+    /// <summary>Returns the time by which expired tokens are removed.</summary>
+    public Func<long> ExpiryClockMs { get => field ?? WallClockMs; init; }
+
     /// <summary>Returns the time of the monotonic clock, for the age of reports.</summary>
     public Func<long> MonotonicMs { get; init; } = static () => 0;
 

@@ -39,7 +39,8 @@ internal sealed class DelegationTokenControl(ControllerState state, UserRemovalC
             TokenId: "", TokenResponses.OwnerOf(request, requester), requester,
             [.. request.Renewers.Select(static renewer => $"{renewer.PrincipalType}:{renewer.PrincipalName}")],
             nowMs, maxMs, After(nowMs, _options.ExpiryTimeMs, maxMs));
-        if (error == ErrorCode.None && !TokenLimits.HasRoom(token, Tokens.Where(other => !other.IsExpired(nowMs))))
+        long expiryMs = state.ExpiryClockMs();
+        if (error == ErrorCode.None && !TokenLimits.HasRoom(token, Tokens.Where(other => !other.IsExpired(expiryMs))))
         {
             error = ErrorCode.PolicyViolation;
         }
@@ -105,7 +106,7 @@ internal sealed class DelegationTokenControl(ControllerState state, UserRemovalC
 
     public IReadOnlyList<VersionedRecord> RemoveExpired()
     {
-        long nowMs = state.WallClockMs();
+        long nowMs = state.ExpiryClockMs();
         return [.. Tokens.Where(token => token.IsExpired(nowMs)).Select(token => Removal(token.TokenId))];
     }
 

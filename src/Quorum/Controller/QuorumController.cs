@@ -51,6 +51,7 @@ public sealed class QuorumController : IQuorumListener
         {
             KRaftVersion = () => quorum.KRaftVersion,
             WallClockMs = time.WallClockMs,
+            ExpiryClockMs = time.ExpiryClockMs,
             MonotonicMs = time.MonotonicMs,
             Recovered = (topic, index, found) => RecoveryLogMessages.Elected(logger, topic, index, found),
         };

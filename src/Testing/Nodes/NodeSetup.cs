@@ -71,6 +71,9 @@ internal static class NodeSetup
 
             // Virtual time can pass faster than pulses cross the sockets.
             ["kraftsharp.silence.timeout.ms"] = "0",
+
+            // All nodes have one clock, and a shift of it must take effect at once.
+            ["kraftsharp.clock.max.skew.ms"] = "0",
         };
         if (options.SchemaRegistry)
         {

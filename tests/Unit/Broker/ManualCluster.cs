@@ -61,6 +61,9 @@ internal sealed class ManualCluster : SynchronizationContext
 
     public TimeProvider Time => _time;
 
+    /// <summary>The error of each node's wall clock.</summary>
+    public TimeSpan[] ClockErrors { get; } = new TimeSpan[4];
+
     /// <summary>The source of all mirrors.</summary>
     public IMirrorSource? MirrorSource { get; set; }
 
@@ -152,7 +155,7 @@ internal sealed class ManualCluster : SynchronizationContext
         StorageFormatter.Format(
             Disks[id], config, new StorageFormat(new Prng(1).NextUuid().ToString(), Bootstrap.LatestProduction));
         NodeEnvironment environment = new(
-            Disks[id], new Transport(this, id), _time, new Prng((ulong)id + 2), loggers)
+            Disks[id], new Transport(this, id), new NodeTime(this, id), new Prng((ulong)id + 2), loggers)
         {
             MirrorSources = (_, _) => MirrorSource!,
             ObjectStore = TieringOptions.IsEnabled(config)
@@ -160,6 +163,18 @@ internal sealed class ManualCluster : SynchronizationContext
                 : null,
         };
         return new KafkaNode(environment with { OnFatalError = error => _fault ??= error, Offload = _offload }, config);
+    }
+
+    private sealed class NodeTime(ManualCluster cluster, int node) : TimeProvider
+    {
+        public override long TimestampFrequency => cluster.Time.TimestampFrequency;
+
+        public override long GetTimestamp() => cluster.Time.GetTimestamp();
+
+        public override DateTimeOffset GetUtcNow() => cluster.Time.GetUtcNow() + cluster.ClockErrors[node];
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            cluster.Time.CreateTimer(callback, state, dueTime, period);
     }
 
     private sealed class Transport(ManualCluster cluster, int node) : ITransport
@@ -175,6 +190,13 @@ internal sealed class ManualCluster : SynchronizationContext
 
         public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion)
         {
+            if (target.NodeId >= cluster.Nodes.Count)
+            {
+                // A test has registered a broker of its own, which does not listen.
+                cluster._work.Enqueue(() => completion(new RpcResult(RpcStatus.Refused, null, 0, null)));
+                return;
+            }
+
             short version = Math.Min(maxVersion, request.HighestVersion);
             _connection ??= cluster.Connect(target.NodeId);
             _connection.Enqueue(request, version, response =>

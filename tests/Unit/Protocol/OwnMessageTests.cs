@@ -15,6 +15,8 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.Pulse, [1, -2], "10000:00000001FFFFFFFE");
         Pin(OwnMessages.PulseConnected, [1], "10001:00000001");
         Pin(OwnMessages.PulseResponded, [1], "10002:00000001");
+        Pin(OwnMessages.Clock, true, "10000:01");
+        Pin(OwnMessages.Clock.Response, 258, "10000:0000000000000102");
         Pin(OwnMessages.Amnesia, true, "10000:01");
         Pin(OwnMessages.Amnesia, false, "10000:00");
         Pin(OwnMessages.CommittedOffset, 258, "10000:0000000000000102");

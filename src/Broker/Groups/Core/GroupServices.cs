@@ -2,6 +2,8 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Broker.Groups.Core;
 
@@ -11,6 +13,8 @@ internal sealed record GroupServices(
 {
     /// <summary>Reads the dynamic per-group configs.</summary>
     public GroupConfigReader Configs { get; init; } = GroupConfigReader.OfDefaults(Image);
+
+    public ILogger Logger { get; init; } = NullLogger.Instance;
 
     public TopicHashes Hashes { get; } = new();
 

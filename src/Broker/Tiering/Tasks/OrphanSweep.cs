@@ -4,12 +4,15 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Tiering.Tasks;
 
 /// <summary>Compares the store with the catalog, and deletes what late writes of failed copies have left.</summary>
 internal sealed class OrphanSweep(TierServices services, PrefixClaim claim, SegmentRemover remover)
 {
+    private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(services.Time.ExpiryClockMs());
+
     public async Task RunAsync()
     {
         claim.Doubt();
@@ -20,7 +23,7 @@ internal sealed class OrphanSweep(TierServices services, PrefixClaim claim, Segm
         {
             if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name) && IsUnlisted(name))
             {
-                unlisted.Add(new StoredObject(name, entry.Key, services.Time.GetUtcNow() - entry.WrittenAt));
+                unlisted.Add(new StoredObject(name, entry.Key, Now - entry.WrittenAt));
             }
         }
 
@@ -32,7 +35,7 @@ internal sealed class OrphanSweep(TierServices services, PrefixClaim claim, Segm
                 .GroupBy(static one => one.Key[..one.Key.LastIndexOf('.')], StringComparer.Ordinal));
         }
 
-        DateTimeOffset before = services.Time.GetUtcNow() - OrphanRule.MaxUploadTime;
+        DateTimeOffset before = Now - OrphanRule.MaxUploadTime;
         foreach (RemotePartition partition in services.Catalog.Partitions)
         {
             await remover.AbortWritesAsync(

@@ -42,7 +42,7 @@ internal sealed class RemoteExpiry(
     }
 
     private bool HasWork(TieredLogView log) => Measure(log).Count > 0
-        || ExpiryRule.StartAfterRetention(log, services.Time.WallClockMs()) > log.StartOffset
+        || ExpiryRule.StartAfterRetention(log, services.Time.ExpiryClockMs()) > log.StartOffset
         || ExpiryRule.FirstStoredOffset(log) > log.StartOffset;
 
     private async Task ExpireAsync()
@@ -53,16 +53,26 @@ internal sealed class RemoteExpiry(
             return;
         }
 
-        long start = ExpiryRule.StartAfterRetention(log, services.Time.WallClockMs());
+        long start = ExpiryRule.StartAfterRetention(log, services.Time.ExpiryClockMs());
+        string reason = start > ExpiryRule.StartAfterRetention(log, TimeExtensions.NothingExpiresMs)
+            ? $"retention.ms={log.Options.RetentionMs}"
+            : $"retention.bytes={log.Options.RetentionBytes}";
         if (ExpiryRule.FirstStoredOffset(log) is var stored && stored > start)
         {
             await RequireNothingUnlistedAsync(log, stored);
             start = stored;
+            reason = "the retention of a former leader";
         }
 
         if (await LookAsync((epoch, start)) is not { } moved)
         {
             return;
+        }
+
+        if (start > log.StartOffset && moved.StartOffset >= start)
+        {
+            BrokerLogMessages.RetentionDeleted(
+                services.Logger, partition.TopicPartition, "remote offsets", log.StartOffset, start - 1, reason);
         }
 
         foreach (RemoteSegment[] batch in Measure(moved).Chunk(SegmentRemover.BatchSize))

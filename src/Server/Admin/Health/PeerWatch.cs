@@ -1,6 +1,6 @@
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Quorum.Metadata;
-using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Json;
 
@@ -19,6 +19,7 @@ internal sealed class PeerWatch(KafkaNode node, ITransport toControllers, ITrans
     private static readonly TimeSpan RecentCommit = TimeSpan.FromMilliseconds(1500);
 
     private readonly Lock _lock = new();
+    private readonly PeerNodes _peers = new(node.Config, toControllers, toBrokers);
     private readonly Dictionary<int, PeerProbe> _probes = [];
     private ITimer? _timer;
     private long _committedAt;
@@ -119,32 +120,9 @@ internal sealed class PeerWatch(KafkaNode node, ITransport toControllers, ITrans
     {
         lock (_lock)
         {
-            Connect(_isDisposed ? [] : Peers());
+            Connect(_isDisposed ? [] : _peers.In(node.Image.Cluster, node.Quorum.Voters));
             return _probes.ToDictionary(probe => probe.Key, probe => probe.Value.ProbeAsync());
         }
-    }
-
-    /// <summary>Lists the other nodes. A voter is asked at its controller listener, which also serves while its
-    /// broker waits for the quorum. A dedicated controller may have no login for brokers.</summary>
-    private Dictionary<int, (PeerEndpoint Endpoint, ITransport Transport)> Peers()
-    {
-        Dictionary<int, (PeerEndpoint Endpoint, ITransport Transport)> peers = [];
-        foreach (BrokerRegistration broker in node.Image.Cluster.Brokers.Values)
-        {
-            if (node.Config.IsBroker
-                && broker.Listeners.TryGetValue(node.Config.InterBrokerListener, out ListenerEndpoint? listener))
-            {
-                peers[broker.Id] = (new PeerEndpoint(broker.Id, listener.Host, listener.Port), toBrokers);
-            }
-        }
-
-        foreach (Voter voter in node.Quorum.Voters.All)
-        {
-            peers[voter.Id] = (voter.Endpoint with { NodeId = voter.Id }, toControllers);
-        }
-
-        peers.Remove(node.Config.NodeId);
-        return peers;
     }
 
     private void Connect(Dictionary<int, (PeerEndpoint Endpoint, ITransport Transport)> peers)

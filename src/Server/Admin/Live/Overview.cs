@@ -48,7 +48,8 @@ internal sealed class Overview(AdminServices services)
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
             reach.Health(
                 ClusterHealth.Reasons(image, census, await offline).Concat(CapacityHealth.Reasons(image)),
-                ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))),
+                ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))
+                    .Concat(ClockHealth.Reasons(services.Node.WrongClocks))),
             samples, services.Node.Quorum.KRaftVersion > 0);
     }
 

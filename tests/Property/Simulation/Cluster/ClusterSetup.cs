@@ -86,6 +86,9 @@ internal sealed class ClusterSetup
     /// <summary>Selects the nodes that start without a session timeout, and therefore exchange pulses.</summary>
     public Func<int, bool> HasDefaultTimeouts { get; init; } = static _ => false;
 
+    /// <summary>Selects the nodes that compare their clocks although the scenario has no jump.</summary>
+    public Func<int, bool> ComparesClocks { get; init; } = static _ => false;
+
     /// <summary>Config overrides for all nodes.</summary>
     public IReadOnlyDictionary<string, string> More { get; init; } = new Dictionary<string, string>();
 
@@ -165,6 +168,7 @@ internal sealed class ClusterSetup
             ["broker.session.timeout.ms"] = "4000",
             ["broker.heartbeat.interval.ms"] = "1000",
             ["replica.high.watermark.checkpoint.interval.ms"] = "1000",
+            ["kraftsharp.clock.max.skew.ms"] = _doClocksJump || ComparesClocks(id) ? "300000" : "0",
         };
         if (HasDefaultTimeouts(id))
         {

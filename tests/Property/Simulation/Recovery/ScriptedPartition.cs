@@ -28,18 +28,21 @@ internal sealed class ScriptedPartition
     private readonly SimClient _client;
 
     /// <param name="flushes">True for flush.messages=1.</param>
-    public ScriptedPartition(bool flushes = false, bool hasElr = true)
+    /// <param name="comparesClocks">Selects the nodes that compare clocks. With it, data expires after a day.</param>
+    public ScriptedPartition(bool flushes = false, bool hasElr = true, Func<int, bool>? comparesClocks = null)
     {
         _setup = new ClusterSetup(_world, mustPart: true)
         {
             FirstVersion = hasElr ? null : RecoverySimulation.WithoutElr,
+            ComparesClocks = comparesClocks ?? (static _ => false),
             Prepare = process => RecoveryCluster.FormatNewDisk(process, _setup!),
             More = new Dictionary<string, string>
             {
                 ["metadata.log.dir"] = ClusterSetup.Directory,
                 ["log.dirs"] = LogDirectory,
                 ["log.flush.interval.messages"] = flushes ? "1" : "1000000",
-                ["log.retention.ms"] = "-1",
+                ["log.retention.ms"] = comparesClocks is null ? "-1" : "86400000",
+                ["log.retention.check.interval.ms"] = comparesClocks is null ? "300000" : "50",
                 ["replica.high.watermark.checkpoint.interval.ms"] = "3600000",
                 ["replica.lag.time.max.ms"] = "3600000",
                 ["auto.leader.rebalance.enable"] = "false",
@@ -79,9 +82,9 @@ internal sealed class ScriptedPartition
     public bool HasStrayLog(int id) => _machines[id].Disk.Now.DirectoriesIn(LogDirectory)
         .Any(name => name.EndsWith("-stray", StringComparison.Ordinal));
 
-    public void Write(string value, short acks = -1)
+    public void Write(string value, short acks = -1, RecordBatchOptions? options = null)
     {
-        using RecordBatchBuilder builder = new(new RecordBatchOptions());
+        using RecordBatchBuilder builder = new(options);
         builder.Append(_client.Time.GetUtcNow().ToUnixTimeMilliseconds(), null, Encoding.UTF8.GetBytes(value));
         ProduceRequest request = new()
         {
@@ -126,6 +129,8 @@ internal sealed class ScriptedPartition
     public void Kill(params int[] ids) => Step(ids, machine => machine.KillProcess());
 
     public void CutPower(params int[] ids) => Step(ids, machine => machine.KillMachine(CrashLoss.Everything));
+
+    public void SetClock(int days, params int[] ids) => Step(ids, machine => machine.SetClock(TimeSpan.FromDays(days)));
 
     public void ReplaceDisk(int id) => RecoveryCluster.ReplaceDisk(_machines[id]);
 

@@ -82,8 +82,8 @@ public sealed partial class AccessTableTests
     {
         SampleRequests samples = new("secret", _secretId, "g");
 
-        // Every client may learn that the cluster has no controller.
-        Assert.All(OwnMessages.All.Except([OwnMessages.Outage]), message =>
+        // Every client may learn the time, and that the cluster has no controller.
+        Assert.All(OwnMessages.All.Except([OwnMessages.Outage, OwnMessages.Clock]), message =>
         {
             short version = ApiTable.Get(message.Carrier)!.HighestVersion;
             IApiMessage request = samples.Create(message.Carrier, version);

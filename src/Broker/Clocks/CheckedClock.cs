@@ -1,0 +1,43 @@
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Clocks;
+
+/// <summary>The machine's clock, checked against those of the other nodes. Thread-safe.</summary>
+internal sealed class CheckedClock(TimeProvider machine) : TimeProvider, IExpiryClock
+{
+    /// <summary>Null until the node knows the other nodes.</summary>
+    public ClockReadings? Readings
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    public long ExpiryMs
+    {
+        get
+        {
+            // The clock is read once, so that it cannot jump between the check and the use.
+            long nowMs = machine.WallClockMs();
+            return Readings?.Confirms(nowMs - machine.MonotonicMs()) == true ? nowMs : TimeExtensions.NothingExpiresMs;
+        }
+    }
+
+    public override long TimestampFrequency => machine.TimestampFrequency;
+
+    public override TimeZoneInfo LocalTimeZone => machine.LocalTimeZone;
+
+    public override long GetTimestamp() => machine.GetTimestamp();
+
+    /// <summary>Returns the majority's time if the machine is far behind, because the others would expire whatever
+    /// gets its timestamps. A clock that is ahead stays: after a sleep it is right, and the readings are old.</summary>
+    public override DateTimeOffset GetUtcNow()
+    {
+        DateTimeOffset now = machine.GetUtcNow();
+        return Readings?.LagOf(now.ToUnixTimeMilliseconds() - machine.MonotonicMs()) is > 0 and long lagMs
+            ? now.AddMilliseconds(lagMs)
+            : now;
+    }
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        machine.CreateTimer(callback, state, dueTime, period);
+}

@@ -109,7 +109,12 @@ internal sealed class LogFlusher(LogState log)
 
     private Task FlushSmallFilesAsync(FlushWork work) => log.OpenOptions.Storage.RunFlushesAsync(() =>
     {
-        work.Aborted?.ForEach(index => log.Segments.WriteAborted(index.Segment, index.Bytes));
+        if (work.Aborted is { } aborted)
+        {
+            aborted.ForEach(index => log.Segments.WriteAborted(index.Segment, index.Bytes));
+            log.Segments.WriteAbortedChecksums();
+        }
+
         if (work.Epochs is { } epochs && !log.IsClosed)
         {
             log.OpenOptions.Storage.WriteAtomically(

@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Epochs;
+using KRaftSharp.Log.Indexes;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
@@ -21,6 +22,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private readonly long _nowMs = openOptions.Time.WallClockMs();
     private readonly LeaderEpochCache _epochs = new();
     private readonly LogDamage _damage = new(openOptions);
+    private readonly HashSet<LogSegment> _reindexedWithMarkers = [];
     private List<LogSegment> _segments = [];
 
     public LoadedLog Load()
@@ -59,9 +61,12 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             snapshots.DeleteBeyond(_segments[firstToRecover].BaseOffset);
         }
 
-        LoadAborted(firstToRecover, snapshots);
+        AbortedChecksums checksums = new(_storage, _directory);
+        LoadAborted(firstToRecover, snapshots, checksums);
 
         ProducerTable producers = LoadProducers(snapshots, localStart, logEnd);
+        WriteIndexes(firstToRecover);
+        checksums.Update(_segments);
         long recoveryPoint = openOptions.HadCleanShutdown ? logEnd : Math.Min(openOptions.RecoveryPoint, logEnd);
         _damage.CheckEnd(logEnd);
         return new LoadedLog(_segments, _epochs, producers, snapshots, logStart, recoveryPoint)
@@ -188,7 +193,6 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             if (!isLast)
             {
                 segment.AddFinalTimeEntry();
-                segment.Seal();
                 segment.MarkSealed(limit);
             }
         }
@@ -254,6 +258,10 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             {
                 _epochs.Confirm(batch.LeaderEpoch, batch.BaseOffset);
             }
+            else if (scanner.IsControl)
+            {
+                _reindexedWithMarkers.Add(segment);
+            }
 
             expected = batch.LastOffset + 1;
         }
@@ -295,16 +303,18 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private bool IsLastWithBatches(LogSegment segment) =>
         _segments.Skip(_segments.IndexOf(segment) + 1).All(static later => later.File.Length == 0);
 
-    /// <summary>Loads the transaction indexes of fully flushed segments. The others are rebuilt by replaying batches
-    /// from an earlier producer snapshot.</summary>
-    private void LoadAborted(int firstToRecover, ProducerSnapshots snapshots)
+    /// <summary>Loads the transaction indexes of fully flushed segments. The others, and those that may be lost or
+    /// damaged, are rebuilt by replaying batches from an earlier producer snapshot.</summary>
+    private void LoadAborted(int firstToRecover, ProducerSnapshots snapshots, AbortedChecksums checksums)
     {
         for (int i = 0; i < _segments.Count; i++)
         {
             LogSegment segment = _segments[i];
             string path = SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.TransactionIndex);
             if (i < firstToRecover
-                && segment.Aborted.TryLoad(_storage, path, segment.BaseOffset, segment.NextOffset))
+                && segment.Aborted.TryLoad(_storage, path, segment.BaseOffset, segment.NextOffset)
+                && !checksums.Contradicts(segment)
+                && (segment.Aborted.Count > 0 || !_reindexedWithMarkers.Contains(segment)))
             {
                 continue;
             }
@@ -313,6 +323,22 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             segment.IsDirty = true;
             snapshots.DeleteBeyond(segment.BaseOffset);
         }
+    }
+
+    /// <summary>Writes the transaction indexes first. After a crash, the other indexes must not suggest that the
+    /// rebuild was complete.</summary>
+    private void WriteIndexes(int firstToRecover)
+    {
+        foreach (LogSegment segment in _segments.Take(firstToRecover))
+        {
+            if (segment.Aborted.TakeChanges() is { } bytes)
+            {
+                AbortedIndex.Write(
+                    _storage, SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.TransactionIndex), bytes);
+            }
+        }
+
+        _segments[..^1].ForEach(static segment => segment.Seal());
     }
 
     private void DiscardFrom(int index)

@@ -100,6 +100,11 @@ internal static class CleanableLog
             }
 
             Array.ForEach(old[1..], merged => log.State.Snapshots.DeleteAt(merged.BaseOffset));
+            if (Array.Exists(old, static segment => segment.Aborted.Count > 0))
+            {
+                log.State.Segments.WriteAbortedChecksums();
+            }
+
             return true;
         });
 

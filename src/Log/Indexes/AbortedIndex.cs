@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Indexes;
 
@@ -31,6 +32,22 @@ internal sealed class AbortedIndex
 
     /// <summary>Any thread.</summary>
     public IReadOnlyList<AbortedTransaction> Entries => _entries;
+
+    /// <summary>The CRC-32C of the entries. Any thread.</summary>
+    public uint Checksum => Crc32C.Compute(ToBytes());
+
+    /// <summary>Writes a file, or deletes it if the index is empty.</summary>
+    public static void Write(IStorage storage, string path, byte[] bytes)
+    {
+        if (bytes.Length > 0)
+        {
+            storage.WriteAtomically(path, bytes);
+        }
+        else if (storage.FileExists(path))
+        {
+            storage.Delete(path);
+        }
+    }
 
     /// <summary>Reads the file if it exists. Returns false if it is malformed or does not match the segment.</summary>
     public bool TryLoad(IStorage storage, string path, long baseOffset, long limitOffset)

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Indexes;
 using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Segments;
@@ -113,13 +114,18 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
             }
 
             string path = SegmentFiles.Path(Directory, segment.BaseOffset, SegmentFiles.TransactionIndex);
-            if (bytes.Length > 0)
+            AbortedIndex.Write(storage, path, bytes);
+        }
+    }
+
+    public void WriteAbortedChecksums()
+    {
+        lock (_fileNames)
+        {
+            LogSegment[] segments = _segments;
+            if (!_isClosed)
             {
-                storage.WriteAtomically(path, bytes);
-            }
-            else if (storage.FileExists(path))
-            {
-                storage.Delete(path);
+                new AbortedChecksums(storage, Directory).Update(segments);
             }
         }
     }

@@ -246,6 +246,36 @@ public sealed class TransactionalLogTests : IDisposable
         Assert.Equal(ErrorCode.None, AppendChecked(log, token).Error);
     }
 
+    [Theory]
+    [InlineData("*index kraftsharp-aborts", null)]
+    [InlineData("*index *.snapshot", null)]
+    [InlineData("*.txnindex", null)]
+    [InlineData("*.txnindex", 9)] // in a producer id
+    public async Task TransactionIndex_IsLostOrDamaged_IsRebuiltDurably(string patterns, int? flipped)
+    {
+        PartitionLog log = _fixture.Open();
+        AppendTwoAbortedAndOneCommitted(log);
+        log.Roll();
+        await log.CloseAsync();
+        foreach (string path in patterns.Split(' ').SelectMany(each => Directory.GetFiles(_fixture.LogPath, each)))
+        {
+            byte[] bytes = await File.ReadAllBytesAsync(path);
+            File.Delete(path);
+            if (flipped is { } at)
+            {
+                bytes[at] ^= 16;
+                await File.WriteAllBytesAsync(path, bytes);
+            }
+        }
+
+        foreach (bool isClean in (bool[])[true, false])
+        {
+            using PartitionLog again = _fixture.Open(isClean, recoveryPoint: 9, highWatermark: 9);
+            Assert.Equal([(7, 0), (8, 3)], Aborted(again, 0));
+            Assert.Single(Directory.GetFiles(_fixture.LogPath, "*.txnindex"));
+        }
+    }
+
     private LogAppendResult AppendChecked(
         PartitionLog log, long token, AppendOrigin origin = AppendOrigin.Client, short epoch = 0, int sequence = 0) =>
         log.AppendAsLeader(

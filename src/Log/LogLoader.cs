@@ -274,6 +274,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             return false;
         }
 
+        OldFormats.ThrowIfAt(segment.File, scanner.Position, openOptions.TopicPartition);
         KeepIntactRest(segment, dropsLater: isUnflushed);
         if (isTorn)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Directories;
@@ -37,7 +38,7 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
         DynamicValue<long> producerExpiration = new(
             () => core.Loader.Current.Configs, _configs, "producer.id.expiration.ms",
             static text => long.Parse(text, CultureInfo.InvariantCulture));
-        Logs = LogManager.Open(new LogManagerOptions
+        Logs = OpenLogs(new LogManagerOptions
         {
             Storage = environment.Storage,
             Directories = storage.LogDirectories,
@@ -138,6 +139,18 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
     }
 
     public void Dispose() => _deadline.Dispose();
+
+    private static LogManager OpenLogs(LogManagerOptions options)
+    {
+        try
+        {
+            return LogManager.Open(options);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new NodeConfigException(error.Message, error);
+        }
+    }
 
     private bool CanRunWithout(LogDirectory failed) =>
         failed.Path != _metadataDirectory

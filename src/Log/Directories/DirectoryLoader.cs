@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
@@ -64,7 +65,15 @@ internal sealed class DirectoryLoader(
 
         _storage.CreateDirectory(path);
         Uuid id = MetaProperties.Read(_storage, path)?.DirectoryId ?? Uuid.Zero;
-        _scans.Add(new DirectoryScan(_storage, manager.GetOrAddDirectory(path, id)));
+        DirectoryScan scan = new(_storage, manager.GetOrAddDirectory(path, id));
+        openOptions.ForEach(scan.Names.Count, i =>
+        {
+            if (DirectoryNames.TryParse(scan.Names[i], out TopicPartition partition))
+            {
+                OldFormats.ThrowIfIn(_storage, $"{path}/{scan.Names[i]}", partition);
+            }
+        });
+        _scans.Add(scan);
     }
 
     private void OpenLogs(DirectoryScan scan)

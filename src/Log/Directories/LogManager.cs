@@ -46,6 +46,7 @@ public sealed partial class LogManager : IDisposable
 
     /// <summary>Loads the logs of all directories, and recovers them after an unclean shutdown.</summary>
     /// <exception cref="StorageException">No directory can be used.</exception>
+    /// <exception cref="InvalidDataException">A log has records in an old message format.</exception>
     public static LogManager Open(LogManagerOptions openOptions)
     {
         var manager = new LogManager(openOptions);

@@ -11,7 +11,8 @@ internal sealed record LoadedLog(
     ProducerTable Producers,
     ProducerSnapshots Snapshots,
     long LogStartOffset,
-    long RecoveryPoint)
+    long RecoveryPoint,
+    LogDamage Damage)
 {
     /// <summary>True if the log has a <see cref="FlushMarker"/> that still holds.</summary>
     public bool IsMarkedFlushed { get; init; }

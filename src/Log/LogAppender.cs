@@ -88,6 +88,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
 
             StageRun(records, runStart, batches.BytesUsed);
             WriteStaged(lastOffset + 1);
+            log.Damage.OnReplicated();
             if (startsInBatch)
             {
                 log.Epochs.TruncateFromStart(log.StartOffset);

@@ -1,35 +1,136 @@
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
+
 namespace KRaftSharp.Log;
 
-/// <summary>Notes and reports the flushed records that a log turns out to lack when it is loaded.</summary>
+/// <summary>All that is known of the damage in one log. Any thread.</summary>
+/// <remarks>Whoever finds damage notes it here. Each range is reported once, and a file keeps it for the next start.
+/// Only a hole makes reads fail by itself. Other damage fails the reads that meet it, so a false alarm hides no
+/// record.</remarks>
 internal sealed class LogDamage(LogOpenOptions openOptions)
 {
-    private bool _isFound;
+    public const string FileName = "kraftsharp-damage";
 
-    public void Report(string description)
+    private readonly Lock _gate = new();
+    private volatile DamagedRange[] _ranges = [];
+
+    /// <summary>Null while the log is loaded.</summary>
+    public LogState? Log { get; set; }
+
+    /// <summary>True if this start has found that flushed records are gone.</summary>
+    public bool HasNewLoss { get; private set; }
+
+    /// <summary>The ranges that have not been deleted, in offset order.</summary>
+    public DamagedRange[] Ranges => _ranges.Length == 0
+        ? []
+        : Array.FindAll(_ranges, range => range.EndOffset > (Log?.LocalStartOffset ?? openOptions.LogStartOffset));
+
+    private string Path => SegmentFiles.Path(openOptions.Directory, FileName);
+
+    /// <summary>Returns the first range of a kind that has an offset from one up to another, or null.</summary>
+    public DamagedRange? Find(DamageKind kind, long from, long to)
     {
-        _isFound = true;
-        openOptions.Damaged?.Invoke(description);
+        foreach (DamagedRange range in Ranges)
+        {
+            if (range.Kind == kind && range.Overlaps(from, to))
+            {
+                return range;
+            }
+        }
+
+        return null;
     }
 
-    /// <summary>Finds an end that was removed after a clean shutdown, even if the rest is valid.</summary>
-    public void CheckEnd(long logEnd)
+    /// <summary>Notes invalid bytes. Returns false if a truncation or deletion during the read explains them.</summary>
+    /// <param name="version">The version of the segment before it was read.</param>
+    public bool NoteUnreadable(LogSegment segment, int version, BatchLocation at)
     {
-        if (openOptions.HadCleanShutdown && !_isFound && logEnd < openOptions.RecoveryPoint)
+        long end = Math.Max(at.Offset + 1, SegmentReader.OffsetAfter(segment, at.Position));
+        lock (_gate)
         {
-            Report($"{openOptions.Directory} is shorter than at the last shutdown: this replica has lost offsets "
-                + $"{logEnd} to {openOptions.RecoveryPoint - 1}.");
+            if (int.IsOddInteger(version) || version != segment.Version || Log?.Segments.All.Contains(segment) == false)
+            {
+                return false;
+            }
+
+            DamagedRange range = new(DamageKind.Unreadable, segment.BaseOffset, at.Offset, end);
+            if (!Array.Exists(_ranges, known => known.Kind == range.Kind && known.Overlaps(at.Offset, at.Offset + 1)))
+            {
+                Store([.. _ranges, range], isDurable: false); // a reader must not wait for the disk
+                Report(range);
+            }
+
+            return true;
         }
     }
 
-    /// <summary>Deletes the <see cref="FlushMarker"/> of a log that has lost records, and then returns false.</summary>
-    public bool ConfirmFlushMarker(long logEnd)
+    /// <summary>Notes records that are missing, or are about to be cut.</summary>
+    public void NoteLoss(DamagedRange lost)
     {
-        bool isWhole = !_isFound && logEnd >= openOptions.RecoveryPoint;
-        if (!isWhole)
+        lock (_gate)
         {
-            FlushMarker.Delete(openOptions.Storage, openOptions.Directory);
+            HasNewLoss = true;
+            bool IsReplaced(DamagedRange known) =>
+                lost.Kind == DamageKind.Hole && known.Overlaps(lost.FirstOffset, lost.EndOffset);
+            Store([.. _ranges.Where(known => !IsReplaced(known)), lost]);
+            Report(lost);
+        }
+    }
+
+    /// <summary>Forgets a lost end once the log has copied it from a leader.</summary>
+    public void OnReplicated()
+    {
+        if (_ranges.Length > 0)
+        {
+            Forget(range => range.Kind == DamageKind.LostEnd && range.EndOffset <= Log!.EndOffset);
+        }
+    }
+
+    public void OnTruncated(long end) => Forget(range => range.Kind != DamageKind.LostEnd && range.FirstOffset >= end);
+
+    public void Forget(Predicate<DamagedRange> isOver)
+    {
+        lock (_gate)
+        {
+            if (Array.Exists(_ranges, isOver))
+            {
+                Store(Array.FindAll(_ranges, range => !isOver(range)));
+            }
+        }
+    }
+
+    /// <summary>Takes over the ranges of earlier processes that still apply, and reports them again.</summary>
+    public void Load(Predicate<DamagedRange> isOver)
+    {
+        List<string[]> lines = CheckpointText.TryRead(openOptions.Storage, Path, DamagedRange.FieldCount) ?? [];
+        _ranges = [.. lines.Select(DamagedRange.TryParse).OfType<DamagedRange>()];
+        Forget(isOver);
+        Array.ForEach(Ranges, Report);
+    }
+
+    private void Report(DamagedRange range) => openOptions.Damaged?.Invoke(range.Describe(openOptions.Directory));
+
+    private void Store(DamagedRange[] ranges, bool isDurable = true)
+    {
+        DamagedRange[] before = Array.FindAll(_ranges, IsLasting);
+        _ranges = [.. ranges.OrderBy(static range => range.FirstOffset)];
+        DamagedRange[] lasting = Array.FindAll(_ranges, IsLasting);
+        if (openOptions.Damaged is null || Log?.IsClosed == true || lasting.SequenceEqual(before))
+        {
+            return;
         }
 
-        return isWhole;
+        try
+        {
+            openOptions.Storage.WriteAtomically(
+                Path, CheckpointText.Format(lasting, static (text, range) => text.Append(range.Format())), isDurable);
+        }
+        catch (StorageException) when (!isDurable)
+        {
+            // A read must not take the directory offline. After a restart, the next read finds the damage again.
+        }
+
+        static bool IsLasting(DamagedRange range) => range.Kind != DamageKind.LostEnd;
     }
 }

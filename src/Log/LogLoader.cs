@@ -25,6 +25,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private readonly HashSet<LogSegment> _reindexedWithMarkers = [];
     private List<LogSegment> _segments = [];
 
+    private LossCheck Losses => field ??= new LossCheck(openOptions, _damage);
+
     public LoadedLog Load()
     {
         if (openOptions.IsNew)
@@ -33,7 +35,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             var none = new ProducerTable(openOptions.ProducerIdExpirationMs);
             none.Reset(start);
             return new LoadedLog(
-                _segments, _epochs, none, new ProducerSnapshots(_storage, _directory, []), start, start);
+                _segments, _epochs, none, new ProducerSnapshots(_storage, _directory, []), start, start, _damage);
         }
 
         _storage.CreateDirectory(_directory);
@@ -42,6 +44,12 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         string epochPath = SegmentFiles.Path(_directory, SegmentFiles.LeaderEpochCheckpoint);
         _epochs.Load(_storage, epochPath);
         OpenSegments(names);
+        if (names.Contains(LogDamage.FileName))
+        {
+            Losses.LoadKnown(_segments);
+        }
+
+        Losses.CheckRemoved(_segments, names);
         int firstToRecover = openOptions.HadCleanShutdown ? _segments.Count : FirstToRecover();
         if (firstToRecover < _segments.Count)
         {
@@ -68,44 +76,55 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         WriteIndexes(firstToRecover);
         checksums.Update(_segments);
         long recoveryPoint = openOptions.HadCleanShutdown ? logEnd : Math.Min(openOptions.RecoveryPoint, logEnd);
-        _damage.CheckEnd(logEnd);
-        return new LoadedLog(_segments, _epochs, producers, snapshots, logStart, recoveryPoint)
+        Losses.CheckEnd(_segments[^1]);
+        return new LoadedLog(_segments, _epochs, producers, snapshots, logStart, recoveryPoint, _damage)
         {
-            IsMarkedFlushed = names.Contains(FlushMarker.FileName) && _damage.ConfirmFlushMarker(logEnd),
+            IsMarkedFlushed = names.Contains(FlushMarker.FileName) && Losses.ConfirmFlushMarker(logEnd),
         };
     }
 
     /// <summary>Rebuilds the producer state from the latest snapshot and the batches after it.</summary>
     public static void ReplayProducers(
         ProducerTable producers, ProducerSnapshots snapshots, IReadOnlyList<LogSegment> segments, long logStart,
-        long logEnd, long nowMs, long highWatermark = long.MaxValue)
+        long logEnd, long nowMs, LogDamage damage, long highWatermark = long.MaxValue)
     {
         snapshots.DeleteBeyond(logEnd);
         snapshots.LoadLatest(producers, logStart, nowMs, highWatermark);
         foreach (LogSegment segment in segments)
         {
-            Replay(producers, segment);
+            Replay(producers, segment, damage);
         }
 
         producers.AdvanceEndOffset(logEnd);
     }
 
     /// <summary>Applies the batches of a segment that the producer state does not have yet.</summary>
-    public static void Replay(ProducerTable producers, LogSegment segment)
+    public static void Replay(ProducerTable producers, LogSegment segment, LogDamage damage)
     {
-        int size = segment.SizeBytes;
-        if (segment.NextOffset <= producers.EndOffset || size == 0
-            || !SegmentReader.TryFindBatch(segment, producers.EndOffset, size, out int position, out _))
+        long from = producers.EndOffset;
+        if (segment.NextOffset <= from || segment.SizeBytes == 0)
         {
             return;
         }
 
-        using var scanner = new BatchScanner(segment.File, position, size);
-        while (scanner.MoveNext())
+        using BatchScanner scanner = SegmentReader.OpenBefore(segment, from, segment.SizeBytes, out BatchLocation at);
+        for (; scanner.MoveNext(); at = new BatchLocation((int)scanner.Position, scanner.LastOffset + 1))
         {
-            EndedTransaction? ended = producers.Append(
-                ProducerHeader.Of(scanner.Header), scanner.IsControl ? scanner.ReadBatch() : default);
-            segment.IndexIfAborted(ended);
+            ReadOnlySpan<byte> marker = scanner.IsControl ? scanner.ReadBatch() : default;
+            if (scanner.IsControl && !SegmentCheck.HasValidChecksum(marker))
+            {
+                damage.NoteUnreadable(segment, segment.Version, at);
+            }
+
+            if (scanner.LastOffset >= from)
+            {
+                segment.IndexIfAborted(producers.Append(ProducerHeader.Of(scanner.Header), marker));
+            }
+        }
+
+        if (scanner.IsTorn)
+        {
+            damage.NoteUnreadable(segment, segment.Version, at);
         }
     }
 
@@ -201,18 +220,9 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     /// <summary>Repairs a segment that no crash can have torn. Its damage says nothing about later segments.</summary>
     private void CheckFlushed(LogSegment segment, long limitOffset, bool isLast)
     {
-        if (TryAccept(segment, limitOffset, isLast))
+        if (!TryAccept(segment, limitOffset, isLast))
         {
-            return;
-        }
-
-        long length = segment.File.Length;
-        Recover(segment, limitOffset, isUnflushed: false);
-        long end = isLast ? openOptions.RecoveryPoint : limitOffset;
-        if (segment.SizeBytes < length && segment.NextOffset < end)
-        {
-            _damage.Report($"{SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.Log)} is "
-                + $"damaged and was cut: this replica has lost offsets {segment.NextOffset} to {end - 1}.");
+            Recover(segment, limitOffset, isUnflushed: false);
         }
     }
 
@@ -240,6 +250,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private bool Recover(LogSegment segment, long limitOffset, bool isUnflushed)
     {
         long length = segment.File.Length;
+        long indexedOffset = Math.Max(segment.Offsets.Last?.Offset ?? -1, segment.Times.Last?.Offset ?? -1);
         segment.Reset();
         using var scanner = new BatchScanner(segment.File, 0, Math.Min(length, int.MaxValue), checksCrc: true);
         long expected = segment.BaseOffset;
@@ -247,7 +258,9 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         {
             BatchInfo batch = scanner.Info;
             if (batch.BaseOffset < expected || batch.LastOffset >= limitOffset
-                || batch.LastOffset - segment.BaseOffset > int.MaxValue)
+                || batch.LastOffset - segment.BaseOffset > int.MaxValue
+                || (!isUnflushed && batch.BaseOffset > expected
+                    && SegmentCheck.OverlapsNext(segment.File, scanner.Header, scanner.BatchPosition)))
             {
                 scanner.RejectCurrent();
                 break;
@@ -268,13 +281,19 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
 
         segment.Publish((int)scanner.Position, expected);
         segment.IsDirty = true;
+        OldFormats.ThrowIfAt(segment.File, scanner.Position, openOptions.TopicPartition);
+        if (!isUnflushed && limitOffset != long.MaxValue)
+        {
+            Losses.CheckScanned(segment, limitOffset, indexedOffset);
+        }
+
+        _damage.Forget(range => range.Segment == segment.BaseOffset && range.FirstOffset < expected);
         bool isTorn = scanner.Position < length;
         if (!isTorn && !EndsEarly(segment, limitOffset))
         {
             return false;
         }
 
-        OldFormats.ThrowIfAt(segment.File, scanner.Position, openOptions.TopicPartition);
         KeepIntactRest(segment, dropsLater: isUnflushed);
         if (isTorn)
         {
@@ -402,7 +421,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         snapshots.RemoveStrays(_segments.Select(static segment => segment.BaseOffset).ToHashSet());
         var producers = new ProducerTable(openOptions.ProducerIdExpirationMs);
         long highWatermark = openOptions.HighWatermark > logStart ? openOptions.HighWatermark : long.MaxValue;
-        ReplayProducers(producers, snapshots, _segments, logStart, logEnd, _nowMs, highWatermark);
+        ReplayProducers(producers, snapshots, _segments, logStart, logEnd, _nowMs, _damage, highWatermark);
         return producers;
     }
 }

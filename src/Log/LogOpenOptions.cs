@@ -68,7 +68,8 @@ public sealed record LogOpenOptions
     /// <summary>Called with the duration of each flush, on any thread.</summary>
     public Action<TimeSpan>? Flushed { get; init; }
 
-    /// <summary>Called with a description when loading finds that flushed records are lost. Any thread.</summary>
+    /// <summary>Called with a description of each damage. Without it, damage is not stored either. Any
+    /// thread.</summary>
     internal Action<string>? Damaged { get; init; }
 
     /// <summary>Called before batches are cut that may have been acknowledged. Any thread.</summary>

@@ -7,7 +7,8 @@ namespace KRaftSharp.Log;
 /// Kafka. The owner must dispose the result exactly once.</remarks>
 public readonly struct LogReadResult : IDisposable
 {
-    /// <summary>None, <see cref="ErrorCode.OffsetOutOfRange"/> or <see cref="ErrorCode.KafkaStorageError"/>.</summary>
+    /// <summary>None, <see cref="ErrorCode.OffsetOutOfRange"/>, <see cref="ErrorCode.KafkaStorageError"/>, or
+    /// <see cref="ErrorCode.CorruptMessage"/> at damage.</summary>
     public ErrorCode Error { get; init; }
 
     public ReadOnlyMemory<byte> Records { get; init; }

@@ -11,18 +11,40 @@ internal sealed class LogReader(LogState log)
 {
     private const int PreloadPieceBytes = 256 * 1024;
 
+    // Each read compares the checksums of this many bytes. All of them would cost CPU time, and rule out sendfile.
+    // A client that fetches again at a damaged batch thus makes it known.
+    private const int CheckedBytes = 16 * 1024;
+
     public LogReadResult Read(
-        long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch, int deferFromBytes = int.MaxValue)
+        long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch, int deferFromBytes, bool checksAll)
     {
         LogSlice slice = Locate(startOffset, maxBytes, upperBoundOffset, minOneBatch);
-        if (slice.Length >= deferFromBytes && FileBytes.TryCreate(slice, log.OpenOptions.Buffers) is { } deferred)
+        LogSegment? segment = slice.Lease;
+        if (segment is null)
         {
-            return Result(ErrorCode.None, deferred.Memory, deferred, slice);
+            return Result(slice.Error, default, null, slice);
         }
 
-        using (slice)
+        try
         {
-            return slice.Length == 0 ? Result(slice.Error, default, null, slice) : ReadAll(slice);
+            checksAll |= log.Damage.Find(DamageKind.Unreadable, startOffset, segment.NextOffset) is not null;
+            if (!checksAll && slice.Length >= deferFromBytes && slice.File is IOsFile && StartsIntact(slice)
+                && FileBytes.TryCreate(slice, log.OpenOptions.Buffers) is { } deferred)
+            {
+                segment = null; // the result owns it
+                return Result(ErrorCode.None, deferred.Memory, deferred, slice);
+            }
+
+            return ReadIntact(slice, checksAll ? int.MaxValue : CheckedBytes);
+        }
+        catch (StorageException error)
+        {
+            log.Fail(error);
+            return Result(ErrorCode.KafkaStorageError, default, null, slice);
+        }
+        finally
+        {
+            segment?.Dispose();
         }
     }
 
@@ -86,9 +108,12 @@ internal sealed class LogReader(LogState log)
 
             using (segment)
             {
-                if (TimestampSearch.FindFirst(segment, timestampMs, logStart) is { } found)
+                if (FindByTime(segment, timestampMs, logStart) is { } found)
                 {
-                    return (TimestampedOffset?)found;
+                    // The first record after a hole may not be the first one that matched.
+                    return log.Damage.Find(DamageKind.Hole, found.Offset - 1, found.Offset) is { } hole
+                        ? throw Damaged(hole.FirstOffset)
+                        : (TimestampedOffset?)found;
                 }
             }
         }
@@ -114,9 +139,56 @@ internal sealed class LogReader(LogState log)
 
         using (latest)
         {
-            return TimestampSearch.FindFirst(latest, latest.MaxTimestampMs, latest.BaseOffset);
+            return FindByTime(latest, latest.MaxTimestampMs, latest.BaseOffset);
         }
     });
+
+    private static BatchLocation? FindDamage(in LogSlice slice, ReadOnlySpan<byte> bytes, int length, int checkedTo) =>
+        SegmentCheck.FindDamage(slice.Lease!, new((int)slice.Position, slice.FirstOffset), bytes, length, checkedTo);
+
+    private TimestampedOffset? FindByTime(LogSegment segment, long timestampMs, long firstOffset)
+    {
+        int version = segment.Version;
+        TimestampedOffset? found = TimestampSearch.FindFirst(segment, timestampMs, firstOffset, out BatchLocation stop);
+        return stop.IsDamaged && log.Damage.NoteUnreadable(segment, version, stop) ? throw Damaged(stop.Offset) : found;
+    }
+
+    private StorageException Damaged(long offset) =>
+        new(StorageErrorKind.Damaged, log.Directory, new InvalidDataException($"offset {offset} cannot be read"));
+
+    private ErrorCode NoteDamage(LogSegment segment, int version, BatchLocation at) =>
+        log.Damage.NoteUnreadable(segment, version, at) ? ErrorCode.CorruptMessage : ErrorCode.None;
+
+    /// <summary>Checks the length of the file and the first bytes of a slice that is to be sent unread.</summary>
+    private bool StartsIntact(in LogSlice slice)
+    {
+        using ReadBuffer buffer = log.OpenOptions.Buffers.Rent(Math.Min(slice.Length, CheckedBytes), slice.Position);
+        Span<byte> bytes = buffer.Memory.Span;
+        return slice.File!.Length >= slice.Position + slice.Length
+            && FindDamage(slice, bytes[..slice.File.Read(bytes, slice.Position)], slice.Length, CheckedBytes) is null;
+    }
+
+    /// <summary>Reads the batches before the first damaged one. Fails if there are none.</summary>
+    private LogReadResult ReadIntact(in LogSlice slice, int checkedTo)
+    {
+        LogReadResult read = ReadAll(slice);
+        ReadOnlySpan<byte> bytes = read.Records.Span;
+        if (read.Error != ErrorCode.None || FindDamage(slice, bytes, bytes.Length, checkedTo) is not { } damage)
+        {
+            return read;
+        }
+
+        // The cause can be a wrong length or offset in an earlier batch, which only its checksum shows.
+        damage = FindDamage(slice, bytes, bytes.Length, int.MaxValue) ?? damage;
+        ErrorCode error = NoteDamage(slice.Lease!, slice.Version, damage);
+        if (damage.Position > slice.Position)
+        {
+            return read with { Records = read.Records[..(int)(damage.Position - slice.Position)] };
+        }
+
+        read.Dispose();
+        return Result(error, default, null, slice);
+    }
 
     private LogSlice NotLocal(long offset, long end) => new()
     {
@@ -168,24 +240,37 @@ internal sealed class LogReader(LogState log)
                 continue;
             }
 
+            int version = segment.Version;
             bool isFound = SegmentReader.TryLocate(
-                segment, startOffset, upper, maxBytes, minOneBatch, out int position, out int length);
+                segment, startOffset, upper, maxBytes, minOneBatch, out BatchLocation first, out int length);
+            LogSlice slice = new()
+            {
+                Position = first.Position,
+                SegmentBaseOffset = segment.BaseOffset,
+                Version = version,
+                FirstOffset = first.Offset,
+            };
             if (length > 0)
             {
-                return new LogSlice
-                {
-                    File = segment.File,
-                    Position = position,
-                    Length = length,
-                    SegmentBaseOffset = segment.BaseOffset,
-                    Lease = segment,
-                };
+                return slice with { File = segment.File, Length = length, Lease = segment };
             }
 
-            segment.Dispose();
+            using (segment)
+            {
+                if (first.IsDamaged)
+                {
+                    return new LogSlice { Error = NoteDamage(segment, version, first) };
+                }
+            }
+
             if (isFound)
             {
-                return new LogSlice { Position = position, SegmentBaseOffset = segment.BaseOffset, IsTooLarge = true };
+                return slice with { IsTooLarge = true };
+            }
+
+            if (log.Damage.Find(DamageKind.Hole, startOffset, Math.Min(upper, segment.NextOffset)) is not null)
+            {
+                return new LogSlice { Error = ErrorCode.CorruptMessage };
             }
 
             at++;

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 
@@ -6,7 +7,8 @@ namespace KRaftSharp.Log;
 /// <summary>A byte range of one segment file. The file stays open until the slice is disposed.</summary>
 public readonly struct LogSlice : IDisposable
 {
-    /// <summary>None, <see cref="ErrorCode.OffsetOutOfRange"/> or <see cref="ErrorCode.KafkaStorageError"/>.</summary>
+    /// <summary>None, <see cref="ErrorCode.OffsetOutOfRange"/>, <see cref="ErrorCode.KafkaStorageError"/>, or
+    /// <see cref="ErrorCode.CorruptMessage"/> at damage.</summary>
     public ErrorCode Error { get; init; }
 
     /// <summary>Null when the slice is empty.</summary>
@@ -22,7 +24,13 @@ public readonly struct LogSlice : IDisposable
     /// <summary>True if the slice is empty because the batch at its position exceeds the size limit.</summary>
     public bool IsTooLarge { get; init; }
 
-    internal IDisposable? Lease { get; init; }
+    internal LogSegment? Lease { get; init; }
+
+    /// <summary>The version of the segment before the search.</summary>
+    internal int Version { get; init; }
+
+    /// <summary>The base offset that the first batch must have.</summary>
+    internal long FirstOffset { get; init; }
 
     /// <summary>Reads the slice into memory of at least <see cref="Length"/> bytes.</summary>
     public int ReadTo(Span<byte> target) => File is null ? 0 : File.Read(target[..Length], Position);

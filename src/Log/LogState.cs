@@ -26,6 +26,8 @@ internal sealed class LogState
         FirstLocalOffset = loaded.Segments[0].BaseOffset;
         SetHighWatermark(openOptions.HighWatermark);
         UnconfirmedEnd = Math.Min(openOptions.UnconfirmedEnd, EndOffset);
+        Damage = loaded.Damage;
+        Damage.Log = this;
     }
 
     public LogOpenOptions OpenOptions { get; }
@@ -39,6 +41,8 @@ internal sealed class LogState
     public ProducerSnapshots Snapshots { get; }
 
     public RecoveryState Recovery { get; }
+
+    public LogDamage Damage { get; }
 
     public LogOptions Options { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -122,7 +126,7 @@ internal sealed class LogState
         {
             return change();
         }
-        catch (StorageException error)
+        catch (StorageException error) when (error.Kind != StorageErrorKind.Damaged)
         {
             Fail(error);
             throw;

@@ -24,12 +24,24 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
             return true;
         }
 
+        // A log that ended inside damage would never copy the first part of it again.
+        if (log.Damage.Find(DamageKind.Hole, offset, offset + 1) is { } hole)
+        {
+            offset = CutEarlier(hole.Segment, hole.FirstOffset, offset);
+        }
+
         int last = SegmentList.FindFloor(log.Segments.All, offset);
         LogSegment segment = log.Segments.All[last];
         long end = offset;
         int position = segment.SizeBytes;
         SegmentTail? tail = null;
-        if (SegmentReader.TryFindBatch(segment, offset, segment.SizeBytes, out int found, out _))
+        if (log.OpenOptions.Cutting is not null
+            && SegmentReader.Find(segment, offset, position) is { IsDamaged: true } damaged)
+        {
+            (position, end) = (damaged.Position, CutEarlier(segment.BaseOffset, damaged.Offset, offset));
+            tail = new SegmentTail(segment.File, position, segment.SizeBytes, end);
+        }
+        else if (SegmentReader.TryFindBatch(segment, offset, segment.SizeBytes, out int found, out _))
         {
             position = found;
             using var scanner = new BatchScanner(segment.File, position, segment.SizeBytes);
@@ -101,12 +113,24 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
     {
         log.Segments.Reset(() => log.CreateSegment(offset), log.Options.FileDeleteDelayMs);
         (log.FirstLocalOffset, log.Tiered) = (0, null);
+        log.Damage.OnTruncated(0);
         log.Epochs.Clear();
         log.CleanedTo = Math.Min(log.CleanedTo, offset);
         log.Snapshots.DeleteAll();
         log.Producers.Reset(offset);
         log.Recovery.Restart(offset);
         log.OnRecoveryPointLowered();
+    }
+
+    /// <summary>Moves a cut back to the start of damage. The offsets between are lost until they are copied.</summary>
+    private long CutEarlier(long segment, long damagedOffset, long offset)
+    {
+        if (damagedOffset < offset)
+        {
+            log.Damage.NoteLoss(new DamagedRange(DamageKind.LostEnd, segment, damagedOffset, offset));
+        }
+
+        return Math.Min(damagedOffset, offset);
     }
 
     private void TruncateFully(long offset, long? highWatermark)
@@ -162,6 +186,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
     private void FinishTruncation(long end)
     {
         log.Segments.UpdateSize();
+        log.Damage.OnTruncated(end);
         log.Tiered = log.Tiered?.CopiedEnd <= end && log.Tiered.HighestOffset < end ? log.Tiered : null;
         log.Epochs.TruncateFromEnd(end);
         log.CleanedTo = Math.Min(log.CleanedTo, end);
@@ -174,7 +199,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         {
             IReadOnlyList<EndedTransaction> ended = log.Producers.Unreplicated();
             LogLoader.ReplayProducers(
-                log.Producers, log.Snapshots, log.Segments.All, log.StartOffset, end, log.NowMs());
+                log.Producers, log.Snapshots, log.Segments.All, log.StartOffset, end, log.NowMs(), log.Damage);
             log.Producers.RestoreUnreplicated(ended);
         }
         else

@@ -98,6 +98,9 @@ public sealed class PartitionLog : IDisposable
 
     public StorageException? Failure => _state.Failure;
 
+    /// <summary>The known damage, in offset order. The rest of the log stays in service. Any thread.</summary>
+    public IReadOnlyList<DamagedRange> Damage => _state.Damage.Ranges;
+
     public LeaderEpochCache Epochs => _state.Epochs;
 
     public FlushMarker FlushMarker { get; }
@@ -178,7 +181,12 @@ public sealed class PartitionLog : IDisposable
     /// <see cref="FileBytes"/>.</param>
     public LogReadResult Read(
         long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch, int deferFromBytes = int.MaxValue) =>
-        _reader.Read(startOffset, maxBytes, upperBoundOffset, minOneBatch, deferFromBytes);
+        _reader.Read(startOffset, maxBytes, upperBoundOffset, minOneBatch, deferFromBytes, checksAll: false);
+
+    /// <summary>Like <see cref="Read"/>, but compares the checksums of all batches, and not only of the first ones.
+    /// </summary>
+    public LogReadResult ReadChecked(long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch) =>
+        _reader.Read(startOffset, maxBytes, upperBoundOffset, minOneBatch, int.MaxValue, checksAll: true);
 
     /// <summary>Like <see cref="Read"/>, but returns only the file range.</summary>
     public LogSlice Locate(long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch) =>

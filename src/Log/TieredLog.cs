@@ -99,7 +99,7 @@ public static class TieredLog
 
         foreach (LogSegment segment in earlier.AsSpan(Math.Max(first, 0)))
         {
-            LogLoader.Replay(producers, segment);
+            LogLoader.Replay(producers, segment, log.Damage);
             producers.OnHighWatermark(offset);
         }
 

@@ -1,3 +1,4 @@
+using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 
@@ -7,16 +8,19 @@ namespace KRaftSharp.Broker.Node;
 /// <param name="TotalBytes">The size of the volume, or 0 if the directory is offline.</param>
 /// <param name="FreeBytes">The usable space on the volume.</param>
 /// <param name="IsFull">True if the directory is offline for lack of space.</param>
-internal sealed record DiskState(string Path, bool IsOnline, long TotalBytes, long FreeBytes, bool IsFull = false)
+/// <param name="Damaged">Null if no log has known damage.</param>
+internal sealed record DiskState(
+    string Path, bool IsOnline, long TotalBytes, long FreeBytes, bool IsFull = false,
+    IReadOnlyList<DamagedLog>? Damaged = null)
 {
-    public static DiskState Of(LogDirectory directory, IStorage storage)
+    public static DiskState Of(LogDirectory directory, LogManager logs, IStorage storage)
     {
         if (directory.IsOnline)
         {
             try
             {
                 (long total, long free) = storage.SpaceOf(directory.Path);
-                return new DiskState(directory.Path, true, total, free);
+                return new DiskState(directory.Path, true, total, free, Damaged: DamagedIn(directory, logs));
             }
             catch (StorageException)
             {
@@ -25,5 +29,19 @@ internal sealed record DiskState(string Path, bool IsOnline, long TotalBytes, lo
         }
 
         return new DiskState(directory.Path, false, 0, 0, directory.IsFull);
+    }
+
+    private static List<DamagedLog>? DamagedIn(LogDirectory directory, LogManager logs)
+    {
+        List<DamagedLog>? damaged = null;
+        foreach (PartitionLog log in logs.Logs)
+        {
+            if (log.Damage is [var first, ..] && logs.DirectoryOf(log.Directory) == directory)
+            {
+                (damaged ??= []).Add(new DamagedLog(log.TopicPartition.ToString(), first.Describe(log.Directory)));
+            }
+        }
+
+        return damaged;
     }
 }

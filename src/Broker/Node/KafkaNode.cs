@@ -175,7 +175,7 @@ public sealed class KafkaNode
 
     /// <summary>The current state of each log directory. Empty on a dedicated controller.</summary>
     internal IEnumerable<DiskState> Disks =>
-        _broker?.Logs.Directories.Select(directory => DiskState.Of(directory, _core.Environment.Storage)) ?? [];
+        _broker?.Logs.Directories.Select(one => DiskState.Of(one, _broker.Logs, _core.Environment.Storage)) ?? [];
 
     /// <summary>True while an operator keeps this broker fenced. Any thread.</summary>
     public bool IsOperatorFenced => _broker?.Lifecycle.IsOperatorFenced ?? false;

@@ -13,7 +13,7 @@ internal sealed class DirectoryLoader(
     private readonly IStorage _storage = openOptions.Storage;
     private readonly List<DirectoryScan> _scans = [];
     private StorageException? _failure;
-    private volatile bool _isDamaged;
+    private bool _isDamaged;
 
     /// <returns>The broker epoch of a clean shutdown; null if the logs may lack records that they had.</returns>
     public long? Load()
@@ -36,10 +36,14 @@ internal sealed class DirectoryLoader(
             return null;
         }
 
-        List<string> missing = [.. _scans.SelectMany(scan => scan.MissingIn(manager))];
-        missing.ForEach(name => openOptions.Warn?.Invoke(
-            $"{name}: the log was removed while the node was stopped. Only another replica can supply its records."));
-        return missing.Count == 0 && !_isDamaged ? epoch : null;
+        foreach ((TopicPartition partition, long end) in _scans.SelectMany(scan => scan.MissingIn(manager)))
+        {
+            manager.RemovedEnds[partition] = end;
+            openOptions.Warn?.Invoke($"{partition}: the log was removed while the node was stopped. Only another "
+                + "replica can supply its records.");
+        }
+
+        return manager.RemovedEnds.Count == 0 && !_isDamaged ? epoch : null;
     }
 
     private void Attempt(string path, Action step)
@@ -86,10 +90,10 @@ internal sealed class DirectoryLoader(
 
         LogOpenOptions[] found = [.. Find(scan)];
         var opened = new PartitionLog[found.Length];
-        openOptions.ForEach(found.Length, i =>
-            opened[i] = PartitionLog.Open(scan.Complete(found[i], _scans) with { Damaged = OnDamaged }));
+        openOptions.ForEach(found.Length, i => opened[i] = PartitionLog.Open(scan.Complete(found[i], _scans)));
         foreach (PartitionLog log in opened)
         {
+            _isDamaged |= log.State.Damage.HasNewLoss;
             if (scan.CleanEpoch is null && log.LogEndOffset > 0)
             {
                 openOptions.Report?.Invoke($"{log.TopicPartition}: recovered "
@@ -104,13 +108,6 @@ internal sealed class DirectoryLoader(
                 manager.SetAside(kept == log ? other : log, $"{kept.Directory} replaces it");
             }
         }
-    }
-
-    private void OnDamaged(string description)
-    {
-        _isDamaged = true;
-        openOptions.Warn?.Invoke($"{description} If another replica is in sync, stop this node and move the "
-            + "partition's directory out of the log directory, so that it is copied again.");
     }
 
     private bool IsNewer(PartitionLog log, PartitionLog other) => log.TopicId == other.TopicId

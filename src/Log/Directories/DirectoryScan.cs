@@ -35,13 +35,13 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
         : null;
 
     /// <summary>Names the partitions without a log that had flushed records here at the last checkpoint.</summary>
-    public IEnumerable<string> MissingIn(LogManager manager)
+    public IEnumerable<(TopicPartition Partition, long End)> MissingIn(LogManager manager)
     {
         foreach ((TopicPartition partition, long recoveryPoint) in _recoveryPoints)
         {
             if (recoveryPoint > 0 && manager.Get(partition) is null)
             {
-                yield return partition.ToString();
+                yield return (partition, recoveryPoint);
             }
         }
     }

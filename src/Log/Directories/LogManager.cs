@@ -44,6 +44,9 @@ public sealed partial class LogManager : IDisposable
 
     internal FolderOwners Owners { get; }
 
+    /// <summary>The end offsets of the logs that were removed while the node was stopped.</summary>
+    internal Dictionary<TopicPartition, long> RemovedEnds { get; } = [];
+
     /// <summary>Loads the logs of all directories, and recovers them after an unclean shutdown.</summary>
     /// <exception cref="StorageException">No directory can be used.</exception>
     /// <exception cref="InvalidDataException">A log has records in an old message format.</exception>
@@ -125,6 +128,11 @@ public sealed partial class LogManager : IDisposable
             IsNew = isNew,
             UnconfirmedEnd = long.MaxValue,
         });
+        if (RemovedEnds.Remove(partition, out long end))
+        {
+            log.State.Damage.NoteLoss(new DamagedRange(DamageKind.LostEnd, 0, 0, end));
+        }
+
         Add(log);
         return log;
     }
@@ -306,6 +314,7 @@ public sealed partial class LogManager : IDisposable
             Failed = _options.LogFailed,
             Flushed = _options.Flushed,
             Cutting = KeepAside,
+            Damaged = description => _options.Warn?.Invoke($"{description} {DamagedRange.Advice}"),
             RecoveryPointLowered = log => OnRecoveryPointLowered(directory, log),
         };
     }

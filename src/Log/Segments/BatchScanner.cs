@@ -98,6 +98,9 @@ internal sealed class BatchScanner : IDisposable
         return true;
     }
 
+    /// <summary>Makes the next <see cref="MoveNext"/> return the current batch again.</summary>
+    public void RepeatCurrent() => Position = BatchPosition;
+
     /// <summary>Marks the current batch as invalid, so the valid data ends before it.</summary>
     public void RejectCurrent()
     {

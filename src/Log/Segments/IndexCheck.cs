@@ -4,7 +4,7 @@ namespace KRaftSharp.Log.Segments;
 
 /// <summary>Detects indexes that belong to another segment or were damaged by a crash.</summary>
 /// <remarks>By default checks only the last entries, with one or two reads. An undetected bad entry cannot cause a
-/// wrong result: readers verify the entry that they use, and fall back to a scan from the start.</remarks>
+/// wrong result: readers verify the entry that they use, and fall back to an earlier one.</remarks>
 internal static class IndexCheck
 {
     private const int ChunkBytes = 4096;

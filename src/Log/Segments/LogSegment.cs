@@ -13,6 +13,7 @@ internal sealed class LogSegment : IDisposable
     private readonly OffsetIndex _offsets;
     private readonly TimeIndex _times;
     private int _holders = 1;
+    private int _version;
     private int _sizeBytes;
     private long _nextOffset;
     private long _maxTimestampMs = RecordBatchLayout.NoTimestamp;
@@ -60,6 +61,9 @@ internal sealed class LogSegment : IDisposable
     public AbortedIndex Aborted { get; } = new();
 
     public RecentBatches Recent { get; } = new();
+
+    /// <summary>Grows before and after each truncation, and so is odd during one.</summary>
+    public int Version => Volatile.Read(ref _version);
 
     public bool IsSealed { get; private set; }
 
@@ -179,6 +183,8 @@ internal sealed class LogSegment : IDisposable
     /// <summary>Truncates the segment at a batch boundary and recomputes the largest timestamp.</summary>
     public void TruncateTo(int position, long nextOffset, int indexIntervalBytes)
     {
+        Interlocked.Increment(ref _version);
+
         // Publish the new end before removing the bytes.
         Volatile.Write(ref _nextOffset, nextOffset);
         Volatile.Write(ref _sizeBytes, position);
@@ -191,6 +197,7 @@ internal sealed class LogSegment : IDisposable
         File.Truncate(position);
         RestoreTail(indexIntervalBytes);
         Volatile.Write(ref _nextOffset, nextOffset);
+        Interlocked.Increment(ref _version);
     }
 
     /// <summary>Resets indexes, timestamps and size, so that the file can be scanned from its start.</summary>
@@ -207,7 +214,7 @@ internal sealed class LogSegment : IDisposable
 
     /// <summary>Scans the batches after the last index entry to restore the largest timestamp and the next
     /// offset.</summary>
-    /// <returns>False if the tail is not a sequence of complete batches.</returns>
+    /// <returns>False if the tail is not an ordered sequence of complete batches.</returns>
     public bool RestoreTail(int indexIntervalBytes)
     {
         (long timestamp, long offset) = _times.Last ?? (RecordBatchLayout.NoTimestamp, -1);
@@ -217,21 +224,27 @@ internal sealed class LogSegment : IDisposable
         long nextOffset = BaseOffset;
         FirstTimestampMs = null;
         using var scanner = new BatchScanner(File, start, size, chunkBytes: 4096);
+        bool isOrdered = true;
         while (scanner.MoveNext())
         {
+            isOrdered &= scanner.BaseOffset >= nextOffset;
             nextOffset = scanner.LastOffset + 1;
             if (scanner.MaxTimestampMs > _maxTimestampMs)
             {
                 ResetMaxTimestamp(scanner.MaxTimestampMs, scanner.LastOffset);
             }
 
-            Recent.Add(scanner.BaseOffset, (int)scanner.BatchPosition);
+            // Reads trust this cache, and no earlier batch confirms the base offset of the first one.
+            if (scanner.BatchPosition > start)
+            {
+                Recent.Add(scanner.BaseOffset, (int)scanner.BatchPosition);
+            }
         }
 
         _bytesSinceIndexEntry = Math.Min(size - start, indexIntervalBytes + 1);
         Volatile.Write(ref _nextOffset, nextOffset);
         ReadFirstTimestamp();
-        return !scanner.IsTorn;
+        return isOrdered && !scanner.IsTorn;
     }
 
     /// <summary>Sets the size of a loaded segment, before its tail is scanned.</summary>

@@ -7,92 +7,133 @@ internal static class SegmentReader
 
     /// <summary>Finds the byte range from <paramref name="startOffset"/> up to
     /// <paramref name="upperOffset"/>.</summary>
+    /// <param name="first">The start of the range, or the damage that hides it.</param>
     /// <returns>False if the segment has no records in the range.</returns>
     public static bool TryLocate(
         LogSegment segment, long startOffset, long upperOffset, int maxBytes, bool minOneBatch,
-        out int position, out int length)
+        out BatchLocation first, out int length)
     {
         length = 0;
-        int end = EndFor(segment, upperOffset);
-        int firstBatchBytes = 0;
-        if (!segment.Recent.TryFind(startOffset, out position)
-            && !TryFindBatch(segment, startOffset, end, out position, out firstBatchBytes))
+
+        // The size is read before the next offset: see LogSegment.Publish.
+        int size = segment.SizeBytes;
+        BatchLocation bound = upperOffset >= segment.NextOffset
+            ? new BatchLocation(size, upperOffset)
+            : FindCached(segment, upperOffset, size);
+        int end = Math.Min(bound.Position, size);
+        first = FindCached(segment, startOffset, size);
+        if (first.IsDamaged || first.Position >= end)
         {
-            return false;
+            first = first.IsDamaged ? first : bound;
+            return first.IsDamaged;
         }
 
-        if (position >= end)
-        {
-            return false;
-        }
-
-        length = end - position;
+        length = end - first.Position;
         if (length > maxBytes)
         {
-            if (firstBatchBytes == 0)
+            int firstBytes = first.SizeBytes > 0 ? first.SizeBytes : SizeAt(segment, first.Position, end);
+            if (firstBytes == 0)
             {
-                firstBatchBytes = SizeAt(segment, position, end);
+                (first, length) = (first with { IsDamaged = true }, 0);
+                return true;
             }
 
-            int beyondLimit = minOneBatch ? firstBatchBytes : 0;
-            length = firstBatchBytes <= maxBytes ? Math.Max(maxBytes, 0) : beyondLimit;
+            int beyondLimit = minOneBatch ? firstBytes : 0;
+            length = firstBytes <= maxBytes ? maxBytes : beyondLimit;
         }
 
         return true;
     }
 
-    /// <summary>The first batch that ends at or beyond <paramref name="offset"/>, before <paramref name="end"/>.
-    /// </summary>
-    public static bool TryFindBatch(LogSegment segment, long offset, int end, out int position, out int sizeBytes)
+    /// <summary>Finds the first batch that ends at or beyond an offset, or else damage that may hide it, or else
+    /// <paramref name="end"/>.</summary>
+    public static BatchLocation Find(LogSegment segment, long offset, int end)
     {
-        (long indexedOffset, int start) = segment.Offsets.Lookup(offset);
-        if (start > 0 && start < end && indexedOffset <= offset)
+        using BatchScanner scanner = OpenBefore(segment, offset, end, out BatchLocation start);
+        for (long expected = start.Offset; scanner.MoveNext() && scanner.BaseOffset >= expected;)
         {
-            using var scanner = new BatchScanner(segment.File, start, end, chunkBytes: SearchChunkBytes);
-
-            // Ignore an index entry that does not match the batch at its position. It belongs to another log.
-            if (scanner.MoveNext() && scanner.BaseOffset >= segment.BaseOffset && scanner.LastOffset <= indexedOffset)
+            expected = scanner.LastOffset + 1;
+            if (expected > offset)
             {
-                return Search(scanner, offset, out position, out sizeBytes);
+                BatchLocation found = new((int)scanner.BatchPosition, scanner.BaseOffset, scanner.SizeBytes);
+                if (found.Offset <= offset && expected <= segment.NextOffset
+                    && (scanner.MoveNext() ? scanner.BaseOffset >= expected : !scanner.IsTorn))
+                {
+                    return found;
+                }
+
+                break;
             }
         }
 
-        using var fromStart = new BatchScanner(segment.File, 0, end, chunkBytes: SearchChunkBytes);
-        position = 0;
-        sizeBytes = 0;
-        return fromStart.MoveNext() && Search(fromStart, offset, out position, out sizeBytes);
+        return FindChecked(segment, offset, end, start);
     }
 
-    private static bool Search(BatchScanner scanner, long offset, out int position, out int sizeBytes)
+    /// <summary>Like <see cref="Find"/>, but trusts the headers. False can also mean damage.</summary>
+    public static bool TryFindBatch(LogSegment segment, long offset, int end, out int position, out int sizeBytes)
     {
-        do
+        using BatchScanner scanner = OpenBefore(segment, offset, end, out _);
+        while (scanner.MoveNext())
         {
             if (scanner.LastOffset >= offset)
             {
-                position = (int)scanner.BatchPosition;
-                sizeBytes = scanner.SizeBytes;
+                (position, sizeBytes) = ((int)scanner.BatchPosition, scanner.SizeBytes);
                 return true;
             }
         }
-        while (scanner.MoveNext());
 
-        position = 0;
-        sizeBytes = 0;
+        (position, sizeBytes) = (0, 0);
         return false;
     }
 
-    // The size is read before the next offset: see LogSegment.Publish.
-    private static int EndFor(LogSegment segment, long upperOffset)
+    /// <summary>Returns a scanner from the last index entry up to an offset. It skips entries that do not match the
+    /// batch at their position, because either of the two may be damaged.</summary>
+    public static BatchScanner OpenBefore(LogSegment segment, long offset, int end, out BatchLocation start)
     {
-        int size = segment.SizeBytes;
-        if (upperOffset >= segment.NextOffset || segment.Recent.TryFind(upperOffset, out int end) is false
-            && !TryFindBatch(segment, upperOffset, size, out end, out _))
+        while (offset >= segment.BaseOffset && segment.Offsets.Lookup(offset) is (long indexed, > 0 and int position)
+            && indexed <= offset)
         {
-            return size;
+            BatchScanner scanner = new(segment.File, position, end, chunkBytes: SearchChunkBytes);
+            if (scanner.MoveNext() && scanner.BaseOffset >= segment.BaseOffset && scanner.LastOffset <= indexed)
+            {
+                start = new BatchLocation(position, scanner.BaseOffset);
+                scanner.RepeatCurrent();
+                return scanner;
+            }
+
+            scanner.Dispose();
+            offset = indexed - 1;
         }
 
-        return Math.Min(end, size);
+        start = new BatchLocation(0, segment.BaseOffset);
+        return new BatchScanner(segment.File, 0, end, chunkBytes: SearchChunkBytes);
     }
+
+    /// <summary>Returns the first offset after a damaged position that the index leads to.</summary>
+    public static long OffsetAfter(LogSegment segment, int position)
+    {
+        int size = segment.SizeBytes;
+        while ((position = segment.Offsets.PositionsAround(position).After) < size)
+        {
+            if (SizeAt(segment, position, size) > 0 && segment.Offsets.OffsetFrom(position) is { } offset)
+            {
+                return Math.Min(offset, segment.NextOffset);
+            }
+        }
+
+        return segment.NextOffset;
+    }
+
+    /// <summary>Tells a gap from damage. It starts one index entry earlier, because only the batch before the indexed
+    /// one shows whether its base offset is too low.</summary>
+    private static BatchLocation FindChecked(LogSegment segment, long offset, int end, BatchLocation indexed)
+    {
+        OpenBefore(segment, indexed.Offset - 1, end, out BatchLocation start).Dispose();
+        return SegmentCheck.Walk(segment, start, end, batch => batch.LastOffset >= offset);
+    }
+
+    private static BatchLocation FindCached(LogSegment segment, long offset, int end) =>
+        segment.Recent.TryFind(offset, out int position) ? new(position, offset) : Find(segment, offset, end);
 
     private static int SizeAt(LogSegment segment, int position, int end)
     {

@@ -6,28 +6,23 @@ namespace KRaftSharp.Log.Segments;
 internal static class TimestampSearch
 {
     /// <summary>The first record at or after an offset whose timestamp is at least the one given.</summary>
-    public static TimestampedOffset? FindFirst(LogSegment segment, long timestampMs, long firstOffset)
+    /// <param name="stop">The place where the search has ended, which may be damaged.</param>
+    public static TimestampedOffset? FindFirst(
+        LogSegment segment, long timestampMs, long firstOffset, out BatchLocation stop)
     {
         int size = segment.SizeBytes;
-        using var scanner = new BatchScanner(segment.File, StartOf(segment, timestampMs, size), size);
-        while (scanner.MoveNext())
-        {
-            if (scanner.MaxTimestampMs < timestampMs || scanner.LastOffset < firstOffset)
-            {
-                continue;
-            }
+        long from = Math.Max(Math.Max(firstOffset, segment.BaseOffset), StartOf(segment, timestampMs, size));
+        TimestampedOffset? found = null;
+        stop = SegmentReader.Find(segment, from, size);
+        stop = stop.IsDamaged ? stop : SegmentCheck.Walk(segment, stop, size, HasRecord);
+        return found;
 
-            if (RecordBatchView.TryParse(scanner.ReadBatch(), out RecordBatchView batch)
-                && FindFirst(batch, timestampMs, firstOffset) is { } found)
-            {
-                return found;
-            }
-        }
-
-        return null;
+        bool HasRecord(BatchScanner scanner) => scanner.MaxTimestampMs >= timestampMs
+            && RecordBatchView.TryParse(scanner.ReadBatch(), out RecordBatchView batch)
+            && (found = FindFirst(batch, timestampMs, firstOffset)) is not null;
     }
 
-    /// <inheritdoc cref="FindFirst(LogSegment, long, long)"/>
+    /// <summary>Does the same within one batch.</summary>
     public static TimestampedOffset? FindFirst(RecordBatchView batch, long timestampMs, long firstOffset)
     {
         using var records = new RecordReader(batch, skipsContents: true);
@@ -43,8 +38,8 @@ internal static class TimestampSearch
         return null;
     }
 
-    /// <summary>Returns the search position from the time index, or 0 if the entry does not match its batch.</summary>
-    private static int StartOf(LogSegment segment, long timestampMs, int size)
+    /// <summary>Returns the search offset from the time index, or 0 if the entry does not match its batch.</summary>
+    private static long StartOf(LogSegment segment, long timestampMs, int size)
     {
         if (segment.Times.Lookup(timestampMs) is not { } entry
             || !SegmentReader.TryFindBatch(segment, entry.Offset, size, out int position, out _))
@@ -54,7 +49,7 @@ internal static class TimestampSearch
 
         using var scanner = new BatchScanner(segment.File, position, size, chunkBytes: RecordBatchLayout.HeaderSize);
         return scanner.MoveNext() && scanner.BaseOffset <= entry.Offset && scanner.MaxTimestampMs == entry.TimestampMs
-            ? position
+            ? entry.Offset
             : 0;
     }
 }

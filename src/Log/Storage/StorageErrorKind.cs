@@ -17,4 +17,7 @@ public enum StorageErrorKind
 
     /// <summary>Another process holds the directory's lock.</summary>
     Locked,
+
+    /// <summary>A lookup has met damaged records. The disk works, and the log stays online.</summary>
+    Damaged,
 }

@@ -275,7 +275,11 @@ public sealed class LogDirectoriesTests : IDisposable
         using LogManager again = Open();
         Assert.Equal(
             Enumerable.Range(0, 30).Except(Enumerable.Range(segment + 10 - lost, lost)),
-            LogFixture.AllOffsets(again.Logs[0]).Select(offset => (int)offset));
+            Enumerable.Range(0, 30).Where(offset =>
+            {
+                using LogReadResult read = again.Logs[0].Read(offset, 1, 30, minOneBatch: true);
+                return !read.Records.IsEmpty;
+            }));
         Assert.Contains($"lost offsets {segment + 10 - lost} to {segment + 9}", Assert.Single(_warnings));
         Assert.Equal(-1, again.CleanShutdownBrokerEpoch);
     }

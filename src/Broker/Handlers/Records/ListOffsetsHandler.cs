@@ -140,9 +140,10 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
                 result.ErrorCode = ErrorCode.None;
             }
         }
-        catch (StorageException)
+        catch (StorageException error)
         {
-            result.ErrorCode = ErrorCode.KafkaStorageError;
+            result.ErrorCode =
+                error.Kind == StorageErrorKind.Damaged ? ErrorCode.CorruptMessage : ErrorCode.KafkaStorageError;
         }
         catch (RemoteReadException error)
         {

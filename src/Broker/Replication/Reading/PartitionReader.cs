@@ -75,7 +75,7 @@ internal readonly struct PartitionReader(
     public int Measure(long offset, int maxBytes)
     {
         using LogSlice slice = log.Locate(offset, maxBytes, EndOffset, minOneBatch: true);
-        return slice.Length;
+        return slice.Error == ErrorCode.CorruptMessage ? maxBytes : slice.Length; // no wait would bring records
     }
 
     /// <summary>Returns the aborted transactions that may overlap a read from an offset.</summary>

@@ -133,6 +133,11 @@ internal sealed class MetadataLog : IRaftLogView
     public LogReadResult Read(long startOffset, int maxBytes, long upperBoundOffset)
     {
         LogReadResult result = _log.Read(startOffset, maxBytes, upperBoundOffset, minOneBatch: true);
+        if (result.Error == ErrorCode.CorruptMessage)
+        {
+            return result with { Error = ErrorCode.None };
+        }
+
         return result.Error == ErrorCode.KafkaStorageError
             ? throw _log.Failure ?? new StorageException("the metadata log failed")
             : result with { Records = result.Records[..IntactBytes(result.Records.Span, startOffset)] };

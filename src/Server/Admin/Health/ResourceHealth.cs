@@ -1,14 +1,16 @@
 using System.Globalization;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Log;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Health checks for disks, insecure listeners and lagging voters.</summary>
+/// <summary>Health checks for disks, damaged logs, insecure listeners and lagging voters.</summary>
 internal static class ResourceHealth
 {
     private const double MinFreeRatio = 0.05;
     private const long MaxLagMs = 10_000;
+    private const int MaxNamedLogs = 10;
 
     /// <param name="samples">The latest sample of each node.</param>
     /// <param name="quorum">The leader's view of the quorum, or null if no leader is reachable.</param>
@@ -30,6 +32,11 @@ internal static class ResourceHealth
             {
                 Details = Array.ConvertAll(offline, one => Advise(one.Node, one.Disk)),
             };
+        }
+
+        if (DamagedLogs(samples) is { } damaged)
+        {
+            yield return damaged;
         }
 
         List<string> full =
@@ -66,6 +73,25 @@ internal static class ResourceHealth
                 HealthStatus.Yellow, "quorum-lag",
                 Pluralize(behind.Count, "voter does", "voters do") + " not keep up with the metadata log", behind);
         }
+    }
+
+    private static HealthReason? DamagedLogs(IReadOnlyList<NodeSample> samples)
+    {
+        (int Node, DamagedLog Log)[] all =
+        [
+            .. from sample in samples
+               from disk in sample.Disks
+               from log in disk.Damaged ?? []
+               select (sample.Node, log),
+        ];
+        (int Node, DamagedLog Log)[] named = [.. all.Take(MaxNamedLogs)];
+        return all.Length == 0 ? null : new HealthReason(
+            HealthStatus.Yellow, "damaged-logs",
+            Pluralize(all.Length, "replica has", "replicas have") + " damaged or lost records",
+            Array.ConvertAll(named, one => $"{one.Node}:{one.Log.Partition}"))
+        {
+            Details = [.. named.Select(one => $"Node {one.Node}: {one.Log.Description}"), DamagedRange.Advice],
+        };
     }
 
     private static string Advise(int node, DiskState disk) => disk.IsFull

@@ -85,6 +85,8 @@ internal sealed class PartitionMetrics : IMetricsSource, IMetadataSubscriber
         disks.RemoveAll(disk => !disk.IsOnline);
         PerDisk("kraftsharp_log_directory_capacity_bytes", "The size of the volume.", disk => disk.TotalBytes);
         PerDisk("kraftsharp_log_directory_free_bytes", "The usable space on the volume.", disk => disk.FreeBytes);
+        PerDisk("kraftsharp_log_directory_damaged_logs", "Replicas with known damaged or lost records.",
+            disk => disk.Damaged?.Count ?? 0);
 
         void PerDisk(string name, string help, Func<DiskState, long> value)
         {

@@ -74,6 +74,24 @@ public sealed class ClusterHealthTests
     }
 
     [Fact]
+    public void DamagedLog_IsFetchedByAFollower_IsCountedAndNotCopied()
+    {
+        _cluster.WithOrders(replicas: 2).Connect().Produce();
+        string path = _cluster.Log(1).Segments[0].File.Path;
+        using IStorageFile file = _cluster.Disks[1].Open(path, StorageOpenMode.Existing);
+        file.Write([0x7f], 8);
+        _cluster.Call<AlterPartitionReassignmentsResponse>(new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = Orders.Name, Partitions = [new() { Replicas = [1, 2, 3] }] }],
+        });
+        _cluster.Advance(5000);
+
+        Assert.Contains($$"""kraftsharp_log_directory_damaged_logs{logdirectory="{{path[..2]}}"} 1""", Metrics());
+        Assert.Contains("kafka_log_logmanager_offlinelogdirectorycount 0", Metrics());
+        Assert.Equal(0, _cluster.Log(3).LogEndOffset);
+    }
+
+    [Fact]
     public void FullDisk_HeldTheOnlyReplica_IsNamedAndNeedsNoStart()
     {
         _cluster.WithOrders("flush.messages=1", partitions: 2, replicas: 1);

@@ -31,6 +31,15 @@ public sealed class ResourceHealthTests
         advice, ResourceHealth.Reasons([Sample(new DiskState("/a", false, 0, 0, isFull))], null).First().Details![0]);
 
     [Fact]
+    public void Health_DamagedLog_NamesItsReplicaAndFile()
+    {
+        NodeSample sample = Sample(new DiskState("/a", true, 1000, 900, Damaged: [new("t-0", "0.log is damaged.")]));
+        HealthReason reason = Assert.Single(ResourceHealth.Reasons([sample], null));
+        Assert.Equal(("damaged-logs", "3:t-0"), (reason.Code, reason.Examples[0]));
+        Assert.Equal("Node 3: 0.log is damaged.", reason.Details![0]);
+    }
+
+    [Fact]
     public void Health_VoterLagsTenSeconds_NamesIt()
     {
         HealthReason reason = Assert.Single(ResourceHealth.Reasons([], Quorum(lag: 7, caughtUpMs: 89_000)));

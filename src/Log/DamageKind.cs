@@ -1,0 +1,14 @@
+namespace KRaftSharp.Log;
+
+/// <summary>The ways in which a log can lack records. The names are stored in a file.</summary>
+public enum DamageKind
+{
+    /// <summary>The segment has invalid bytes in place of the records.</summary>
+    Unreadable,
+
+    /// <summary>The records are missing before the next segment. Only this note tells that from a legal gap.</summary>
+    Hole,
+
+    /// <summary>The records are missing at the log end, so their offsets will be written again.</summary>
+    LostEnd,
+}

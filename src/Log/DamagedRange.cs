@@ -1,0 +1,40 @@
+using System.Globalization;
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log;
+
+/// <summary>Offsets that a replica should have, and cannot serve.</summary>
+/// <param name="Segment">The base offset of their segment.</param>
+/// <param name="EndOffset">The offset at which a reader can continue.</param>
+public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffset, long EndOffset)
+{
+    /// <summary>The remedy for a damaged log.</summary>
+    public const string Advice = "Check the disk. If another replica is in sync and the damage stays, stop the "
+        + "node and move the partition's folder out of the log directory, so that it is copied again.";
+
+    internal const int FieldCount = 4;
+
+    public string Describe(string directory)
+    {
+        string file = SegmentFiles.Path(directory, Segment, SegmentFiles.Log);
+        string offsets = $"offsets {FirstOffset} to {EndOffset - 1}";
+        return Kind switch
+        {
+            DamageKind.Unreadable => $"{file} is damaged at {offsets}.",
+            DamageKind.Hole => $"{file} was damaged or removed: this replica has lost {offsets}.",
+            _ => $"{directory} is shorter than it was: this replica has lost {offsets}.",
+        };
+    }
+
+    internal static DamagedRange? TryParse(string[] fields) =>
+        Enum.TryParse(fields[0], out DamageKind kind) && kind is DamageKind.Unreadable or DamageKind.Hole
+        && long.TryParse(fields[1], CultureInfo.InvariantCulture, out long segment)
+        && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long first)
+        && long.TryParse(fields[3], CultureInfo.InvariantCulture, out long end) && first < end
+            ? new DamagedRange(kind, segment, first, end)
+            : null;
+
+    internal string Format() => $"{Kind} {Segment} {FirstOffset} {EndOffset}";
+
+    internal bool Overlaps(long from, long to) => FirstOffset < to && from < EndOffset;
+}

@@ -1,0 +1,88 @@
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log;
+
+/// <summary>Finds the flushed records that a log lacks when it is loaded.</summary>
+/// <remarks>Compaction, mirrors and restores leave gaps, so a gap counts only with a second sign of a loss.</remarks>
+internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
+{
+    /// <summary>Loads the known damage, without the holes whose records an operator has put back.</summary>
+    public void LoadKnown(List<LogSegment> segments) => damage.Load(range =>
+        segments.Count == 0 || range.EndOffset <= segments[0].BaseOffset
+        || (range.Kind == DamageKind.Hole && HasBatchFrom(segments, range.FirstOffset)));
+
+    /// <summary>Checks a flushed segment after its scan, and before its invalid end is cut.</summary>
+    /// <param name="limitOffset">The base offset of the next segment.</param>
+    /// <param name="indexedOffset">The highest offset in its old indexes.</param>
+    public void CheckScanned(LogSegment segment, long limitOffset, long indexedOffset)
+    {
+        bool wasLonger = segment.SizeBytes < segment.File.Length
+            || (indexedOffset >= segment.NextOffset && indexedOffset < limitOffset
+                && limitOffset > openOptions.CleanedTo);
+        if (wasLonger && segment.NextOffset < limitOffset)
+        {
+            damage.NoteLoss(new DamagedRange(DamageKind.Hole, segment.BaseOffset, segment.NextOffset, limitOffset));
+        }
+    }
+
+    /// <summary>Finds segments of which only the index is left. A crash during a deletion leaves such files too.
+    /// </summary>
+    public void CheckRemoved(List<LogSegment> segments, IReadOnlyList<string> names)
+    {
+        HashSet<long> present = [.. segments.Select(static segment => segment.BaseOffset)];
+        foreach (string name in openOptions.HadCleanShutdown ? names : [])
+        {
+            if (SegmentFiles.TryParse(name, SegmentFiles.OffsetIndex, out long offset) && !present.Contains(offset)
+                && segments.FindIndex(segment => segment.BaseOffset > offset) is > 0 and int next
+                && !HasBatchFrom(segments, offset) && damage.Find(DamageKind.Hole, offset, offset + 1) is null)
+            {
+                damage.NoteLoss(new DamagedRange(DamageKind.Hole, offset, offset, segments[next].BaseOffset));
+            }
+        }
+    }
+
+    /// <summary>Finds an end that was removed after a clean shutdown, or cut at known damage.</summary>
+    public void CheckEnd(LogSegment last)
+    {
+        long end = last.NextOffset;
+        DamagedRange? cut = Array.FindLast(damage.Ranges, range => range.FirstOffset >= end);
+        if (cut is not null || (openOptions.HadCleanShutdown && end < openOptions.RecoveryPoint))
+        {
+            damage.NoteLoss(new DamagedRange(
+                DamageKind.LostEnd, last.BaseOffset, end, Math.Max(cut?.EndOffset ?? 0, openOptions.RecoveryPoint)));
+            damage.OnTruncated(end);
+        }
+    }
+
+    /// <summary>Deletes the <see cref="FlushMarker"/> of a log that has lost records, and then returns false.</summary>
+    public bool ConfirmFlushMarker(long logEnd)
+    {
+        bool isWhole = !damage.HasNewLoss && logEnd >= openOptions.RecoveryPoint;
+        if (!isWhole)
+        {
+            FlushMarker.Delete(openOptions.Storage, openOptions.Directory);
+        }
+
+        return isWhole;
+    }
+
+    private static bool HasBatchFrom(List<LogSegment> segments, long offset)
+    {
+        if (segments.FindLast(segment => segment.BaseOffset <= offset) is not { } floor)
+        {
+            return false;
+        }
+
+        using BatchScanner scanner = new(floor.File, 0, floor.SizeBytes, checksCrc: true);
+        while (scanner.MoveNext())
+        {
+            if (scanner.LastOffset >= offset)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Buffers.Binary;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Records;
+using static KRaftSharp.Protocol.Records.RecordBatchLayout;
+
+namespace KRaftSharp.Log.Segments;
+
+/// <summary>Tells intact batches from damaged ones, for a thread that holds their segment.</summary>
+internal static class SegmentCheck
+{
+    /// <summary>Tests the offsets of a batch against its neighbors, because no checksum covers the base offset.
+    /// </summary>
+    /// <remarks>A gap is legal. A base offset that has grown looks like one, but overlaps the next batch.</remarks>
+    /// <param name="bytes">At least the header of the batch. More can save a read.</param>
+    /// <param name="expected">The offset after the previous batch.</param>
+    public static bool IsInOrder(LogSegment segment, ReadOnlySpan<byte> bytes, long position, long expected)
+    {
+        (long first, long last, long size) = Parse(bytes);
+        return first >= expected && last >= first && last < segment.NextOffset
+            && (first == expected || position + size >= segment.SizeBytes
+                || !OverlapsNext(segment.File, bytes, position));
+    }
+
+    public static bool OverlapsNext(IStorageFile file, ReadOnlySpan<byte> bytes, long position)
+    {
+        (_, long last, long size) = Parse(bytes);
+        Span<byte> buffer = stackalloc byte[SizeUpToMagic];
+        ReadOnlySpan<byte> next = size + SizeUpToMagic <= bytes.Length
+            ? bytes[(int)size..]
+            : buffer[..file.Read(buffer, position + size)];
+        return next.Length >= SizeUpToMagic && next[MagicAt] == CurrentMagic
+            && BinaryPrimitives.ReadInt64BigEndian(next) <= last;
+    }
+
+    /// <summary>Returns the first damaged batch among the leading bytes of a read, or null.</summary>
+    /// <param name="start">The place of the bytes.</param>
+    /// <param name="length">The size of the whole read, which must hold its first batch.</param>
+    /// <param name="checksumBytes">The batches that end within this many bytes have their checksums compared.</param>
+    public static BatchLocation? FindDamage(
+        LogSegment segment, BatchLocation start, ReadOnlySpan<byte> bytes, int length, int checksumBytes)
+    {
+        long expected = start.Offset;
+        for (int at = 0; at == 0 || at <= bytes.Length - HeaderSize;)
+        {
+            ReadOnlySpan<byte> rest = bytes[at..];
+            int position = start.Position + at;
+            (_, long last, long size) = rest.Length < HeaderSize ? default : Parse(rest);
+            if (size < HeaderSize || size > (at == 0 ? length : segment.SizeBytes - position)
+                || rest[MagicAt] != CurrentMagic || !IsInOrder(segment, rest, position, expected)
+                || (at + size <= Math.Min(checksumBytes, bytes.Length) && !HasValidChecksum(rest[..(int)size])))
+            {
+                return new BatchLocation(position, expected, IsDamaged: true);
+            }
+
+            (at, expected) = (at + (int)size, last + 1);
+        }
+
+        return null;
+    }
+
+    /// <summary>Checks whole batches up to the first wanted one, the first damaged one, or the end.</summary>
+    public static BatchLocation Walk(LogSegment segment, BatchLocation start, int end, Predicate<BatchScanner> isWanted)
+    {
+        using BatchScanner scanner = new(segment.File, start.Position, end, checksCrc: true);
+        long expected = start.Offset;
+        while (scanner.MoveNext())
+        {
+            if (!IsInOrder(segment, scanner.Header, scanner.BatchPosition, expected))
+            {
+                scanner.RejectCurrent();
+                break;
+            }
+
+            if (isWanted(scanner))
+            {
+                return new BatchLocation((int)scanner.BatchPosition, scanner.BaseOffset, scanner.SizeBytes);
+            }
+
+            expected = scanner.LastOffset + 1;
+        }
+
+        return new BatchLocation((int)scanner.Position, expected, IsDamaged: scanner.IsTorn);
+    }
+
+    public static bool HasValidChecksum(ReadOnlySpan<byte> batch) =>
+        RecordBatchView.TryParse(batch, out RecordBatchView view) && view.IsCrcValid();
+
+    private static (long First, long Last, long Size) Parse(ReadOnlySpan<byte> header)
+    {
+        long first = BinaryPrimitives.ReadInt64BigEndian(header);
+        return (
+            first, first + BinaryPrimitives.ReadInt32BigEndian(header[LastOffsetDeltaAt..]),
+            LogOverhead + (long)BinaryPrimitives.ReadInt32BigEndian(header[LengthAt..]));
+    }
+}

@@ -46,6 +46,7 @@ public static class TieredLog
         EpochEntry[] epochs = [.. log.Epochs.Entries.Where(entry => entry.StartOffset < next)];
         byte[] snapshot = SnapshotAt(log.State, next);
         (byte[] offsets, byte[] times) = (BytesOf(segment.Offsets.File), BytesOf(segment.Times.File));
+        int version = segment.Version;
         return !segment.TryAcquire() ? null : new SealedSegment(segment, () => log.Truncations != truncations)
         {
             EndOffset = next - 1,
@@ -55,6 +56,8 @@ public static class TieredLog
             TransactionIndex = segment.Aborted.ToBytes(),
             ProducerSnapshot = snapshot,
             EpochFile = LeaderEpochCache.Format(epochs),
+            EndsInHole = log.State.Damage.Find(DamageKind.Hole, segment.BaseOffset, next) is not null,
+            Damaged = place => log.State.Damage.NoteUnreadable(segment, version, place),
         };
     });
 

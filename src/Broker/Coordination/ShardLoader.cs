@@ -23,7 +23,13 @@ internal static class ShardLoader
                 return false;
             }
 
-            using LogReadResult read = log.Read(loadedTo, ChunkBytes, long.MaxValue, minOneBatch: true);
+            using LogReadResult read = log.ReadChecked(loadedTo, ChunkBytes, long.MaxValue, minOneBatch: true);
+            if (read.Error == ErrorCode.CorruptMessage)
+            {
+                throw new InvalidDataException(
+                    $"the log is damaged at offset {loadedTo}; move the leadership to an intact replica");
+            }
+
             if (read.Error != ErrorCode.None)
             {
                 if (read.Error != ErrorCode.OffsetOutOfRange || log.LogStartOffset <= loadedTo)

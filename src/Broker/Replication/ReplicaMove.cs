@@ -110,7 +110,7 @@ internal sealed class ReplicaMove(
             }
         }
 
-        using LogReadResult read = _source.Read(
+        using LogReadResult read = _source.ReadChecked(
             future.LogEndOffset, SliceBytes, _source.LogEndOffset, minOneBatch: true);
         if (read.Error is ErrorCode.OffsetOutOfRange or ErrorCode.OffsetMovedToTieredStorage
             && future.LogEndOffset < _source.LocalStartOffset)

@@ -115,7 +115,7 @@ internal sealed class DeadLetters(
         while (true)
         {
             PartitionReader reader = PartitionReader.ForConsumer(partition, isReadCommitted: false);
-            LogReadResult read = reader.Read(offset, ReadBytes, minOneBatch: true);
+            LogReadResult read = reader.ReadChecked(offset, ReadBytes, minOneBatch: true);
             if (read.Error != ErrorCode.OffsetMovedToTieredStorage)
             {
                 return read;

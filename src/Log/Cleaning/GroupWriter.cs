@@ -85,7 +85,7 @@ internal sealed class GroupWriter : IDisposable
     {
         LogSegment segment = _group[_next++];
         _round.Transactions.Add(_plan.AbortedBetween(segment.BaseOffset, _plan.EndOf(segment)));
-        return new SegmentBatches(segment.File, 0, segment.SizeBytes, _bufferBytes);
+        return new SegmentBatches(segment, _plan.Log.State.Damage, segment.BaseOffset, _bufferBytes);
     }
 
     private void Close()

@@ -129,6 +129,12 @@ public sealed class LogCleaner
                     continue;
                 }
 
+                // In a merged segment, readers would take a hole for a gap.
+                if (log.State.Damage.Find(DamageKind.Hole, 0, long.MaxValue) is not null)
+                {
+                    continue;
+                }
+
                 CleanableRange range = log.MeasureCleanable(nowMs);
                 if (range.DirtyRatio > bestRatio && range.IsDue(log.Options.MinCleanableDirtyRatio))
                 {

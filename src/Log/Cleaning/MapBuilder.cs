@@ -86,15 +86,7 @@ internal sealed class MapBuilder : IDisposable
             return false;
         }
 
-        int size = _segment.SizeBytes;
-        int position = 0;
-        if (_start > _segment.BaseOffset
-            && !SegmentReader.TryFindBatch(_segment, _start, size, out position, out _))
-        {
-            position = size;
-        }
-
-        _batches = new SegmentBatches(_segment.File, position, size, _bufferBytes);
+        _batches = new SegmentBatches(_segment, _plan.Log.State.Damage, _start, _bufferBytes);
         return true;
     }
 

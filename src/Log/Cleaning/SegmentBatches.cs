@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using KRaftSharp.Log.Storage;
+using KRaftSharp.Log.Segments;
 using KRaftSharp.Protocol.Records;
 using static KRaftSharp.Protocol.Records.RecordBatchLayout;
 
@@ -10,30 +10,38 @@ namespace KRaftSharp.Log.Cleaning;
 /// <remarks>The buffer grows to fit the largest batch.</remarks>
 internal sealed class SegmentBatches : IDisposable
 {
-    private readonly IStorageFile _file;
+    private readonly LogSegment _segment;
+    private readonly LogDamage _damage;
+    private readonly int _version;
     private readonly long _end;
     private byte[] _buffer;
     private long _filePosition;
+    private long _nextOffset;
     private int _at;
     private int _held;
     private int _size;
 
-    public SegmentBatches(IStorageFile file, long position, long end, int bufferBytes)
+    public SegmentBatches(LogSegment segment, LogDamage damage, long fromOffset, int bufferBytes)
     {
-        _file = file;
-        _end = end;
-        _filePosition = position;
+        (_segment, _damage, _version) = (segment, damage, segment.Version);
+        _end = segment.SizeBytes;
+        BatchLocation start = fromOffset > segment.BaseOffset
+            ? SegmentReader.Find(segment, fromOffset, (int)_end)
+            : new BatchLocation(0, segment.BaseOffset);
+        (_filePosition, _nextOffset) = (start.Position, start.Offset);
         _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(bufferBytes, HeaderSize));
     }
 
     public long BytesRead { get; private set; }
 
-    /// <summary>True if the next bytes are not a batch or have a wrong checksum.</summary>
+    /// <summary>True if the next bytes are not an intact batch.</summary>
     public bool IsCorrupt { get; private set; }
 
     /// <summary>Valid until the next call.</summary>
     public RecordBatchView Current =>
         RecordBatchView.TryParse(_buffer.AsSpan(_at, _size), out RecordBatchView view) ? view : default;
+
+    private int Position => (int)(_filePosition - _held + _at);
 
     public bool MoveNext()
     {
@@ -52,12 +60,13 @@ internal sealed class SegmentBatches : IDisposable
         long size = LogOverhead + (long)BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_at + LengthAt));
         if (size < HeaderSize || size > _held - _at + _end - _filePosition || !EnsureBuffered((int)size)
             || !RecordBatchView.TryParse(_buffer.AsSpan(_at, (int)size), out RecordBatchView batch)
-            || batch.LastOffsetDelta < 0 || !batch.IsCrcValid())
+            || !batch.IsCrcValid()
+            || !SegmentCheck.IsInOrder(_segment, _buffer.AsSpan(_at, _held - _at), Position, _nextOffset))
         {
             return Corrupt();
         }
 
-        _size = (int)size;
+        (_size, _nextOffset) = ((int)size, batch.NextOffset);
         return true;
     }
 
@@ -74,6 +83,7 @@ internal sealed class SegmentBatches : IDisposable
     private bool Corrupt()
     {
         IsCorrupt = true;
+        _damage.NoteUnreadable(_segment, _version, new BatchLocation(Position, _nextOffset));
         return false;
     }
 
@@ -100,7 +110,7 @@ internal sealed class SegmentBatches : IDisposable
         _held = left.Length;
         _at = 0;
         int wanted = (int)Math.Min(_buffer.Length - _held, _end - _filePosition);
-        int read = _file.Read(_buffer.AsSpan(_held, wanted), _filePosition);
+        int read = _segment.File.Read(_buffer.AsSpan(_held, wanted), _filePosition);
         BytesRead += read;
         _filePosition += read;
         _held += read;

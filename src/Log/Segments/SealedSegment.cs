@@ -44,6 +44,12 @@ public sealed class SealedSegment : IDisposable
     /// <summary>The leader epoch file from the log start to the end of this segment.</summary>
     public required byte[] EpochFile { get; init; }
 
+    /// <summary>True if records are known to be missing after its last batch.</summary>
+    internal bool EndsInHole { get; init; }
+
+    /// <summary>Tells the log of a damaged batch.</summary>
+    internal Action<BatchLocation>? Damaged { get; init; }
+
     /// <summary>Fills a buffer with bytes of the segment file.</summary>
     /// <exception cref="OperationCanceledException">The log was truncated, or this object is disposed.</exception>
     /// <exception cref="StorageException">The disk failed.</exception>

@@ -113,6 +113,7 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
                     50001, "This node may not use the topic _schemas. Add its principal to super.users"),
                 ErrorCode.InvalidRecord => new RegistryException(
                     50001, "The leader of _schemas does not support the registry. Upgrade it, or move the partition"),
+                ErrorCode.CorruptMessage => new IOException("its log is damaged on the leader"),
                 ErrorCode.LeaderNotAvailable => new IOException("it has no leader"),
                 ErrorCode.NetworkException => new IOException("a broker cannot be reached"),
                 _ => new IOException(ErrorCodes.KafkaName(error)),
@@ -126,6 +127,7 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
         for (RecordBatchEnumerator batches = new(bytes); batches.MoveNext();)
         {
             RecordBatchView batch = batches.Current;
+            Check(batch.IsCrcValid() ? ErrorCode.None : ErrorCode.CorruptMessage);
             using RecordReader reader = new(batch, MaxDecompressedBytes);
             while (!batch.IsControl && reader.MoveNext())
             {

@@ -13,6 +13,7 @@ public sealed class RecordDoorTests
     [
         nameof(PartitionLog.Read), nameof(PartitionLog.Locate), nameof(PartitionLog.AbortedTransactions),
         nameof(PartitionLog.FindOffsetByTimestamp), nameof(PartitionLog.FindMaxTimestamp),
+        nameof(PartitionLog.ReadChecked),
     ];
 
     /// <summary>A coordinator's load and a move between directories need the local log itself.</summary>

@@ -149,6 +149,7 @@ public sealed class CompactionRulesTests : IDisposable
 
         await Assert.ThrowsAsync<UncleanableLogException>(() => CleanAsync());
         Assert.False(_log.IsOffline);
+        Assert.Equal(0, Assert.Single(_log.Damage).FirstOffset);
     }
 
     [Theory]

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Sessions;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 
@@ -122,8 +123,9 @@ internal static class EntryReader
             int deferred = fetch.MaxBytes - maxBytes < LargeResponseBytes
                 ? DeferredBytes
                 : DeferredBytesInLargeResponse;
-            LogReadResult read = reader.Read(
-                entry.FetchOffset, limit, minOneBatch, fetch.IsFollower ? int.MaxValue : deferred);
+            LogReadResult read = NeedsFullCheck(entry, fetch, log)
+                ? reader.ReadChecked(entry.FetchOffset, limit, minOneBatch)
+                : reader.Read(entry.FetchOffset, limit, minOneBatch, fetch.IsFollower ? int.MaxValue : deferred);
             result.IsRemote = read.Error == ErrorCode.OffsetMovedToTieredStorage && !fetch.IsFollower;
             if (read.Error != ErrorCode.None && !result.IsRemote)
             {
@@ -169,6 +171,12 @@ internal static class EntryReader
             result.Aborted = fetch.IsReadCommitted ? found.Aborted : null;
         }
     }
+
+    /// <summary>True for a follower that copies old records, and for the topics that nodes consume by fetching. These
+    /// readers would reject a damaged batch, but this node would never learn of it.</summary>
+    private static bool NeedsFullCheck(FetchEntry entry, in FetchParameters fetch, PartitionLog log) => fetch.IsFollower
+        ? entry.FetchOffset < log.HighWatermark
+        : log.TopicPartition.Topic is SchemasTopic.Name or TopicNames.RemoteLogMetadata;
 
     /// <summary>A follower that must start from tiered storage takes the leader's log start from the error.</summary>
     private static FetchResult Failed(ErrorCode error, PartitionLog log) =>

@@ -71,6 +71,10 @@ internal readonly struct PartitionReader(
     public LogReadResult Read(long startOffset, int maxBytes, bool minOneBatch, int deferFromBytes = int.MaxValue) =>
         log.Read(startOffset, maxBytes, EndOffset, minOneBatch, deferFromBytes);
 
+    /// <summary>Reads local records as <see cref="PartitionLog.ReadChecked"/> does.</summary>
+    public LogReadResult ReadChecked(long startOffset, int maxBytes, bool minOneBatch) =>
+        log.ReadChecked(startOffset, maxBytes, EndOffset, minOneBatch);
+
     /// <summary>Returns the size of a local read of at least one batch, without reading the records.</summary>
     public int Measure(long offset, int maxBytes)
     {

@@ -5,14 +5,14 @@ namespace KRaftSharp.Log.Remote.Reading;
 /// <summary>Checks a local segment before its copy replaces the segments of all replicas.</summary>
 public static class CopyCheck
 {
-    /// <summary>Returns the position of the first batch that a remote read would reject, or null.</summary>
+    /// <summary>Returns the position of the first batch that a remote read would reject or miss, or null.</summary>
     /// <param name="copy">The description that the copy gets.</param>
     /// <exception cref="OperationCanceledException">The log was truncated.</exception>
     public static async Task<long?> FindDamageAsync(
         SealedSegment source, RemoteSegment copy, CancellationToken cancellation)
     {
         using BatchScanner scanner = source.Scan();
-        (long nextOffset, long turnEnd) = (0, Pieces.Bytes);
+        (long nextOffset, long turnEnd) = (source.BaseOffset, Pieces.Bytes);
         while (scanner.MoveNext())
         {
             if (BatchHeader.Parse(scanner.Header, (int)scanner.BatchPosition, copy) is not { } batch
@@ -33,6 +33,11 @@ public static class CopyCheck
         }
 
         source.ThrowIfTruncated();
-        return scanner.IsTorn ? scanner.Position : null;
+        if (scanner.IsTorn)
+        {
+            source.Damaged?.Invoke(new BatchLocation((int)scanner.Position, nextOffset));
+        }
+
+        return scanner.IsTorn || source.EndsInHole ? scanner.Position : null;
     }
 }

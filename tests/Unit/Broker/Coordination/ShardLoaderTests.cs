@@ -22,6 +22,22 @@ public sealed class ShardLoaderTests
         "2 of the 3 records in the batch at offset 0",
         Assert.Throws<InvalidDataException>(() => Load(ExpandingBatches.Repeated(2, declared: 3))).Message);
 
+    [Fact]
+    public void Load_ValueIsDamagedFarIntoTheLog_FailsWithTheOffset()
+    {
+        using LogFixture fixture = new();
+        using PartitionLog log = fixture.Open();
+        log.AppendAsLeader(fixture.Batch(valueBytes: 50_000), 0);
+        log.AppendAsLeader(fixture.Batch(), 0);
+        log.Segments[0].File.Write([1], log.SizeBytes - 5);
+
+        var error = Assert.Throws<InvalidDataException>(
+            () => ShardLoader.TryLoad(log, CoordinatorKind.Group, null!, static () => false, out _));
+
+        Assert.Contains("damaged at offset 1", error.Message);
+        Assert.Single(log.Damage);
+    }
+
     // The keys are of no known type, so no record reaches the state.
     private static bool Load(byte[] batch)
     {

@@ -125,6 +125,7 @@ public sealed class CopyTests : TieredCase
 
         Assert.Empty(Objects);
         Assert.Contains("Segment 0 of orders-0 is damaged at position 1070", Status.Error, StringComparison.Ordinal);
+        Assert.Equal(1, Assert.Single(LeaderLog.Damage).FirstOffset);
 
         Move(2, 1, 3);
         AwaitTiered();

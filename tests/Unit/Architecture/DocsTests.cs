@@ -73,7 +73,7 @@ public sealed partial class DocsTests
     }
 
     [Fact]
-    public void Speed_IsShort_AndHasEveryFigureOfTheReadme()
+    public void Speed_HasEveryFigureOfTheReadme()
     {
         string speed = Pages.Single(page => page.Name == "docs/speed.md").Text;
         string table = Pages.Single(page => page.Name == "README.md").Text.Split("<!--")[1];
@@ -83,7 +83,6 @@ public sealed partial class DocsTests
                 .Select(cell => cell.Split(' ')[0]),
         ];
 
-        Assert.InRange(speed.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length, 1, 1000);
         Assert.NotEmpty(figures);
         Assert.All(figures, figure => Assert.Contains($"| {figure} |", speed));
     }

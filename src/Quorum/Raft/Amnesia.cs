@@ -1,6 +1,6 @@
 namespace KRaftSharp.Quorum.Raft;
 
-/// <summary>What a replica may have forgotten of its promises to the other voters.</summary>
+/// <summary>The ways in which a replica may have forgotten its promises to the other voters.</summary>
 public enum Amnesia
 {
     /// <summary>Its disk has each vote that it gave, and each record that it acknowledged.</summary>

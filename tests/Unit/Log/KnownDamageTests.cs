@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
-/// <summary>When a log learns of damage and forgets it. The segments start at 0, 20 and 40.</summary>
+/// <summary>A log's record of its known damage. The segments start at 0, 20 and 40.</summary>
 public sealed class KnownDamageTests : IDisposable
 {
     private readonly ManagerFixture _node = new();

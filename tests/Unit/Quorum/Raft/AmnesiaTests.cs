@@ -7,7 +7,7 @@ using KRaftSharp.Quorum.Raft.Messages;
 
 namespace KRaftSharp.Tests.Unit.Quorum.Raft;
 
-/// <summary>What a replica says that may have forgotten its promises, or has lost its leader.</summary>
+/// <summary>The messages of a replica that may have forgotten its promises, or has lost its leader.</summary>
 public sealed class AmnesiaTests
 {
     private static readonly ElectionState NewDisk = new(0, null, null) { Amnesia = Amnesia.NoState };

@@ -60,6 +60,9 @@ public static class OwnMessages
     public static readonly OwnMessage<byte[], byte[]> Health =
         new(ApiKey.DescribeCluster, 10_000, OwnRight.Describe, Bytes, Bytes) { Prefix = 2 };
 
+    public static readonly OwnMessage<byte[], byte[]> NodeSample =
+        new(ApiKey.DescribeCluster, 10_000, OwnRight.ClusterAction, Bytes, Bytes) { Prefix = 3 };
+
     public static readonly OwnMessage<byte[], byte[]> MirrorStatus =
         new(ApiKey.DescribeCluster, 10_100, OwnRight.Describe, Bytes, Bytes) { Prefix = 1 };
 
@@ -98,7 +101,7 @@ public static class OwnMessages
     [
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
-        OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock,
+        OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, NodeSample,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

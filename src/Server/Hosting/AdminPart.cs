@@ -57,7 +57,7 @@ internal sealed class AdminPart(
         HttpBudget budget = new(BytePool.HeapLimitBytes, share, TimeProvider.System);
         _registry = new LocalRegistry(node, TimeProvider.System, budget.Registry, logger);
 
-        // A node without an endpoint needs the services only when the tool asks for the health.
+        // A node without an endpoint needs the services only when someone asks for the health.
         _services = new(() => new AdminServices(node, TimeProvider.System, options, listeners, logins, _watch)
         {
             Budget = budget,
@@ -71,6 +71,8 @@ internal sealed class AdminPart(
         OwnHandlers own = node.OwnHandlers;
         own.Serve(ListenerKind.Broker, OwnMessages.Outage, (_, _) => ReportAsync(isFull: false));
         own.Serve(ListenerKind.Broker, OwnMessages.Health, (_, _) => ReportAsync(isFull: true));
+        own.Serve(ListenerKind.Broker, OwnMessages.NodeSample, (_, _) => Task.Run<byte[]?>(
+            () => JsonSerializer.SerializeToUtf8Bytes(_services.Value.Sample(), AdminJson.Default.NodeSample)));
         foreach (var one in new[] { OwnMessages.MirrorStatus, OwnMessages.MirrorCommand, OwnMessages.MirrorForward })
         {
             own.Serve(ListenerKind.Broker, one, (json, context) => _mirrors.RespondAsync(one, json, context));

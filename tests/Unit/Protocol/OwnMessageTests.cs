@@ -37,6 +37,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.Restore.Response, new() { ErrorMessage = "e" }, "10201:000000000265010100");
         Pin(OwnMessages.Outage, [], "10000:01");
         Pin(OwnMessages.Health, [], "10000:02");
+        Pin(OwnMessages.NodeSample, [], "10000:03");
         Pin(OwnMessages.Health.Response, [123, 125], "10000:7B7D");
         Pin(OwnMessages.MirrorStatus, [123, 125], "10100:017B7D");
         Pin(OwnMessages.MirrorCommand, [123, 125], "10100:027B7D");

@@ -4,16 +4,19 @@ using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Live;
 
 /// <summary>Builds the overview and the health of the cluster, for the routes, the console and the tool. Takes less
-/// than two seconds, whichever nodes are lost.</summary>
+/// than two seconds, whichever nodes are lost. Only a broker that runs and is slow can delay it.</summary>
 internal sealed class Overview(AdminServices services)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMilliseconds(1700);
     private static readonly TimeSpan OutageLimit = TimeSpan.FromMilliseconds(500);
+
+    private readonly PeerSamples _peers = new(services.Node, services.Peers, services.Time);
 
     public async Task<OverviewData> TakeAsync()
     {
@@ -35,9 +38,8 @@ internal sealed class Overview(AdminServices services)
             ? WithinAsync(RecoveryCalls.TryDescribeAsync(services.Kafka, ClusterHealth.MaxExamples), limit.Token)
             : Task.FromResult<OfflinePartitionsData?>(null);
         Task<BrokerState[]> brokers = BrokersAsync(image, reach, limit.Token);
-        IReadOnlyList<NodeSample> samples = await services.Peers.CollectAsync(
-            "/v1/node", services.Sample, AdminJson.Default.NodeSample, reach.IsUnreachable, limit.Token);
-        samples = [.. samples.OrderBy(sample => sample.Node)];
+        (NodeSample[] others, int[] silent) = await _peers.CollectAsync(reach);
+        IReadOnlyList<NodeSample> samples = [.. others.Append(services.Sample()).OrderBy(sample => sample.Node)];
         QuorumData? quorum = await describing;
         return new OverviewData(
             services.ClusterId, services.Node.Config.NodeId, services.Time.GetUtcNow().ToUnixTimeMilliseconds(),
@@ -49,6 +51,7 @@ internal sealed class Overview(AdminServices services)
             reach.Health(
                 ClusterHealth.Reasons(image, census, await offline).Concat(CapacityHealth.Reasons(image)),
                 ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))
+                    .Concat(SilenceHealth.Reasons(silent))
                     .Concat(ClockHealth.Reasons(services.Node.WrongClocks))),
             samples, services.Node.Quorum.KRaftVersion > 0);
     }

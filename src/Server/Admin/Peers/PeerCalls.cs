@@ -25,17 +25,13 @@ internal sealed class PeerCalls(
 
     /// <summary>Collects a value from every broker, this node first. Omits brokers that time out.</summary>
     /// <param name="path">The path to request from the other nodes.</param>
-    /// <param name="skips">True for a broker that is not worth asking.</param>
-    public async Task<IReadOnlyList<T>> CollectAsync<T>(
-        string path, Func<T> own, JsonTypeInfo<T> type, Func<int, bool>? skips = null,
-        CancellationToken cancellation = default)
+    public async Task<IReadOnlyList<T>> CollectAsync<T>(string path, Func<T> own, JsonTypeInfo<T> type)
         where T : class
     {
         // A broker fenced by an operator still responds, but its address must already be cached.
         IEnumerable<Task<T?>> pending = node.Image.Cluster.Brokers.Values
             .Where(broker => broker.Id != Self && (!broker.IsFenced || IsKnown(broker.Id)))
-            .Where(broker => skips?.Invoke(broker.Id) != true)
-            .Select(broker => TryGetAsync(broker.Id, path, type, cancellation: cancellation));
+            .Select(broker => TryGetAsync(broker.Id, path, type));
         List<T?> others = [.. await Task.WhenAll(pending)];
         return [own(), .. others.OfType<T>()];
     }

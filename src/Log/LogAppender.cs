@@ -89,6 +89,12 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             StageRun(records, runStart, batches.BytesUsed);
             WriteStaged(lastOffset + 1);
             log.Damage.OnReplicated();
+            if (batches.BytesUsed > 0 && batches.Current.IsLegacy)
+            {
+                // It has no epoch, and with an earlier one the leader would take it for a divergence (KAFKA-7897).
+                log.Epochs.TruncateFromEnd(0);
+            }
+
             if (startsInBatch)
             {
                 log.Epochs.TruncateFromStart(log.StartOffset);

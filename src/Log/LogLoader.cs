@@ -57,6 +57,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         }
 
         CheckSegments(firstToRecover);
+        _segments.ForEach(DateByFile);
         long localStart = PrepareEnds();
         long logStart = openOptions.MayBeTiered || openOptions.Options.IsTiered
             ? Math.Clamp(openOptions.LogStartOffset, 0, localStart)
@@ -226,6 +227,17 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         }
     }
 
+    /// <summary>Gives a segment without timestamps the age of its file, as Kafka does. Otherwise each start would make
+    /// messages of format 0 young again.</summary>
+    private void DateByFile(LogSegment segment)
+    {
+        if (segment is { SizeBytes: > 0, MaxTimestampMs: < 0 }
+            && _storage.InfoOf(segment.File.Path).WrittenAt.ToUnixTimeMilliseconds() is > 0 and long writtenMs)
+        {
+            segment.CreatedMs = Math.Min(writtenMs, _nowMs);
+        }
+    }
+
     /// <summary>Accepts a segment without a full scan if its tail and indexes are consistent.</summary>
     private bool TryAccept(LogSegment segment, long limitOffset, bool isLast)
     {
@@ -281,7 +293,6 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
 
         segment.Publish((int)scanner.Position, expected);
         segment.IsDirty = true;
-        OldFormats.ThrowIfAt(segment.File, scanner.Position, openOptions.TopicPartition);
         if (!isUnflushed && limitOffset != long.MaxValue)
         {
             Losses.CheckScanned(segment, limitOffset, indexedOffset);

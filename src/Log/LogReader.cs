@@ -165,7 +165,8 @@ internal sealed class LogReader(LogState log)
         using ReadBuffer buffer = log.OpenOptions.Buffers.Rent(Math.Min(slice.Length, CheckedBytes), slice.Position);
         Span<byte> bytes = buffer.Memory.Span;
         return slice.File!.Length >= slice.Position + slice.Length
-            && FindDamage(slice, bytes[..slice.File.Read(bytes, slice.Position)], slice.Length, CheckedBytes) is null;
+            && FindDamage(slice, bytes[..slice.File.Read(bytes, slice.Position)], slice.Length, CheckedBytes) is null
+            && !LegacyMessage.MayStart(bytes);
     }
 
     /// <summary>Reads the batches before the first damaged one. Fails if there are none.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
 using Microsoft.Win32.SafeHandles;
 
@@ -10,6 +11,10 @@ internal sealed class BatchFile(string path) : IDisposable
     private readonly SafeFileHandle _file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
 
     public long Length => RandomAccess.GetLength(_file);
+
+    /// <summary>The codec and checksum that the batch just read has on disk. The view of an old message has others.
+    /// </summary>
+    public (CompressionCodec Codec, uint Crc) Stored { get; private set; }
 
     public bool TryRead(long position, out RecordBatchView batch) => Read(position, out batch) is null;
 
@@ -24,14 +29,21 @@ internal sealed class BatchFile(string path) : IDisposable
         }
 
         long size = head.Length + (long)BinaryPrimitives.ReadInt32BigEndian(head[RecordBatchLayout.LengthAt..]);
-        if (size < RecordBatchLayout.HeaderSize || size > Math.Min(Length - position, Array.MaxLength))
+        if (size < RecordBatchLayout.SizeUpToMagic || size > Math.Min(Length - position, Array.MaxLength))
         {
             return $"invalid batch size of {size} bytes";
         }
 
         byte[] bytes = new byte[size];
-        bool isBatch = RandomAccess.Read(_file, bytes, position) == size && RecordBatchView.TryParse(bytes, out batch);
-        return isBatch ? null : "not a valid batch of message format 2";
+        if (RandomAccess.Read(_file, bytes, position) < size || !RecordBatchView.TryParseStored(bytes, out batch))
+        {
+            return "not a valid batch";
+        }
+
+        Stored = LegacyMessage.TryParse(bytes, out LegacyMessage old)
+            ? (old.Compression, old.Crc)
+            : (batch.Compression, batch.Crc);
+        return null;
     }
 
     public void Dispose() => _file.Dispose();

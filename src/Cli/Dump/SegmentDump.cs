@@ -20,7 +20,7 @@ internal static class SegmentDump
                 return output.WriteError(error, at);
             }
 
-            isValid &= WriteBatch(batch, at, output);
+            isValid &= WriteBatch(file, batch, at, output);
             if (deep || isMetadata)
             {
                 isValid &= WriteRecords(batch, isMetadata, at, output);
@@ -32,7 +32,7 @@ internal static class SegmentDump
         return isValid;
     }
 
-    private static bool WriteBatch(RecordBatchView batch, long position, DumpOutput output)
+    private static bool WriteBatch(BatchFile file, RecordBatchView batch, long position, DumpOutput output)
     {
         bool isValid = batch.IsCrcValid();
         Utf8JsonWriter json = output.Begin();
@@ -55,8 +55,8 @@ internal static class SegmentDump
         }
 
         json.WriteNumber("size", batch.SizeInBytes);
-        json.WriteString("compression", PayloadCodecs.NameOf(batch.Compression));
-        json.WriteNumber("crc", batch.Crc);
+        json.WriteString("compression", PayloadCodecs.NameOf(file.Stored.Codec));
+        json.WriteNumber("crc", file.Stored.Crc);
         json.WriteBoolean("isValid", isValid);
         output.End();
         return isValid;

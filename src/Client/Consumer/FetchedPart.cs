@@ -10,11 +10,13 @@ internal sealed class FetchedPart
     {
         State = state;
         Version = state.Version;
-        Bytes = bytes;
+
+        // Once, because each slice enumerates the batches again.
+        Bytes = LegacyBatches.Upgrade(bytes);
         CheckCrcs = checkCrcs;
         NextOffset = firstOffset;
         LastEpoch = RecordBatchLayout.NoPartitionLeaderEpoch;
-        RecordBatchEnumerator batches = new(bytes.Span);
+        RecordBatchEnumerator batches = new(Bytes.Span);
         while (batches.MoveNext())
         {
             NextOffset = Math.Max(NextOffset, batches.Current.NextOffset);

@@ -56,7 +56,7 @@ internal sealed class CleanedSegment : IDisposable
         }
 
         Invariant.Require(
-            RecordBatchView.TryParse(batch, out RecordBatchView view), "a filtered batch is well-formed");
+            RecordBatchView.TryParseStored(batch, out RecordBatchView view), "a filtered batch is well-formed");
         Segment.IndexBatch(BatchInfo.Of(view), _position, _indexIntervalBytes);
         _position = checked(_position + batch.Length);
         _nextOffset = view.NextOffset;

@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Segments;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Cleaning;
 
@@ -39,7 +40,9 @@ internal sealed class GroupWriter : IDisposable
         long until = _batches.BytesRead + _bufferBytes;
         while (_batches.MoveNext())
         {
-            ReadOnlySpan<byte> bytes = _filter.Filter(_batches.Current);
+            ReadOnlySpan<byte> bytes = LegacyMessage.MayStart(_batches.Stored)
+                ? FilterLegacy(_batches.Stored)
+                : _filter.Filter(_batches.Current);
             if (!bytes.IsEmpty)
             {
                 _cleaned.Append(bytes);
@@ -79,6 +82,23 @@ internal sealed class GroupWriter : IDisposable
     {
         Close();
         _cleaned.Dispose();
+    }
+
+    /// <summary>Rewrites a changed message in format 2, which has the delete horizon (KIP-724). An unchanged one stays,
+    /// because a small message would more than double in size.</summary>
+    private ReadOnlySpan<byte> FilterLegacy(ReadOnlySpan<byte> message)
+    {
+        byte[] upgraded = LegacyBatches.Upgrade(message.ToArray()).ToArray();
+        if (!RecordBatchView.TryParse(upgraded, out RecordBatchView batch))
+        {
+            throw new UncleanableLogException(
+                $"The segment at offset {_group[_next - 1].BaseOffset} has an unreadable message of an old format");
+        }
+
+        // Followers take the epoch of each batch of format 2 for a real one.
+        RecordBatchMutator.SetPartitionLeaderEpoch(upgraded, Math.Max(0, _plan.Log.Epochs.EpochOf(batch.BaseOffset)));
+        ReadOnlySpan<byte> filtered = _filter.Filter(batch);
+        return filtered == batch.Bytes ? message : filtered;
     }
 
     private SegmentBatches OpenNext()

@@ -38,8 +38,10 @@ internal sealed class SegmentBatches : IDisposable
     public bool IsCorrupt { get; private set; }
 
     /// <summary>Valid until the next call.</summary>
-    public RecordBatchView Current =>
-        RecordBatchView.TryParse(_buffer.AsSpan(_at, _size), out RecordBatchView view) ? view : default;
+    public RecordBatchView Current => RecordBatchView.TryParseStored(Stored, out RecordBatchView view) ? view : default;
+
+    /// <summary>The current batch as the file has it.</summary>
+    public ReadOnlySpan<byte> Stored => _buffer.AsSpan(_at, _size);
 
     private int Position => (int)(_filePosition - _held + _at);
 
@@ -52,14 +54,14 @@ internal sealed class SegmentBatches : IDisposable
             return false;
         }
 
-        if (!EnsureBuffered(HeaderSize))
+        if (!EnsureBuffered(LogOverhead))
         {
             return Corrupt();
         }
 
         long size = LogOverhead + (long)BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_at + LengthAt));
-        if (size < HeaderSize || size > _held - _at + _end - _filePosition || !EnsureBuffered((int)size)
-            || !RecordBatchView.TryParse(_buffer.AsSpan(_at, (int)size), out RecordBatchView batch)
+        if (size < LogOverhead || size > _held - _at + _end - _filePosition || !EnsureBuffered((int)size)
+            || !RecordBatchView.TryParseStored(_buffer.AsSpan(_at, (int)size), out RecordBatchView batch)
             || !batch.IsCrcValid()
             || !SegmentCheck.IsInOrder(_segment, _buffer.AsSpan(_at, _held - _at), Position, _nextOffset))
         {

@@ -1,5 +1,4 @@
 using KRaftSharp.Log.Checkpoints;
-using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
@@ -69,15 +68,7 @@ internal sealed class DirectoryLoader(
 
         _storage.CreateDirectory(path);
         Uuid id = MetaProperties.Read(_storage, path)?.DirectoryId ?? Uuid.Zero;
-        DirectoryScan scan = new(_storage, manager.GetOrAddDirectory(path, id));
-        openOptions.ForEach(scan.Names.Count, i =>
-        {
-            if (DirectoryNames.TryParse(scan.Names[i], out TopicPartition partition))
-            {
-                OldFormats.ThrowIfIn(_storage, $"{path}/{scan.Names[i]}", partition);
-            }
-        });
-        _scans.Add(scan);
+        _scans.Add(new DirectoryScan(_storage, manager.GetOrAddDirectory(path, id)));
     }
 
     private void OpenLogs(DirectoryScan scan)

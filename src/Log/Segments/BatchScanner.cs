@@ -18,6 +18,7 @@ internal sealed class BatchScanner : IDisposable
     private readonly bool _checksCrc;
     private readonly byte[] _chunk;
     private byte[]? _batch;
+    private byte[]? _legacyHeader;
     private long _chunkAt;
     private int _chunkLength;
 
@@ -46,8 +47,11 @@ internal sealed class BatchScanner : IDisposable
 
     public int SizeBytes { get; private set; }
 
-    /// <summary>The current batch's header, valid until the next call.</summary>
-    public ReadOnlySpan<byte> Header => _chunk.AsSpan((int)(BatchPosition - _chunkAt), HeaderSize);
+    /// <summary>The current batch's header, valid until the next call. An old message gets one of format 2.</summary>
+    public ReadOnlySpan<byte> Header => _legacyHeader ?? _chunk.AsSpan((int)(BatchPosition - _chunkAt), HeaderSize);
+
+    /// <inheritdoc cref="RecordBatchView.IsLegacy"/>
+    public bool IsLegacy => _legacyHeader is not null;
 
     public long BaseOffset => BinaryPrimitives.ReadInt64BigEndian(Header);
 
@@ -73,15 +77,15 @@ internal sealed class BatchScanner : IDisposable
             return false;
         }
 
-        if (_end - at < HeaderSize || !Fill(at, HeaderSize))
+        if (_end - at < HeaderSize || !Fill(at, HeaderSize) || _chunk[at - _chunkAt + MagicAt] != CurrentMagic)
         {
-            return MarkTorn();
+            return MoveToLegacy(at) || MarkTorn();
         }
 
         ReadOnlySpan<byte> header = _chunk.AsSpan((int)(at - _chunkAt), HeaderSize);
         long size = LogOverhead + (long)BinaryPrimitives.ReadInt32BigEndian(header[LengthAt..]);
         int offsetDelta = BinaryPrimitives.ReadInt32BigEndian(header[LastOffsetDeltaAt..]);
-        if (size < HeaderSize || size > _end - at || size > int.MaxValue || header[MagicAt] != CurrentMagic
+        if (size < HeaderSize || size > _end - at || size > int.MaxValue
             || offsetDelta < 0 || BinaryPrimitives.ReadInt64BigEndian(header) < 0)
         {
             return MarkTorn();
@@ -92,6 +96,7 @@ internal sealed class BatchScanner : IDisposable
             return MarkTorn();
         }
 
+        _legacyHeader = null;
         BatchPosition = at;
         SizeBytes = (int)size;
         Position = at + size;
@@ -109,22 +114,50 @@ internal sealed class BatchScanner : IDisposable
     }
 
     /// <summary>The whole current batch, valid until the next call.</summary>
-    public ReadOnlySpan<byte> ReadBatch()
-    {
-        if (_batch is null || _batch.Length < SizeBytes)
-        {
-            ReturnBatch();
-            _batch = ArrayPool<byte>.Shared.Rent(SizeBytes);
-        }
-
-        int count = _file.Read(_batch.AsSpan(0, SizeBytes), BatchPosition);
-        return _batch.AsSpan(0, count);
-    }
+    public ReadOnlySpan<byte> ReadBatch() => Read(BatchPosition, SizeBytes);
 
     public void Dispose()
     {
         ArrayPool<byte>.Shared.Return(_chunk);
         ReturnBatch();
+    }
+
+    private Span<byte> Read(long at, int size)
+    {
+        if (_batch is null || _batch.Length < size)
+        {
+            ReturnBatch();
+            _batch = ArrayPool<byte>.Shared.Rent(size);
+        }
+
+        return _batch.AsSpan(0, _file.Read(_batch.AsSpan(0, size), at));
+    }
+
+    /// <summary>Reads a whole message of format 0 or 1. Only its checksum tells it from a damaged batch.</summary>
+    private bool MoveToLegacy(long at)
+    {
+        if (!Fill(at, SizeUpToMagic) || !LegacyMessage.MayStart(_chunk.AsSpan((int)(at - _chunkAt))))
+        {
+            return false;
+        }
+
+        int length = BinaryPrimitives.ReadInt32BigEndian(_chunk.AsSpan((int)(at - _chunkAt) + LengthAt));
+        if (length < MinLength || length > Math.Min(LegacyBatches.MaxBytes, _end - at - LogOverhead))
+        {
+            return false;
+        }
+
+        int size = LogOverhead + length;
+        ReadOnlySpan<byte> bytes = Fill(at, size) ? _chunk.AsSpan((int)(at - _chunkAt), size) : Read(at, size);
+        if (!RecordBatchView.TryParseStored(bytes, out RecordBatchView message))
+        {
+            return false;
+        }
+
+        _legacyHeader = message.Bytes[..HeaderSize].ToArray();
+        _legacyHeader[MagicAt] = (byte)CurrentMagic;
+        (BatchPosition, SizeBytes, Position) = (at, size, at + size);
+        return true;
     }
 
     private void ReturnBatch()

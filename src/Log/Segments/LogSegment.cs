@@ -34,8 +34,8 @@ internal sealed class LogSegment : IDisposable
 
     public IStorageFile File { get; }
 
-    /// <summary>The time at which this process opened the segment. Gives its age if records have no
-    /// timestamps.</summary>
+    /// <summary>The time at which this process opened the segment. If its records have no timestamps, it is that of
+    /// the file, and gives their age.</summary>
     public long CreatedMs { get; set; }
 
     /// <summary>The max timestamp of the first batch; null when it is empty.</summary>

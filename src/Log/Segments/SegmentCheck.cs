@@ -28,7 +28,8 @@ internal static class SegmentCheck
         ReadOnlySpan<byte> next = size + SizeUpToMagic <= bytes.Length
             ? bytes[(int)size..]
             : buffer[..file.Read(buffer, position + size)];
-        return next.Length >= SizeUpToMagic && next[MagicAt] == CurrentMagic
+        return next.Length >= SizeUpToMagic && next[MagicAt] <= CurrentMagic
+            && BinaryPrimitives.ReadInt32BigEndian(next[LengthAt..]) >= MinLength
             && BinaryPrimitives.ReadInt64BigEndian(next) <= last;
     }
 
@@ -44,10 +45,15 @@ internal static class SegmentCheck
         {
             ReadOnlySpan<byte> rest = bytes[at..];
             int position = start.Position + at;
-            (_, long last, long size) = rest.Length < HeaderSize ? default : Parse(rest);
-            if (size < HeaderSize || size > (at == 0 ? length : segment.SizeBytes - position)
-                || rest[MagicAt] != CurrentMagic || !IsInOrder(segment, rest, position, expected)
-                || (at + size <= Math.Min(checksumBytes, bytes.Length) && !HasValidChecksum(rest[..(int)size])))
+
+            // Only its checksum tells an old message from a batch with a damaged magic.
+            (int minSize, int checkedTo) = LegacyMessage.MayStart(rest)
+                ? (LogOverhead + MinLength, bytes.Length)
+                : (HeaderSize, Math.Min(checksumBytes, bytes.Length));
+            (_, long last, long size) = rest.Length < minSize ? default : Parse(rest);
+            if (size < minSize || size > (at == 0 ? length : segment.SizeBytes - position)
+                || rest[MagicAt] > CurrentMagic || !IsInOrder(segment, rest, position, expected)
+                || (at + size <= checkedTo && !HasValidChecksum(rest[..(int)size])))
             {
                 return new BatchLocation(position, expected, IsDamaged: true);
             }
@@ -82,14 +88,17 @@ internal static class SegmentCheck
         return new BatchLocation((int)scanner.Position, expected, IsDamaged: scanner.IsTorn);
     }
 
-    public static bool HasValidChecksum(ReadOnlySpan<byte> batch) =>
-        RecordBatchView.TryParse(batch, out RecordBatchView view) && view.IsCrcValid();
+    public static bool HasValidChecksum(ReadOnlySpan<byte> batch) => LegacyMessage.MayStart(batch)
+        ? LegacyMessage.IsCrcValid(batch)
+        : RecordBatchView.TryParse(batch, out RecordBatchView view) && view.IsCrcValid();
 
     private static (long First, long Last, long Size) Parse(ReadOnlySpan<byte> header)
     {
         long first = BinaryPrimitives.ReadInt64BigEndian(header);
-        return (
-            first, first + BinaryPrimitives.ReadInt32BigEndian(header[LastOffsetDeltaAt..]),
-            LogOverhead + (long)BinaryPrimitives.ReadInt32BigEndian(header[LengthAt..]));
+
+        // An old wrapper shows only its last offset, so its other records look like a gap.
+        int delta =
+            LegacyMessage.MayStart(header) ? 0 : BinaryPrimitives.ReadInt32BigEndian(header[LastOffsetDeltaAt..]);
+        return (first, first + delta, LogOverhead + (long)BinaryPrimitives.ReadInt32BigEndian(header[LengthAt..]));
     }
 }

@@ -18,7 +18,7 @@ internal static class TimestampSearch
         return found;
 
         bool HasRecord(BatchScanner scanner) => scanner.MaxTimestampMs >= timestampMs
-            && RecordBatchView.TryParse(scanner.ReadBatch(), out RecordBatchView batch)
+            && RecordBatchView.TryParseStored(scanner.ReadBatch(), out RecordBatchView batch)
             && (found = FindFirst(batch, timestampMs, firstOffset)) is not null;
     }
 

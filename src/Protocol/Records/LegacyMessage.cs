@@ -1,42 +1,80 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
+using KRaftSharp.Protocol.Compression;
 using static KRaftSharp.Protocol.Records.RecordBatchLayout;
 
 namespace KRaftSharp.Protocol.Records;
 
-/// <summary>Checks single messages of formats 0 and 1, so that they can be rejected with the right error.</summary>
-/// <remarks>After offset and length comes the CRC-32 of what follows it.</remarks>
-public static class LegacyMessage
+/// <summary>One message of format 0 or 1. Kafka 4 writes neither, but still reads both (KIP-724).</summary>
+/// <remarks>
+/// <code>
+/// offset (8), length (4), CRC-32 of the rest (4), magic (1), attributes (1), timestamp (8, only format 1), key, value
+/// </code>
+/// Key and value each have a length of four bytes, which is -1 for null. A compressed message is a wrapper: its value
+/// holds further messages, and its offset is that of the last one.
+/// </remarks>
+public readonly ref struct LegacyMessage
 {
-    private const uint Polynomial = 0xEDB88320;
+    private const int FlagsAt = MagicAt + 1;
+    private const int TimestampAt = FlagsAt + 1;
 
-    private static readonly uint[] Table = MakeTable();
+    private readonly ReadOnlySpan<byte> _frame;
+
+    private LegacyMessage(ReadOnlySpan<byte> frame) => _frame = frame;
+
+    public int SizeInBytes => _frame.Length;
+
+    public long Offset => BinaryPrimitives.ReadInt64BigEndian(_frame);
+
+    public uint Crc => BinaryPrimitives.ReadUInt32BigEndian(_frame[LogOverhead..]);
+
+    public byte Magic => _frame[MagicAt];
+
+    public CompressionCodec Compression => (CompressionCodec)(_frame[FlagsAt] & CompressionMask);
+
+    public bool HasAppendTime => Magic > 0 && (_frame[FlagsAt] & TimestampTypeFlag) != 0;
+
+    public long Timestamp => Magic > 0 ? BinaryPrimitives.ReadInt64BigEndian(_frame[TimestampAt..]) : NoTimestamp;
+
+    /// <summary>Tests only the magic, which can also be that of a damaged batch.</summary>
+    public static bool MayStart(ReadOnlySpan<byte> bytes) => bytes.Length > MagicAt && bytes[MagicAt] < CurrentMagic;
 
     /// <summary>Verifies the checksum of a frame of format 0 or 1.</summary>
-    public static bool IsCrcValid(ReadOnlySpan<byte> frame)
-    {
-        uint crc = uint.MaxValue;
-        foreach (byte b in frame[MagicAt..])
-        {
-            crc = Table[(byte)(crc ^ b)] ^ (crc >> 8);
-        }
+    public static bool IsCrcValid(ReadOnlySpan<byte> frame) =>
+        Crc32.HashToUInt32(frame[MagicAt..]) == new LegacyMessage(frame).Crc;
 
-        return ~crc == BinaryPrimitives.ReadUInt32BigEndian(frame[PartitionLeaderEpochAt..]);
+    /// <summary>Finds the complete message at the start of the bytes, without a look at its checksum.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> bytes, out LegacyMessage message)
+    {
+        RecordBatchSplitter frames = new(bytes);
+        bool isMessage = MayStart(bytes) && frames.MoveNext();
+        message = isMessage ? new LegacyMessage(frames.Current) : default;
+        return isMessage;
     }
 
-    private static uint[] MakeTable()
+    /// <summary>Returns false if the lengths of key and value do not add up to that of the message.</summary>
+    public bool TryRead(out ReadOnlyMemory<byte>? key, out ReadOnlyMemory<byte>? value)
     {
-        uint[] table = new uint[256];
-        for (uint i = 0; i < table.Length; i++)
-        {
-            uint crc = i;
-            for (int bit = 0; bit < 8; bit++)
-            {
-                crc = (crc & 1) != 0 ? Polynomial ^ (crc >> 1) : crc >> 1;
-            }
+        ReadOnlySpan<byte> rest = _frame[(TimestampAt + (Magic * sizeof(long)))..];
+        value = null;
+        return TryTake(ref rest, out key) && TryTake(ref rest, out value) && rest.IsEmpty;
+    }
 
-            table[i] = crc;
+    private static bool TryTake(ref ReadOnlySpan<byte> rest, out ReadOnlyMemory<byte>? field)
+    {
+        field = null;
+        if (!BinaryPrimitives.TryReadInt32BigEndian(rest, out int length) || length > rest.Length - sizeof(int))
+        {
+            return false;
         }
 
-        return table;
+        rest = rest[sizeof(int)..];
+        if (length >= 0)
+        {
+            field = rest[..length].ToArray();
+            rest = rest[length..];
+        }
+
+        return true;
     }
 }

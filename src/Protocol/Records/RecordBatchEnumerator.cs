@@ -1,6 +1,6 @@
 namespace KRaftSharp.Protocol.Records;
 
-/// <summary>Enumerates consecutive format 2 batches in a buffer.</summary>
+/// <summary>Enumerates consecutive batches in a buffer. An old message counts as a batch.</summary>
 /// <remarks>
 /// <code>
 /// var batches = new RecordBatchEnumerator(buffer);
@@ -46,13 +46,7 @@ public ref struct RecordBatchEnumerator
             return false;
         }
 
-        if (_splitter.Magic != RecordBatchLayout.CurrentMagic)
-        {
-            Error = RecordErrorKind.UnsupportedMagic;
-            return false;
-        }
-
-        if (!RecordBatchView.TryParse(_splitter.Current, out RecordBatchView view))
+        if (!RecordBatchView.TryParseStored(_splitter.Current, out RecordBatchView view))
         {
             Error = RecordErrorKind.CorruptBatch;
             return false;

@@ -19,7 +19,12 @@ public readonly ref struct RecordBatchView
     /// <summary>The records after the header, compressed when <see cref="Compression"/> is set.</summary>
     public ReadOnlySpan<byte> Payload => _bytes[HeaderSize..];
 
-    public int SizeInBytes => _bytes.Length;
+    /// <summary>The size in the log and on the wire.</summary>
+    public int SizeInBytes => LogOverhead + BatchLength;
+
+    /// <summary>True for a message of format 0 or 1. <see cref="Bytes"/> is then a converted copy, which is only for
+    /// reading. <see cref="LegacyBatches.Upgrade"/> gives one that can be stored.</summary>
+    public bool IsLegacy => Magic < CurrentMagic;
 
     public long BaseOffset => BinaryPrimitives.ReadInt64BigEndian(_bytes);
 
@@ -93,6 +98,17 @@ public readonly ref struct RecordBatchView
 
         view = default;
         return false;
+    }
+
+    /// <summary>Like <see cref="TryParse"/>, for bytes from a log, which can also have the formats 0 and 1.</summary>
+    public static bool TryParseStored(ReadOnlySpan<byte> bytes, out RecordBatchView view)
+    {
+        if (!TryParse(bytes, out view))
+        {
+            view = new RecordBatchView(LegacyBatches.ViewOf(bytes));
+        }
+
+        return !view._bytes.IsEmpty;
     }
 
     /// <summary>Verifies the checksum, which covers the bytes from the attributes to the end.</summary>

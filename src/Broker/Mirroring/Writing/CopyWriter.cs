@@ -77,7 +77,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
     {
         int length = 0;
         RecordBatchEnumerator batches = new(bytes.Span);
-        while (batches.MoveNext() && batches.Current.BaseOffset is >= 0 and <= MaxOffset
+        while (batches.MoveNext() && batches.Current is { IsLegacy: false, BaseOffset: >= 0 and <= MaxOffset }
             && (!checksCrc || batches.Current.IsCrcValid()))
         {
             length = batches.BytesUsed;

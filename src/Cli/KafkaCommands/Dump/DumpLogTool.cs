@@ -99,8 +99,8 @@ internal sealed class DumpLogTool : KafkaCommand
                 + $"isTransactional: {KafkaText.Lower(batch.IsTransactional)} "
                 + $"isControl: {KafkaText.Lower(batch.IsControl)} deleteHorizonMs: {Optional(batch.DeleteHorizonMs)} "
                 + $"position: {at} {batch.TimestampType}: {batch.MaxTimestamp} size: {batch.SizeInBytes} "
-                + $"magic: {batch.Magic} compresscodec: {PayloadCodecs.NameOf(batch.Compression)} crc: {batch.Crc} "
-                + $"isvalid: {KafkaText.Lower(batch.IsCrcValid())}");
+                + $"magic: {batch.Magic} compresscodec: {PayloadCodecs.NameOf(file.Stored.Codec)} "
+                + $"crc: {file.Stored.Crc} isvalid: {KafkaText.Lower(batch.IsCrcValid())}");
             last = decoder.IsEnabled ? DumpRecords(path, batch, decoder, last) : last;
             at += batch.SizeInBytes;
         }

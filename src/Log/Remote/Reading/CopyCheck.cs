@@ -8,6 +8,7 @@ public static class CopyCheck
     /// <summary>Returns the position of the first batch that a remote read would reject or miss, or null.</summary>
     /// <param name="copy">The description that the copy gets.</param>
     /// <exception cref="OperationCanceledException">The log was truncated.</exception>
+    /// <exception cref="ObjectStoreException">It has old messages, which lack the epochs that find a copy.</exception>
     public static async Task<long?> FindDamageAsync(
         SealedSegment source, RemoteSegment copy, CancellationToken cancellation)
     {
@@ -15,6 +16,13 @@ public static class CopyCheck
         (long nextOffset, long turnEnd) = (source.BaseOffset, Pieces.Bytes);
         while (scanner.MoveNext())
         {
+            if (scanner.IsLegacy)
+            {
+                throw new ObjectStoreException(
+                    ObjectStoreError.Damaged, $"Segment {source.BaseOffset} of {copy.Partition} has records of format "
+                    + "0 or 1, which cannot be tiered. The partition stays on the disks until they are deleted.");
+            }
+
             if (BatchHeader.Parse(scanner.Header, (int)scanner.BatchPosition, copy) is not { } batch
                 || batch.BaseOffset < nextOffset)
             {

@@ -39,7 +39,7 @@ internal sealed class PartitionScan
         List<int> positions = thread.BatchPositions;
         positions.Clear();
         int end = 0;
-        for (; RecordBatchView.TryParse(chunk[end..], out RecordBatchView found); end += found.SizeInBytes)
+        for (; RecordBatchView.TryParseStored(chunk[end..], out RecordBatchView found); end += found.SizeInBytes)
         {
             positions.Add(end);
         }
@@ -53,7 +53,8 @@ internal sealed class PartitionScan
         {
             for (int i = 0; i < positions.Count && !IsDone; i++)
             {
-                if (RecordBatchView.TryParse(chunk[positions[_options.IsBackward ? ^(i + 1) : i]..], out var batch))
+                int position = positions[_options.IsBackward ? ^(i + 1) : i];
+                if (RecordBatchView.TryParseStored(chunk[position..], out RecordBatchView batch))
                 {
                     Scan(batch, isAborted, thread);
                 }

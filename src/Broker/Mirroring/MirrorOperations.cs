@@ -29,7 +29,8 @@ internal sealed class MirrorOperations(MirrorServices services, MirrorLeaders? l
                 one.Topic.Name, one.Copy, [.. reports[one.Topic.Id]],
                 one.Topic.Partitions.Count - reports[one.Topic.Id].Count()));
         }
-        while (rows.Exists(static row => !row.IsLagKnown) && await backoff.WaitAsync());
+        while (rows.Exists(static row => row is { State: MirrorState.Mirroring, IsLagKnown: false })
+            && await backoff.WaitAsync());
         return rows;
     }
 

@@ -29,8 +29,9 @@ internal static class TopicStatusRules
             State = state,
             Reason = reason,
             Lag = reports.Sum(static report => Math.Max(0, report.SourceEnd - report.HighWatermark)),
-            IsLagKnown = state != MirrorState.Mirroring
-                || (missing == 0 && reports.All(static report => report.SourceEnd >= 0)),
+            IsLagKnown = state == MirrorState.Mirroring
+                && missing == 0 && reports.All(static report => report.SourceEnd >= 0),
+            SilentMs = reports.Select(static report => report.SilentMs).DefaultIfEmpty().Max(),
             LagAgeMs = reports.Select(static report => report.LagAgeMs).DefaultIfEmpty().Max(),
             Copied = reports.Sum(static report => report.HighWatermark - report.StartOffset),
         };

@@ -25,17 +25,18 @@ internal sealed class CopyProgress
     {
         List<TopicStatus> active = topics.FindAll(one => one.State is TopicStates.Mirroring or TopicStates.Unreachable);
         (long lag, long copied) = (active.Sum(one => one.Lag), active.Sum(one => one.Copied));
+        bool isReachable = active.TrueForAll(topic => topic.State == TopicStates.Mirroring);
         if (active.Exists(topic => topic.Lag == TopicStatus.UnknownLag))
         {
             // The sum is too small, and would spoil the next estimates too.
-            (IsDone, Words) = (false, $"copied {Quantities.Count(copied)} offsets, lag and time left unknown");
+            string cause = isReachable ? "" : ": the source is unreachable";
+            (IsDone, Words) = (false, $"copied {Quantities.Count(copied)} offsets, lag and time left unknown{cause}");
             return;
         }
 
         _samples.Enqueue((time, lag));
         (TimeSpan Time, long Lag) first = _samples.Count > MaxSamples ? _samples.Dequeue() : _samples.Peek();
         double rate = time > first.Time ? (first.Lag - lag) / (time - first.Time).TotalSeconds : 0;
-        bool isReachable = active.TrueForAll(topic => topic.State == TopicStates.Mirroring);
         IsDone = isReachable && active.TrueForAll(
             topic => topic.Lag == 0 || (topic.LagAgeMs < CaughtUpMs && _samples.Count > 2));
         Part = IsDone ? 1 : (double)copied / Math.Max(copied + lag, 1);

@@ -29,10 +29,11 @@ internal sealed class MirrorCalls(ToolContext context) : IAsyncDisposable
 
     private static string HintFor(MirrorCommand command, ErrorCode error) => (error, command.Action) switch
     {
-        (ErrorCode.ResourceNotFound or ErrorCode.DuplicateResource, _) =>
-            "'kraftsharp mirror status' lists the mirrors",
+        (ErrorCode.ResourceNotFound, _) => "'kraftsharp mirror status' lists the mirrors",
+        (ErrorCode.DuplicateResource, _) => $"'kraftsharp mirror alter {command.Name}' changes it",
         (ErrorCode.BrokerNotAvailable, _) => "repeat the command; 'kraftsharp cluster health' shows what is down",
-        (_, MirrorAction.Create) => "this cluster's brokers connect to --source, with the login in --source-config",
+        (_, MirrorAction.Create) or (not ErrorCode.PolicyViolation, MirrorAction.Alter) =>
+            "this cluster's brokers connect to --source, with the login in --source-config",
         _ => $"'kraftsharp mirror status {command.Name}' shows the state of each topic",
     };
 

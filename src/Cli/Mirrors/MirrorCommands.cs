@@ -15,6 +15,7 @@ internal static class MirrorCommands
         options.AddTo(new("mirror", "Copy another Kafka cluster into this one, with the same offsets")
         {
             NewMirror(options),
+            MirrorAlterCommand.Create(options),
             MirrorStatusCommand.Create(options),
             Switch(options, MirrorAction.Promote, new("promote", "Copy the last records and group offsets, then make "
                 + "the topics writable. Stop the source's producers first")),
@@ -96,7 +97,7 @@ internal static class MirrorCommands
         });
     }
 
-    private static SourceLogin ReadLogin(ToolContext context, string path)
+    public static SourceLogin ReadLogin(ToolContext context, string path)
     {
         try
         {
@@ -118,7 +119,7 @@ internal static class MirrorCommands
     private static string Count(ChangedMirror change) =>
         change.Topics.Count == 1 ? "1 topic" : $"{change.Topics.Count} topics";
 
-    private static int Print(ToolContext context, ChangedMirror change, string sentence)
+    public static int Print(ToolContext context, ChangedMirror change, string sentence)
     {
         change.Warnings.ForEach(warning => context.Warn($"warning: {warning}"));
         if (context.Screen.IsJson || context.Screen.IsTsv)

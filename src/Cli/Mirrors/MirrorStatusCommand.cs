@@ -84,17 +84,19 @@ internal static class MirrorStatusCommand
             [
                 mirror.Mirror, mirror.Source, mirror.Topics.Count,
                 .. TopicStates.All.Select(Cell (state) => mirror.Topics.Count(topic => topic.State == state)),
-                mirror.Topics.Sum(topic => Math.Max(topic.Lag, 0)),
+                LagOf(mirror.Topics),
             ]));
 
     private static Page PageOf(MirrorStatus mirror) => new Page("mirror", mirror.Mirror)
         .Fact("source", mirror.Source).Fact("source cluster id", mirror.SourceClusterId)
         .Fact("pattern", mirror.Pattern ?? ".*").Fact("acls", mirror.Acls)
         .Add("topics", new Report("topic", "state", "lag", "lost", "reason").AddRange(mirror.Topics.Select(
-            Cell[] (topic) => [topic.Topic, StateOf(topic.State), LagOf(topic), topic.Lost, topic.Reason])));
+            Cell[] (topic) => [topic.Topic, StateOf(topic.State), LagOf([topic]), topic.Lost, topic.Reason])));
 
-    private static Cell LagOf(TopicStatus topic) =>
-        topic.Lag == TopicStatus.UnknownLag ? Cell.Of(topic.Lag, "?") : topic.Lag;
+    private static Cell LagOf(List<TopicStatus> topics) =>
+        topics.Count == 0 || topics.Exists(topic => topic.Lag == TopicStatus.UnknownLag)
+            ? Cell.Of(TopicStatus.UnknownLag, "?")
+            : topics.Sum(topic => topic.Lag);
 
     private static Cell StateOf(string state) => ((Cell)state).As(state switch
     {

@@ -16,4 +16,7 @@ public enum MirrorChange : sbyte
     Stop = 8,
     Abort = 9,
     Open = 10,
+
+    /// <summary>Replaces the definition and the login with their next revision.</summary>
+    Alter = 11,
 }

@@ -67,6 +67,7 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
             MirrorChange.Delete => Delete(change.Owner, copies, records),
             _ when !change.IsRestore && !Mirrors.Definitions.ContainsKey(change.Owner) =>
                 new(ErrorCode.ResourceNotFound, $"There is no mirror '{change.Owner}'."),
+            MirrorChange.Alter => Alter(change, records),
             MirrorChange.SetNotes => SetNotes(change, records),
             MirrorChange.CreateTopics => CreateTopics(change, copies, records, result),
             MirrorChange.CreatePartitions => CreatePartitions(change, copies, records, result),
@@ -108,11 +109,38 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
                 $"The source is this cluster: both have the cluster id {mirror.SourceClusterId}. Name another one.");
         }
 
+        return Store(change, mirror, records);
+    }
+
+    private ApiError Alter(MirrorChangeData change, List<VersionedRecord> records)
+    {
+        (string name, MirrorData mirror) = (change.Owner, new());
+        if (!VersionPrefixCodec.TryDecodeLenient(change.Body, mirror, out _, out _)
+            || !Mirrors.Definitions.TryGetValue(name, out MirrorDefinition? stored))
+        {
+            return Malformed();
+        }
+
+        if (stored == MirrorDefinition.From(name, mirror) && change.Login.Span.SequenceEqual(Mirrors.LoginOf(name)))
+        {
+            return ApiError.None;
+        }
+
+        return stored.Id == mirror.Id && stored.Revision + 1 == mirror.Revision
+            ? Store(change, mirror, records)
+            : new(ErrorCode.PolicyViolation, $"Another command has changed mirror '{name}'. Repeat this one.");
+    }
+
+    private ApiError Store(MirrorChangeData change, MirrorData mirror, List<VersionedRecord> records)
+    {
         if (change.Body.Length > MirrorKeys.MaxValueBytes || change.Login.Length > MaxLoginBytes)
         {
             return new(ErrorCode.InvalidRequest, "The mirror's addresses, topic pattern or login are too long.");
         }
 
+        // An earlier login can have more parts than this one.
+        string name = change.Owner;
+        records.AddRange(Mirrors.KeysWith(MirrorKeys.Logins(name)).Select(static key => Record(key, null)));
         records.Add(Record(MirrorKeys.Definition + name, MirrorKeys.Encode(mirror)));
         records.AddRange(change.Login.ToArray().Chunk(MirrorKeys.MaxValueBytes)
             .Select((part, index) => Record(MirrorKeys.Login(name, index), MirrorKeys.Encode(part))));
@@ -148,9 +176,9 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
             return Malformed();
         }
 
-        if (request.Topics.Find(static topic => topic.Name.StartsWith("__", StringComparison.Ordinal)) is { } reserved)
+        if (request.Topics.Find(static topic => TopicNameRules.IsBrokersOwn(topic.Name)) is { } reserved)
         {
-            return new(ErrorCode.InvalidTopic, $"Topic {reserved.Name} cannot be a copy: its name begins with '__'.");
+            return new(ErrorCode.InvalidTopic, $"Topic {reserved.Name} cannot be a copy: it belongs to the brokers.");
         }
 
         Dictionary<string, Uuid> sourceIds = [];

@@ -7,6 +7,11 @@ public static class TopicNameRules
 
     public const string ClusterMetadata = "__cluster_metadata";
 
+    /// <summary>Tells if a topic holds the state of the brokers, which has no meaning in another cluster. Other names
+    /// with two underscores belong to applications, such as connectors.</summary>
+    public static bool IsBrokersOwn(string name) => name is ClusterMetadata or "__consumer_offsets"
+        or "__transaction_state" or "__share_group_state" or "__remote_log_metadata";
+
     /// <summary>Validates a topic name. Returns Kafka's error message or null.</summary>
     public static string? Check(string name)
     {

@@ -13,11 +13,15 @@ public sealed record MirrorDefinition(string Name, Uuid Id, string Servers, stri
 
     public bool CopiesAcls { get; init; }
 
+    /// <summary>The number of changes since the creation. It also shows the nodes that the login is new.</summary>
+    public int Revision { get; init; }
+
     public static MirrorDefinition From(string name, MirrorData data) =>
         new(name, data.Id, data.Servers, data.SourceClusterId)
         {
             TopicPattern = data.TopicPattern,
             CopiesAcls = data.CopiesAcls,
+            Revision = data.Revision,
         };
 
     public MirrorData ToData() => new()
@@ -27,5 +31,6 @@ public sealed record MirrorDefinition(string Name, Uuid Id, string Servers, stri
         SourceClusterId = SourceClusterId,
         TopicPattern = TopicPattern,
         CopiesAcls = CopiesAcls,
+        Revision = Revision,
     };
 }

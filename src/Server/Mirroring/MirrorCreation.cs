@@ -117,7 +117,7 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
             throw Invalid("The name of a mirror has 1 to 249 ASCII letters, digits, '.', '_' and '-'");
         }
 
-        if (node.Image.Mirrors.Definitions.ContainsKey(name))
+        if (command.Action == MirrorAction.Create && node.Image.Mirrors.Definitions.ContainsKey(name))
         {
             throw new MirrorException(ErrorCode.DuplicateResource, $"Mirror '{name}' exists already");
         }

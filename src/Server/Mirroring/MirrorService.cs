@@ -47,7 +47,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
     public async Task<MirrorResult> RunAsync(MirrorCommand command, MirrorCaller caller)
     {
         command = command with { TimeoutMs = Math.Clamp(command.TimeoutMs, 1, MirrorCommand.MaxTimeoutMs) };
-        bool needsLead = command.Action is MirrorAction.Create or MirrorAction.Promote;
+        bool needsLead = command.Action is MirrorAction.Create or MirrorAction.Alter or MirrorAction.Promote;
         MirrorResult result = await GuardAsync(() => needsLead ? RunAtLeadAsync(command) : RunHereAsync(command));
         if (result.Change is { } change && !command.IsDryRun)
         {
@@ -145,6 +145,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
         return command.Action switch
         {
             MirrorAction.Status => await StatusAsync([mirror]),
+            MirrorAction.Alter => await new MirrorAlteration(node, logins, _lead, time).RunAsync(mirror, command),
             MirrorAction.Promote =>
                 _lead.SyncOf(mirror) is { } sync ? await Switch().PromoteAsync(sync) : NoLead(),
             MirrorAction.Failover => await Switch().FailoverAsync(),

@@ -18,7 +18,7 @@ internal static class MirrorStatuses
         Dictionary<string, string> configs = notes.Of(MirrorNotes.Configs);
         foreach ((string name, string reason) in notes.Of(MirrorNotes.Foreign).Concat(blocked))
         {
-            topics[name] = new TopicStatus(name, TopicStates.Stopped, 0, 0, reason);
+            topics[name] = new TopicStatus(name, TopicStates.Stopped, TopicStatus.UnknownLag, 0, reason);
         }
 
         foreach (MirroredTopicStatus copy in copies)

@@ -62,6 +62,7 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         ["post /v1/topics/{topic_name}/dead-letters:replay"] = (null, 200, ""),
         ["post /v1/mirrors"] = ("""{"name":"m","source":"no-port"}""", 400, ""),
         ["post /v1/mirrors/{mirror}:promote"] = (null, 404, ""),
+        ["post /v1/mirrors/{mirror}:alter"] = ("""{"topics":"a.*"}""", 404, ""),
         ["post /v1/mirrors/{mirror}:failover"] = ("""{"topics":"a.*"}""", 404, ""),
         ["delete /v1/mirrors/{mirror}"] = (null, 404, ""),
         ["put /v1/users/{name}"] = ("""{"password":"secret"}""", 204, ""),

@@ -44,7 +44,7 @@ internal sealed class MirrorTool(KafkaTestCluster cluster) : IDisposable
         Assert.All(words, word => Assert.Contains(word, run.Error));
     }
 
-    /// <summary>Waits until a topic has a state, a lag of 0 and these words in its reason.</summary>
+    /// <summary>Waits until a topic has a state, no known lag and these words in its reason.</summary>
     public async Task ShowsAsync(string mirror, string topic, string state, string reason = "")
     {
         ToolRun? run = null;
@@ -54,7 +54,8 @@ internal sealed class MirrorTool(KafkaTestCluster cluster) : IDisposable
             () => $"{topic} is not {state}: {run?.Output}{run?.Error}");
 
         bool IsMet(JsonElement row) => $"{row.GetProperty("topic")} {row.GetProperty("state")}" == $"{topic} {state}"
-            && row.GetProperty("lag").GetInt64() == 0 && $"{row.GetProperty("reason")}".Contains(reason);
+            && row.GetProperty("lag").GetInt64() == (state is "stopped" or "unreachable" ? -1 : 0)
+            && $"{row.GetProperty("reason")}".Contains(reason);
     }
 
     /// <summary>Waits until a topic is here with this number of records.</summary>

@@ -73,9 +73,48 @@ public sealed class SecureMirrorTests(SecureFixture ours) : IClassFixture<Secure
         await _tool.RefusesAsync("status", "CLUSTER_AUTHORIZATION_FAILED");
         await ours.AllowAsync("watcher", AclOperation.Describe);
         Assert.DoesNotContain("mirroring", (await _tool.DoAsync("status old")).Output);
-        foreach (string line in new[] { Create("new", user), "promote old", "failover old", "delete old" })
+        foreach (string line in
+            new[] { Create("new", user), "alter old --acls", "promote old", "failover old", "delete old" })
         {
             await _tool.RefusesAsync(line, "CLUSTER_AUTHORIZATION_FAILED");
+        }
+    }
+
+    [Fact]
+    public async Task Alter_NewLoginAndTopics_ContinuesTheCopy()
+    {
+        SaslOptions first = await ReaderAsync("first"), second = await ReaderAsync("second");
+        await _source.CreateTopicAsync("kept");
+        await _source.CreateTopicAsync("__added");
+        await _source.ProduceAsync("kept", null, "v");
+        await _tool.DoAsync($"{Create("east", first)} --topics kept");
+        await _tool.HasAsync("east", "kept", 1);
+        await using KafkaAdmin there = _source.CreateAdmin();
+        (await there.Acls.DeleteAsync([new AclFilter { Principal = "User:first" }])).ThrowIfAnyFailed();
+        await _tool.ShowsAsync("east", "kept", "stopped");
+        await _source.ProduceAsync("kept", null, "v");
+        string elsewhere = $"alter east --source {ours.Cluster.BootstrapServers}";
+
+        await _tool.RefusesAsync(Alter(second with { Password = "wrong-password" }), "SASL_AUTHENTICATION_FAILED");
+        await _tool.RefusesAsync(elsewhere, "never sent to a new address");
+        await _tool.RefusesAsync($"{elsewhere} --source-config {_tool.CommandConfig}", "needs another mirror");
+        await _tool.RefusesAsync("alter east --topics __added", "is copying: kept");
+        await _tool.DoAsync(Alter(second));
+        await _tool.DoAsync("alter east --topics kept,__added");
+
+        await _tool.HasAsync("east", "kept", 2);
+        await _tool.HasAsync("east", "__added", 0);
+        await _tool.DoAsync("failover east");
+        await _tool.RefusesAsync(Alter(second), "has ended");
+
+        string Alter(SaslOptions user) =>
+            $"alter east --source-config {_tool.Write(_source.Security.ClientProperties(user))}";
+
+        async Task<SaslOptions> ReaderAsync(string name)
+        {
+            await _source.Security.CreateAclsAsync(
+                OnCluster(name, AclOperation.Describe), OnTopic(name, "*", AclOperation.All));
+            return await _source.Security.CreateUserAsync(name);
         }
     }
 

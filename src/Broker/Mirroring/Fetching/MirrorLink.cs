@@ -59,13 +59,12 @@ internal sealed class MirrorLink(
 
     public void Close()
     {
-        List<SourceFetcher> fetchers;
         lock (_lock)
         {
-            (_isClosed, fetchers) = (true, [.. _inboxes.Keys]);
+            _isClosed = true;
         }
 
-        fetchers.ForEach(static fetcher => fetcher.Channel.Dispose());
+        Disconnect();
         _alarm.Ring();
     }
 
@@ -93,11 +92,20 @@ internal sealed class MirrorLink(
     {
         await _alarm.WaitAsync(0); // leaves the strand of the first partition
         SourceCluster? source = null;
+        MirrorDefinition used = mirror;
         while (TakeDue() is { } due)
         {
+            if (services.Image.Mirrors.Definitions.GetValueOrDefault(mirror.Name) is { } altered
+                && altered.Id == used.Id && altered != used)
+            {
+                Disconnect();
+                source?.Dispose();
+                (used, source) = (altered, null);
+            }
+
             try
             {
-                source ??= await services.OpenSourceAsync(mirror);
+                source ??= await services.OpenSourceAsync(used);
                 await StepAsync(source, due);
             }
             catch (Exception error)
@@ -109,6 +117,18 @@ internal sealed class MirrorLink(
         }
 
         source?.Dispose();
+    }
+
+    /// <summary>Ends the fetchers, which then give their partitions back.</summary>
+    private void Disconnect()
+    {
+        List<SourceFetcher> fetchers;
+        lock (_lock)
+        {
+            fetchers = [.. _inboxes.Keys];
+        }
+
+        fetchers.ForEach(static fetcher => fetcher.Channel.Dispose());
     }
 
     private bool IsFollowing(MirroredPartition partition) =>

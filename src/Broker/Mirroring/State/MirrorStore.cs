@@ -20,12 +20,10 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
     // The other partitions of a fetch wait for it.
     private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(3);
 
-    public Task CreateAsync(MirrorDefinition mirror, byte[] login) => SendAsync(MirrorChange.Create, new()
-    {
-        Owner = mirror.Name,
-        Body = VersionPrefixCodec.Encode(mirror.ToData(), 0),
-        Login = login,
-    });
+    public Task CreateAsync(MirrorDefinition mirror, byte[] login) => SendAsync(MirrorChange.Create, Of(mirror, login));
+
+    /// <summary>Stores a changed mirror. Refused unless its revision follows the stored one.</summary>
+    public Task AlterAsync(MirrorDefinition mirror, byte[] login) => SendAsync(MirrorChange.Alter, Of(mirror, login));
 
     /// <summary>Forgets a mirror, its login and its notes. Refused while one of its topics is closed.</summary>
     public async Task DeleteAsync(string mirror)
@@ -75,6 +73,9 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
     /// <summary>Returns the positions of the partitions that were refused.</summary>
     public async Task<List<int>> RecordAsync(string mirror, List<MirrorChangeData.Progress> partitions) =>
         (await SendAsync(MirrorChange.Progress, new() { Owner = mirror, Partitions = partitions })).Fenced;
+
+    private static MirrorChangeData Of(MirrorDefinition mirror, byte[] login) =>
+        new() { Owner = mirror.Name, Body = VersionPrefixCodec.Encode(mirror.ToData(), 0), Login = login };
 
     private static MirrorChangeData Of(CopyOwner owner, IEnumerable<Uuid> topics) =>
         new() { Owner = owner.Name, IsRestore = owner.IsRestore, TopicIds = [.. topics] };

@@ -6,9 +6,12 @@ internal sealed record MirroredTopicStatus(string Mirror, string Topic, MirrorSt
     /// <summary>The distance from our high watermarks to those that the source has reported last.</summary>
     public long Lag { get; init; }
 
-    /// <summary>False if a leader here is missing or has had no response from the source, so that the lag may be
+    /// <summary>False if a leader here is missing or has no recent response from the source, so that the lag may be
     /// greater.</summary>
     public bool IsLagKnown { get; init; } = true;
+
+    /// <summary>The longest time for which a leader here has had no response from the source.</summary>
+    public long SilentMs { get; init; }
 
     /// <summary>The time since the copy last had all that the source had, for the partition with the longest.</summary>
     public long LagAgeMs { get; init; }

@@ -20,7 +20,17 @@ internal sealed record NodeSample(
     /// <summary>Null without tiered storage.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoreState? Store { get; init; }
+
+    /// <summary>Null if all mirrored partitions that the node leads are current.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<MirrorFault>? MirrorFaults { get; init; }
 }
+
+/// <summary>The topics of a mirror that are not current on one node, for one kind of cause.</summary>
+/// <param name="Code">The code of its reason in the health.</param>
+/// <param name="Topics">Some of the topics.</param>
+/// <param name="Cause">The cause for the first of them.</param>
+internal sealed record MirrorFault(string Mirror, string Code, IReadOnlyList<string> Topics, string Cause);
 
 /// <summary>A request count with latency percentiles in milliseconds.</summary>
 internal readonly record struct LatencyData(long Count, double P50, double P99);

@@ -52,6 +52,7 @@ internal sealed class Overview(AdminServices services)
                 ClusterHealth.Reasons(image, census, await offline).Concat(CapacityHealth.Reasons(image)),
                 ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))
                     .Concat(SilenceHealth.Reasons(silent))
+                    .Concat(MirrorHealth.Reasons(image, samples.SelectMany(sample => sample.MirrorFaults ?? [])))
                     .Concat(ClockHealth.Reasons(services.Node.WrongClocks))),
             samples, services.Node.Quorum.KRaftVersion > 0);
     }

@@ -1,7 +1,7 @@
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Mirroring;
-using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Server.Admin.Metrics;
 
@@ -25,13 +25,13 @@ internal sealed class MirrorMetrics(KafkaNode node) : IMetricsSource
             sink.Sample(Prefix + "state", 1, "mirror", one.Mirror, "topic", one.Topic, "state", state);
         }
 
-        Gauge("lag", "Offsets of the source that are not copied yet.", one => one.Lag);
+        Gauge("lag", "Offsets that are not copied yet; NaN if unknown.", one => one.IsLagKnown ? one.Lag : double.NaN);
         Gauge("lag_age_seconds", "The time since the copy was last complete.", one => one.LagAgeMs / 1000.0);
         Gauge("lost", "Offsets of the whole topic that the source deleted before they were copied.", one => one.Lost);
         sink.Metric(Prefix + "errors", "gauge", "Errors that keep topics, offsets or ACLs from being copied.");
         foreach (string mirror in node.Image.Mirrors.Definitions.Keys)
         {
-            sink.Sample(Prefix + "errors", new MirrorNotes(node.Image.Mirrors, mirror).ErrorCount, "mirror", mirror);
+            sink.Sample(Prefix + "errors", MirrorHealth.ErrorsOf(node.Image, mirror).Count, "mirror", mirror);
         }
 
         void Gauge(string name, string help, Func<MirroredTopicStatus, double> value)

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Services;
@@ -40,7 +41,10 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
             node.Image.Provenance.EndOffset, node.IsLoadingCoordinators, node.IsOperatorFenced,
             listeners.Sum(listener => listener.ConnectionCount),
             double.IsNaN(node.RaftStats.CommitLatency.Average) ? null : node.RaftStats.CommitLatency.Average,
-            [.. node.Disks], listeners.Any(listener => listener.AcceptsUnsignedTokens));
+            [.. node.Disks], listeners.Any(listener => listener.AcceptsUnsignedTokens))
+        {
+            MirrorFaults = MirrorHealth.FaultsOf(node.Mirrors.DescribeLocal(), time.GetUtcNow()),
+        };
         (_at, _last, _cpu) = (now, totals, cpu);
         return _taken;
     }

@@ -23,6 +23,9 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
 
     public bool CopiesAcls { get; init; }
 
+    /// <summary>True if an alteration sets <see cref="CopiesAcls"/>. It keeps each other member that is null.</summary>
+    public bool ChangesAcls { get; init; }
+
     public int TimeoutMs { get; init; } = DefaultTimeoutMs;
 
     public bool IsDryRun { get; init; }
@@ -41,4 +44,5 @@ internal enum MirrorAction
     Promote,
     Failover,
     Delete,
+    Alter,
 }

@@ -12,6 +12,7 @@ namespace KRaftSharp.Server.Mirroring.Commands;
 [JsonSerializable(typeof(MirrorCommand))]
 [JsonSerializable(typeof(MirrorResult))]
 [JsonSerializable(typeof(CreateMirrorBody))]
+[JsonSerializable(typeof(AlterMirrorBody))]
 [JsonSerializable(typeof(SwitchMirrorBody))]
 internal sealed partial class MirrorJson : JsonSerializerContext
 {
@@ -44,6 +45,11 @@ internal sealed partial class MirrorJson : JsonSerializerContext
 internal sealed record CreateMirrorBody(
     string Name, string Source, string? SourceConfig = null, Dictionary<string, byte[]>? Files = null,
     string? Topics = null, bool Acls = false);
+
+/// <summary>The body of the route that changes a mirror. A null member stays as it is.</summary>
+internal sealed record AlterMirrorBody(
+    string? Source = null, string? SourceConfig = null, Dictionary<string, byte[]>? Files = null,
+    string? Topics = null, bool? Acls = null);
 
 /// <param name="Topics">A regular expression. Null selects all topics.</param>
 internal sealed record SwitchMirrorBody(string? Topics = null);

@@ -35,8 +35,9 @@ internal sealed class MirrorNotes(MirrorsImage image, string mirror)
 
     public bool HasEnded => _notes.ContainsKey(Ended);
 
-    public int ErrorCount =>
-        HasEnded ? 0 : Of(Foreign).Count + Of(Blocked).Count + Of(Warning).Keys.Count(name => name != MovedGroups);
+    /// <summary>The notes that need an operator.</summary>
+    public IEnumerable<string> Errors => Of(Warning).Where(note => note.Key != MovedGroups).Select(note => note.Value)
+        .Concat(Of(Foreign).Concat(Of(Blocked)).Select(note => $"Topic {note.Key}: {note.Value}"));
 
     /// <summary>Returns the notes of one kind by their names.</summary>
     public Dictionary<string, string> Of(string kind) => _notes

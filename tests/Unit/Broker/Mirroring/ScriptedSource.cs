@@ -146,11 +146,13 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
 
     private sealed class Channel(ScriptedSource source, PeerEndpoint target, TimeProvider time) : IRpcChannel
     {
+        private bool _isDisposed;
+
         public PeerEndpoint Target => target;
 
         public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
             time.CreateTimer(
-                _ => completion(source.IsDown
+                _ => completion(source.IsDown || _isDisposed
                     ? new RpcResult(RpcStatus.Refused, null, 0, null)
                     : new RpcResult(RpcStatus.Ok, source.Respond(request), maxVersion, null)),
                 null, TimeSpan.FromMilliseconds(PollMs), Timeout.InfiniteTimeSpan);
@@ -159,8 +161,6 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
         {
         }
 
-        public void Dispose()
-        {
-        }
+        public void Dispose() => _isDisposed = true;
     }
 }

@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Unit.Server.Operations;
@@ -14,13 +15,43 @@ public sealed class CopyRulesTests
     [InlineData(null, "orders", true)]
     [InlineData(null, "_schemas", true)]
     [InlineData(null, "__consumer_offsets", false)]
-    [InlineData(".*", "__own", false)]
+    [InlineData(".*", "__remote_log_metadata", false)]
+    [InlineData(null, "__debezium-heartbeat.shop", true)]
+    [InlineData("a, orders", "orders", true)]
+    [InlineData("eu-(a,b)", "eu-b", true)]
+    [InlineData("a{1,2},b", "aa", true)]
+    [InlineData("a[,-.]b", "a-b", true)]
     [InlineData("order", "orders", false)]
     [InlineData("a|orders", "orders", true)]
     [InlineData("a|orders", "a-orders", false)]
     [InlineData(@"\p{Lower}++", "orders", true)]
     public void Pattern_Name_MatchesOnlyAsAWhole(string? pattern, string topic, bool expected) =>
         Assert.Equal(expected, new TopicPattern(pattern).Matches(topic));
+
+    [Theory]
+    [InlineData(null, "")]
+    [InlineData("orders|paymnts", "paymnts")]
+    [InlineData("log.*, o(r|x)ders,x[|(],", "log.* x[|(]")]
+    [InlineData("(?i)PAYMENTS|ORDERS", "")]
+    public void Pattern_PartWithoutATopic_IsNamed(string? pattern, string expected) =>
+        Assert.Equal(expected, string.Join(' ', new TopicPattern(pattern).Unmatched(["orders", "payments"])));
+
+    [Fact]
+    public void Pattern_AnyTextThatItAccepts_HasValidParts()
+    {
+        string[] pieces = [.. "a,|()[]^{}1* \\".Select(one => $"{one}"), @"\Q", @"\E", "(?i)", "{1,2}"];
+        Prng random = new(5);
+        for (int i = 0; i < 3000; i++)
+        {
+            string text = string.Concat(
+                Enumerable.Range(0, random.Below(8)).Select(_ => pieces[random.Below(pieces.Length)]));
+
+            Assert.True(
+                Record.Exception(() => new TopicPattern(text)) is ArgumentException
+                || Record.Exception(() => new TopicPattern(text).Unmatched(["a"])) is null,
+                text);
+        }
+    }
 
     [Fact]
     public void Pattern_Glob_IsRejectedWithAnExample() =>

@@ -7,7 +7,7 @@ using KRaftSharp.Server.Mirroring.Source;
 
 namespace KRaftSharp.Server.Admin.Routes.Mirrors;
 
-/// <summary>Routes that show, create, switch and delete mirrors.</summary>
+/// <summary>Routes that show, create, change, switch and delete mirrors.</summary>
 internal sealed class MirrorRoutes(AdminServices services)
 {
     private const string All = "/v1/mirrors";
@@ -29,6 +29,10 @@ internal sealed class MirrorRoutes(AdminServices services)
         {
             Body = MirrorJson.Default.CreateMirrorBody,
         },
+        Change("POST", One + ":alter", "Changes the addresses, the login or the topics of a mirror.", AlterAsync) with
+        {
+            Body = MirrorJson.Default.AlterMirrorBody,
+        },
         Switch(MirrorAction.Promote, ":promote", "Copies the last records and offsets, and makes topics writable."),
         Switch(MirrorAction.Failover, ":failover", "Aborts open transactions, and makes topics writable."),
         Change("DELETE", One, "Forgets a mirror whose topics are writable, and its login.",
@@ -48,16 +52,16 @@ internal sealed class MirrorRoutes(AdminServices services)
         ErrorCode.ResourceNotFound => AdminHttpException.NotFound(message),
         ErrorCode.PolicyViolation or ErrorCode.DuplicateResource => new(409, 40901, message),
         _ when ErrorCodes.IsRetriable(error) || error == ErrorCode.BrokerNotAvailable => new(503, 50003, message),
-        _ when error == ErrorCode.InvalidRequest || action == MirrorAction.Create =>
+        _ when error == ErrorCode.InvalidRequest || action is MirrorAction.Create or MirrorAction.Alter =>
             AdminHttpException.BadRequest(message),
         _ => new(409, 40901, message),
     };
 
-    private static SourceLogin LoginOf(CreateMirrorBody body)
+    private static SourceLogin LoginOf(string? config, Dictionary<string, byte[]>? files)
     {
         try
         {
-            return new SourceLogin(PropertyText.Parse(body.SourceConfig?.TrimStart('\uFEFF') ?? ""), body.Files ?? []);
+            return new SourceLogin(PropertyText.Parse(config?.TrimStart('\uFEFF') ?? ""), files ?? []);
         }
         catch (FormatException error)
         {
@@ -86,9 +90,27 @@ internal sealed class MirrorRoutes(AdminServices services)
         return await ChangeAsync(call, new MirrorCommand(MirrorAction.Create, body.Name)
         {
             Source = body.Source,
-            Login = LoginOf(body),
+            Login = LoginOf(body.SourceConfig, body.Files),
             Topics = body.Topics,
             CopiesAcls = body.Acls,
+        });
+    }
+
+    private async ValueTask<AdminResponse> AlterAsync(AdminCall call)
+    {
+        AlterMirrorBody body = await call.ReadAsync(MirrorJson.Default.AlterMirrorBody);
+        if (body is { SourceConfig: null, Files: not null })
+        {
+            throw AdminHttpException.BadRequest("files needs source_config, because a login is replaced as a whole");
+        }
+
+        return await ChangeAsync(call, new MirrorCommand(MirrorAction.Alter, call.Route("mirror"))
+        {
+            Source = body.Source,
+            Login = body.SourceConfig is null ? null : LoginOf(body.SourceConfig, body.Files),
+            Topics = body.Topics,
+            CopiesAcls = body.Acls == true,
+            ChangesAcls = body.Acls is not null,
         });
     }
 

@@ -1,0 +1,67 @@
+using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Tests.Unit.Broker.Mirroring;
+
+/// <summary>The health and the changes of a mirror that runs for long.</summary>
+public sealed class StandbyTests
+{
+    private readonly MirroredCluster _mirror = new();
+
+    private MetadataImage Image => _mirror.Cluster.Nodes[0].Image;
+
+    [Fact]
+    public void Health_MirrorCopiesNothing_IsYellowWithAnUnknownLag()
+    {
+        Assert.Equal("mirror-incomplete", Assert.Single(Reasons()).Code);
+        _mirror.Start();
+        Assert.Empty(Reasons());
+
+        _mirror.Source.IsDown = true;
+        Assert.False(_mirror.WaitFor(MirrorState.Unreachable).IsLagKnown);
+        HealthReason reason = Assert.Single(Reasons());
+        Assert.Equal((HealthStatus.Yellow, "Mirror old cannot reach its source"), (reason.Status, reason.Message));
+        Assert.Contains("No contact since", reason.Details![0]);
+
+        (_mirror.Source.IsDown, _mirror.Source.TopicId) = (false, null);
+        Assert.False(_mirror.WaitFor(MirrorState.Stopped).IsLagKnown);
+        Assert.Equal("mirror-stopped", Assert.Single(Reasons()).Code);
+
+        _mirror.Failover();
+        Assert.Empty(Reasons());
+    }
+
+    [Theory]
+    [InlineData(60_000, null)]
+    [InlineData(60_001, "mirror-behind")]
+    public void Health_OldLag_IsAFault(long ageMs, string? code)
+    {
+        MirroredTopicStatus topic = new("old", "orders", MirrorState.Mirroring) { LagAgeMs = ageMs };
+
+        Assert.Equal(code, MirrorHealth.FaultsOf([topic], DateTimeOffset.UnixEpoch)?[0].Code);
+    }
+
+    [Fact]
+    public void Alter_WhileTheOldConnectionsWork_ReplacesThemAndTheWholeLogin()
+    {
+        _mirror.Source.Add();
+        _mirror.Start().CatchUp();
+        ScriptedSource moved = new(_mirror.Cluster.Time);
+        moved.Batches.AddRange(_mirror.Source.Batches);
+        moved.Add();
+        _mirror.Cluster.MirrorSource = moved;
+        MirrorDefinition altered = Image.Mirrors.Definitions[MirroredCluster.Name] with { Revision = 1 };
+
+        _mirror.Run(mirrors => mirrors.Store.AlterAsync(altered, [7]));
+        _mirror.Run(mirrors => mirrors.Store.AlterAsync(altered, [7]));
+
+        Assert.Throws<MirrorException>(() => _mirror.Run(mirrors => mirrors.Store.AlterAsync(altered, [8])));
+        Assert.Equal([7], Image.Mirrors.LoginOf(MirroredCluster.Name));
+        _mirror.Cluster.AdvanceUntil(() => _mirror.Cluster.Log(3).HighWatermark == 2);
+    }
+
+    private IEnumerable<HealthReason> Reasons() => MirrorHealth.Reasons(
+        Image, MirrorHealth.FaultsOf(_mirror.Cluster.Nodes[1].Mirrors.DescribeLocal(), DateTimeOffset.UnixEpoch) ?? []);
+}

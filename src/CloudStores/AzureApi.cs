@@ -106,7 +106,10 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
     };
 
     private static ObjectEntry EntryOf(BlobItem blob) =>
-        new(blob.Name, blob.Properties.ContentLength ?? 0, blob.Properties.LastModified ?? DateTimeOffset.MaxValue);
+        new(blob.Name, blob.Properties.ContentLength ?? 0, blob.Properties.LastModified ?? DateTimeOffset.MaxValue)
+        {
+            IsArchived = blob.Properties.AccessTier == AccessTier.Archive,
+        };
 
     /// <exception cref="FormatException">The login is incomplete or malformed.</exception>
     private static BlobContainerClient Connect(StoreAddress address)

@@ -193,7 +193,10 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
         _ => ObjectStoreError.Unavailable,
     };
 
-    private static ObjectEntry EntryOf(S3Object one) => new(one.Key, one.Size ?? 0, TimeOf(one.LastModified));
+    private static ObjectEntry EntryOf(S3Object one) => new(one.Key, one.Size ?? 0, TimeOf(one.LastModified))
+    {
+        IsArchived = one.StorageClass?.Value is "GLACIER" or "DEEP_ARCHIVE",
+    };
 
     // An unknown time is the latest, so that nothing is deleted for its age.
     private static DateTimeOffset TimeOf(DateTime? time) =>

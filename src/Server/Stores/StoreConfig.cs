@@ -75,7 +75,9 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
     {
         try
         {
-            return config.GetString(UrlKey) is { Length: > 0 } url ? StoreAddress.Parse(url) : null;
+            return config.GetString(UrlKey) is { Length: > 0 } url
+                ? StoreUrl.Parse(url, allowsRelativePath: false)
+                : null;
         }
         catch (FormatException error)
         {

@@ -27,6 +27,7 @@ public sealed class StoreFactory(Func<StoreAddress, IObjectStore>? openCloud = n
         {
             Name = address.ToString(),
             CreatesRoot = createsFolder,
+            CheckVolume = new FolderVolume(address.Root, "/etc/fstab", "/proc/self/mounts").Check,
             Run = (work, cancellation) => RunAsync(threads, work, cancellation),
         };
     }

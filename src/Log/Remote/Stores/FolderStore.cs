@@ -17,6 +17,9 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
     /// may be on a volume that is not mounted.</summary>
     public bool CreatesRoot { get; init; }
 
+    /// <summary>Returns the reason why the folder is not on its volume, or null. It may block.</summary>
+    public Func<string?> CheckVolume { get; init; } = static () => null;
+
     /// <summary>Runs blocking work apart from the caller. The token can end the wait for a thread.</summary>
     public Func<Action, CancellationToken, Task> Run { get; init; } = (work, _) => storage.RunFlushesAsync(work);
 
@@ -136,6 +139,11 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
         await Run(
             () =>
             {
+                if (CheckVolume() is { } reason)
+                {
+                    throw StoreErrors.Of(ObjectStoreError.NoStore, this, action, key, reason);
+                }
+
                 try
                 {
                     result = call();

@@ -6,7 +6,8 @@ public static class StoreUrl
     private const string Forms = "use file:///FOLDER, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
 
     /// <inheritdoc cref="StoreAddress.Parse"/>
-    public static StoreAddress Parse(string text)
+    /// <param name="allowsRelativePath">False for a service, whose working directory nobody has chosen.</param>
+    public static StoreAddress Parse(string text, bool allowsRelativePath = true)
     {
         text = text.TrimStart('\uFEFF').Trim();
         if (text.Length == 0 || text.Any(char.IsControl))
@@ -21,7 +22,7 @@ public static class StoreUrl
         {
             return text.Contains("://", StringComparison.Ordinal)
                 ? throw new FormatException($"the store's URL does not begin with a scheme; {Forms}, without quotes")
-                : FolderAt(text);
+                : FolderAt(CheckPath(text, allowsRelativePath));
         }
 
         string rest = text[(colon + 1)..];
@@ -73,6 +74,42 @@ public static class StoreUrl
         name.Length is > 0 and <= 63 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
             ? name
             : throw new FormatException("the name of a region or an account has only letters, digits and dashes");
+
+    // A folder is created for any path, so a mistake would look like a store that works.
+    private static string CheckPath(string path, bool allowsRelative)
+    {
+        if (FindMistake(path) is { } mistake)
+        {
+            throw new FormatException($"the store's URL {mistake}; {Forms}"
+                + (allowsRelative ? ", or ./NAME for a folder with such a name" : ""));
+        }
+
+        return allowsRelative || Path.IsPathRooted(path)
+            ? path
+            : throw new FormatException(
+                $"the store's URL has no scheme, and is a path relative to {Path.GetFullPath(".")}; {Forms}");
+    }
+
+    private static string? FindMistake(string path)
+    {
+        bool isWindows = OperatingSystem.IsWindows();
+        string first = path.Split('/', '\\')[0].ToLowerInvariant();
+        return path switch
+        {
+            ['/', '/', ..] or ['\\', ..] when !isWindows => "is a network path, which must be mounted first",
+            ['.', '/', ..] or ['.', '.', '/', ..] => null,
+            _ when Path.IsPathRooted(path) => null,
+            _ when !isWindows && (path.Contains('\\') || path is [_, ':', ..]) => "is a path of Windows",
+            ['~' or '$' or '%' or '{' or '<', ..] => $"begins with {path[0]}, which was not replaced",
+            ['"' or '\'', ..] => "has quotes",
+            _ when first.Contains(':') || first.Contains('@') => "looks like a path on another machine",
+            _ when path.AsSpan(first.Length).StartsWith("//")
+                || (first is "s3" or "azure" && path.Length > first.Length + 1) => "lacks :// after its scheme",
+            _ when first.EndsWith(".amazonaws.com", StringComparison.Ordinal)
+                || first.EndsWith(".windows.net", StringComparison.Ordinal) => "is the address of a server",
+            _ => null,
+        };
+    }
 
     private static string PathOf(string rest)
     {

@@ -33,6 +33,7 @@ public sealed class StoreUrlTests
     [InlineData("FILE://localhost/srv/a", "/srv/a")]
     [InlineData("file:/srv/x/../a", "/srv/a")]
     [InlineData("/srv/a%20b", "/srv/a%20b")]
+    [InlineData("./~/s3//a", "~/s3/a")]
     [InlineData("backups/12:00", "backups/12:00")]
     public void Parse_Folder_GivesTheFullPath(string url, string path) =>
         Assert.Equal(Path.GetFullPath(path).Replace('\\', '/'), StoreAddress.Parse(url).Root);
@@ -52,6 +53,14 @@ public sealed class StoreUrlTests
     [InlineData("azure://box?sig=hunter2", "endpoint and account")]
     [InlineData("azure://box?account=a.b/hunter2", "an account")]
     [InlineData("https://shop.blob.core.windows.net/box?sig=hunter2", "azure://CONTAINER")]
+    [InlineData("s3//bucket/a", "lacks ://")]
+    [InlineData("s3/bucket", "lacks ://")]
+    [InlineData("hunter2@nas:/srv", "another machine")]
+    [InlineData("nas.example:/srv", "another machine")]
+    [InlineData("~/backups", "not replaced")]
+    [InlineData("$(BACKUP_URL)", "not replaced")]
+    [InlineData("'/srv/a'", "quotes")]
+    [InlineData("shop.s3.amazonaws.com/a", "address of a server")]
     [InlineData("file:tier", "absolute path")]
     public void Parse_WrongText_NamesTheCauseAndNoSecret(string url, string cause)
     {
@@ -60,6 +69,18 @@ public sealed class StoreUrlTests
         Assert.Contains(cause, message);
         Assert.DoesNotContain("hunter2", message);
     }
+
+    [Theory]
+    [InlineData(@"D:\backups")]
+    [InlineData("D:/backups")]
+    [InlineData(@"\\nas\backups")]
+    [InlineData("//nas/backups")]
+    public void Parse_PathOfWindows_IsAFolderOnlyThere(string path) =>
+        Assert.Equal(OperatingSystem.IsWindows(), Record.Exception(() => StoreAddress.Parse(path)) is null);
+
+    [Fact]
+    public void Parse_RelativePathForANode_IsRefused() =>
+        Assert.Throws<FormatException>(() => StoreUrl.Parse("backups/history", allowsRelativePath: false));
 
     [Fact]
     public void Parse_AnyText_GivesAnAddressOrAFormatError()

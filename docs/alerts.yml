@@ -118,14 +118,21 @@ groups:
         expr: >-
           time() - kraftsharp_backup_newest_point_timestamp_seconds > 2 * 3600
           or time() - kube_cronjob_status_last_successful_time{cronjob="kraftsharp-backup"} > 2 * 3600
+          or (time() - kube_cronjob_created{cronjob="kraftsharp-backup"} > 2 * 3600
+            unless on (namespace, cronjob) kube_cronjob_status_last_successful_time)
         labels: {severity: warning}
         annotations:
-          summary: "The newest point of the backup {{ $labels.backup }}{{ $labels.cronjob }} is {{ $value | humanizeDuration }} old. Read the output of kraftsharp backup create."
+          summary: "The backup {{ $labels.backup }}{{ $labels.cronjob }} has no point from the last two hours. Read the output of kraftsharp backup create."
       - alert: KafkaBackupLostRecords
         expr: max_over_time(kraftsharp_backup_newest_point_lost_offsets[6h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "Records were deleted before the backup {{ $labels.backup }} could save them. Add points more often, or raise the retention."
+      - alert: KafkaBackupLacksTopics
+        expr: max_over_time(kraftsharp_backup_newest_point_missing_topics[6h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup {{ $labels.backup }} lacks {{ $value }} topics that it had or was asked for. The output of kraftsharp backup create names them."
       - alert: KafkaDeadLetters
         expr: >-
           sum by (job, namespace, topic) (delta(kafka_topic_partition_current_offset{topic=~".+[.]dlq|dlq[.].+"}[30m])) > 0

@@ -12,6 +12,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0 # the next point has the records of a failed one
+      activeDeadlineSeconds: 86400 # also for a pod that never starts; the tool gives up after 15 minutes without progress
       template:
         spec:
           restartPolicy: Never
@@ -36,6 +37,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 1
+      activeDeadlineSeconds: 43200
       template:
         spec:
           restartPolicy: Never

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Server.Backup.Archive;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Upkeep;
 using KRaftSharp.Server.Operations;
@@ -13,41 +12,30 @@ internal static class BackupCommand
     public static Command Create(ClusterOptions options) =>
         options.AddTo(new("backup", "Save a running cluster to a folder, S3 or Azure, and look after the backup")
         {
-            BackupCreateCommand.Create(options), List(options), Verify(options), Prune(options),
+            BackupCreateCommand.Create(options), BackupListCommand.Create(options), Verify(options), Prune(options),
         });
 
-    public static Report Table(IEnumerable<PointSummary> points, string empty = "the backup has no point") =>
-        new Report("time", "topics", "bytes", "lost") { Empty = empty }.AddRange(points.Select(Cell[] (point) =>
-        [
-            BackupSession.TimeOf(point.Time), point.Topics, Cell.Bytes(point.Bytes),
-            ((Cell)point.Lost).As(point.Lost > 0 ? Tone.Bad : Tone.Plain),
-        ]));
+    public static string[] Columns => ["time", "topics", "bytes", "lost"];
 
-    private static Command List(ClusterOptions options)
-    {
-        Argument<string> url = BackupSession.UrlArgument();
-        Option<FileInfo?> metrics = MetricsFile.Option();
-        Command command = new("list", "List the points, oldest first, with the bytes that each added") { url, metrics };
-        return command.Run(options, (context, cancellation) =>
-            BackupSession.RunAsync(context, context.Required(url), createsFolder: false, async session =>
-            {
-                PointList points = await session.Archive.ListPointsAsync(cancellation);
-                List<PointSummary> summaries = await points.ReadSummariesAsync(session.Archive, cancellation);
-                context.Screen.Show(Table(summaries));
-                MetricsFile.Write(context.Value(metrics), session.Archive.Name, summaries.LastOrDefault());
-                return summaries.Count == points.Numbers.Count ? 0 : CommandErrors.Failed;
-            }));
-    }
+    public static Report Table(IEnumerable<PointSummary> points, string empty = "the backup has no point") =>
+        new Report(Columns) { Empty = empty }.AddRange(points.Select(RowOf));
+
+    public static Cell[] RowOf(PointSummary point) =>
+    [
+        BackupSession.TimeOf(point.Time), point.Topics, Cell.Bytes(point.Bytes),
+        ((Cell)point.Lost).As(point.Lost > 0 ? Tone.Bad : Tone.Plain),
+    ];
 
     private static Command Verify(ClusterOptions options)
     {
         Argument<string> url = BackupSession.UrlArgument();
-        Command command = new("verify", "Read every file of every point; name damaged and missing ones") { url };
+        StallOption stall = new();
+        Command command = new("verify", "Read every file of every point; name damaged and missing ones") { url, stall };
         return command.Run(options, (context, cancellation) =>
             BackupSession.RunAsync(context, context.Required(url), createsFolder: false, async session =>
             {
-                VerificationResult result =
-                    await session.Display.DuringAsync(() => Verification.RunAsync(session.Archive, cancellation));
+                VerificationResult result = await session.WatchAsync(
+                    stall.Read(context), token => Verification.RunAsync(session.Archive, token), cancellation);
                 if (result.Damage.Count > 0 || context.Screen.IsJson || context.Screen.IsTsv)
                 {
                     context.Screen.Show(new Report("file", "state").AddRange(result.Damage.Select(
@@ -81,31 +69,49 @@ internal static class BackupCommand
             HelpName = "duration",
         };
         Option<bool> execute = new("--execute") { Description = "Apply changes (default: dry run)" };
+        StallOption stall = new();
         Command command = new("prune", "Remove old points, but never the newest, and the data that only they need")
         {
-            url, before, age, execute,
+            url, before, age, execute, stall,
         };
         return command.Run(options, (context, cancellation) =>
         {
             long beforeMs = LimitOf(context.Value(before), context.Value(age));
-            return BackupSession.RunAsync(context, context.Required(url), createsFolder: false, async session =>
-            {
-                Pruning plan = await Pruning.PlanAsync(session.Archive, beforeMs, cancellation);
-                context.Screen.Show(Table(plan.Removed, "no point is removed"));
-                string amount = $"{Amounts.Of(plan.Removed.Count, "point")} and {Amounts.Bytes(plan.Bytes)} of data";
-                if (context.Value(execute))
-                {
-                    await plan.ApplyAsync(cancellation);
-                    session.Note($"removed {amount}; the backup has {Amounts.Of(plan.Kept, "point")}");
-                }
-                else
-                {
-                    context.Warn($"nothing was changed: add --execute to remove {amount}");
-                }
-
-                return 0;
-            });
+            return BackupSession.RunAsync(context, context.Required(url), createsFolder: false, session =>
+                session.WatchAsync(
+                    stall.Read(context), token => PruneAsync(context, session, beforeMs, context.Value(execute), token),
+                    cancellation));
         });
+    }
+
+    private static async Task<int> PruneAsync(
+        ToolContext context, BackupSession session, long beforeMs, bool executes, CancellationToken cancellation)
+    {
+        Pruning plan = await Pruning.PlanAsync(session.Archive, beforeMs, cancellation);
+        context.Screen.Show(Table(plan.Removed, "no point is removed"));
+        foreach (PrunedTopic topic in plan.EndedTopics)
+        {
+            context.Warn($"this removes the last point of {(topic.IsReplaced ? "an earlier " : "")}topic {topic.Name}, "
+                + $"from {BackupSession.TimeOf(topic.LastTime).Text}");
+        }
+
+        if (plan.Spared is { } spared)
+        {
+            context.Warn($"the point {BackupSession.TimeOf(spared.Time).Text} stays, because no later one has a topic");
+        }
+
+        string amount = $"{Amounts.Of(plan.Removed.Count, "point")} and {Amounts.Bytes(plan.Bytes)} of data";
+        if (executes)
+        {
+            await plan.ApplyAsync(cancellation);
+            session.Note($"removed {amount}; the backup has {Amounts.Of(plan.Kept, "point")}");
+        }
+        else
+        {
+            context.Warn($"nothing was changed: add --execute to remove {amount}");
+        }
+
+        return 0;
     }
 
     private static long LimitOf(string? time, string? age)

@@ -17,10 +17,16 @@ internal sealed class BackupCreateCommand
 {
     private readonly Argument<string> _url = BackupSession.UrlArgument();
     private readonly Option<FileInfo?> _metrics = MetricsFile.Option();
+    private readonly StallOption _maxStall = new();
+
+    private readonly Option<bool> _existing = new("--existing")
+    {
+        Description = "Fail if the URL has no backup yet, as on a volume that is not mounted",
+    };
 
     private readonly Option<string?> _topics = new("--topics")
     {
-        Description = "Only the topics whose whole name matches this regular expression",
+        Description = "Only the topics whose whole name matches this regular expression, or a list with commas",
         HelpName = "regex",
     };
 
@@ -35,13 +41,15 @@ internal sealed class BackupCreateCommand
         BackupCreateCommand create = new();
         Command command = new("create", "Add a point: the new records, and the topics and group offsets of now")
         {
-            create._url, create._topics, create._every, create._metrics,
+            create._url, create._topics, create._every, create._metrics, create._existing, create._maxStall,
         };
         return command.Run(options, create.RunAsync);
     }
 
     private Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
+        MetricsFile.Begin(context.Value(_metrics), context.Required(_url));
+        TimeSpan maxStall = _maxStall.Read(context);
         TopicPattern topics = new(context.Value(_topics));
         TimeSpan? every = context.Value(_every) is { } text ? Quantities.ParseDuration(text) : null;
         Usage.RejectIf(every < TimeSpan.FromMilliseconds(1), "--every must be longer than zero");
@@ -49,16 +57,44 @@ internal sealed class BackupCreateCommand
         {
             await using ClusterLink link = session.Connect();
             PointCreation creation = new(session.Archive, new ClusterSource(link));
+            bool hasAdded = false;
             await (every is { } interval ? RepeatAsync(context, interval, AddAsync, cancellation) : AddAsync());
             return 0;
 
             async Task AddAsync()
             {
-                PointSummary point = await session.Display.DuringAsync(() => creation.RunAsync(topics, cancellation));
+                PointSummary point = await session.WatchAsync(maxStall, CreateAsync, cancellation);
+                hasAdded = true;
                 Print(context, session, point);
                 MetricsFile.Write(context.Value(_metrics), session.Archive.Name, point);
             }
+
+            async Task<PointSummary> CreateAsync(CancellationToken token)
+            {
+                if (WayToNewBackup(context, session, hasAdded) is { } way)
+                {
+                    await Coverage.RequireBackupAsync(session.Archive, way, token);
+                }
+
+                return await creation.RunAsync(topics, token);
+            }
         });
+    }
+
+    /// <summary>Returns the step that lets a new backup begin, if one is known to exist; otherwise null.</summary>
+    private string? WayToNewBackup(ToolContext context, BackupSession session, bool hasAdded)
+    {
+        if (context.Value(_existing))
+        {
+            return "leave out --existing";
+        }
+
+        if (MetricsFile.HasPoint(context.Value(_metrics), session.Archive.Name))
+        {
+            return $"delete {context.Value(_metrics)!.FullName}, which has the time of an earlier point";
+        }
+
+        return hasAdded ? "start this command again" : null;
     }
 
     /// <summary>Repeats until a signal. A wrong address or login ends the first round; later failures can pass.
@@ -75,8 +111,8 @@ internal sealed class BackupCreateCommand
                 {
                     await add();
                 }
-                catch (Exception error) when (
-                    error is OvertakenException || (!isFirst && error is KafkaException or ObjectStoreException))
+                catch (Exception error) when (error is OvertakenException
+                    || (!isFirst && error is KafkaException or ObjectStoreException or NoPointException))
                 {
                     CommandErrors.PrintError(
                         context, error.Message, (error as KafkaException)?.Code ?? ErrorCode.None,
@@ -96,6 +132,11 @@ internal sealed class BackupCreateCommand
     private static void Print(ToolContext context, BackupSession session, PointSummary point)
     {
         Cell time = BackupSession.TimeOf(point.Time);
+        if (point.Number == 1)
+        {
+            session.Note($"began a new backup in {session.Archive.Name}");
+        }
+
         if (context.Screen.IsTsv)
         {
             context.Screen.Show(BackupCommand.Table([point]));
@@ -106,6 +147,7 @@ internal sealed class BackupCreateCommand
             $"added the point {time.Text}: {Amounts.Of(point.Topics, "topic")}, {Amounts.Bytes(point.Bytes)} of new "
             + $"records {session.Display.Speed(point.Bytes)}"
             + (point.Lost > 0 ? $"; {Amounts.Of(point.Lost, "offset")} lost" : ""),
-            ("time", time), ("topics", point.Topics), ("bytes", point.Bytes), ("lost", point.Lost));
+            ("time", time), ("topics", point.Topics), ("bytes", point.Bytes), ("lost", point.Lost),
+            ("missing topics", point.MissingTopics));
     }
 }

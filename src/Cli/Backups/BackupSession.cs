@@ -47,6 +47,8 @@ internal sealed class BackupSession
         {
             ObjectStoreError.Full => "the earlier points are safe; 'kraftsharp backup prune' can make room",
             ObjectStoreError.Denied => "check the rights on the folder, or the AWS_ or AZURE_ variables with the login",
+            ObjectStoreError.NoStore =>
+                "check the URL; for a folder that its volume is mounted, and for S3 AWS_ENDPOINT_URL and AWS_REGION",
             _ => "check the URL, and for S3 the variables AWS_ENDPOINT_URL and AWS_REGION",
         }),
         _ => null,
@@ -66,6 +68,11 @@ internal sealed class BackupSession
             throw explained;
         }
     }
+
+    /// <summary>Runs a step with its progress display, and fails if it stalls.</summary>
+    public Task<T> WatchAsync<T>(
+        TimeSpan maxStall, Func<CancellationToken, Task<T>> step, CancellationToken cancellation) =>
+        Display.DuringAsync(() => StallWatch.RunAsync(Archive, maxStall, step, cancellation));
 
     /// <summary>Connects to the cluster. A <c>--timeout-ms</c> also limits the retries.</summary>
     public ClusterLink Connect()

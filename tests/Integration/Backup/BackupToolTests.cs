@@ -204,6 +204,33 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         Assert.True(foreign.Code == 1 && foreign.Error.Contains(Source.ClusterId), foreign.Error);
     }
 
+    [Fact]
+    public async Task Create_TopicsOrTheVolumeDropOut_SaysSo()
+    {
+        (string folder, string metrics) = (clusters.FolderOf("less"), clusters.FolderOf("less.prom"));
+        Assert.Equal(1, (await CreateAsync("less")).Code);
+        Assert.Matches("timestamp_seconds.*} 0\n", await File.ReadAllTextAsync(metrics));
+        await Source.CreateTopicAsync("less");
+        await Source.CreateTopicAsync("__less");
+        Assert.Contains("new backup in file://", Succeeded(await CreateAsync("less,__less")).Output);
+        Assert.Contains("restored 2 topics", Succeeded(await clusters.RestoreAsync("less")).Output);
+
+        Assert.Matches("(?s)topic __less is in the previous.*'_les'", Succeeded(await CreateAsync("less,_les")).Error);
+
+        Assert.Matches("missing_topics.*} 2\n", await File.ReadAllTextAsync(metrics));
+        ToolRun list = await RunAsync(Source, "backup", "list", folder, "--topics", "_.*", "--output", "json");
+        Assert.Equal("__less", Assert.Single(list.Json.EnumerateArray()).GetProperty("matching").GetString());
+        ToolRun prune = await RunAsync(Source, "backup", "prune", folder, "--before", "2999-01-01");
+        Assert.Contains("last point of topic __less", prune.Error);
+        Assert.DoesNotContain("topic less", prune.Error);
+        Directory.Delete(folder, recursive: true);
+        ToolRun unmounted = await CreateAsync("less");
+        Assert.True(unmounted.Code == 1 && unmounted.Error.Contains("mounted") && !Directory.Exists(folder));
+
+        Task<ToolRun> CreateAsync(string topics) =>
+            RunAsync(Source, "backup", "create", folder, "--topics", topics, "--metrics-file", metrics);
+    }
+
     [Theory]
     [InlineData(ApiKey.ListOffsets)]
     [InlineData(ApiKey.DescribeConfigs)]
@@ -277,6 +304,8 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
     [Theory]
     [InlineData("backup create FOLDER --every 0s", 2, "--every must be")]
     [InlineData("backup create FOLDER --topics (", 2, "no regular expression")]
+    [InlineData("backup create FOLDER --existing", 1, "mounted")]
+    [InlineData("backup create FOLDER --max-stall 0s", 2, "--max-stall must be")]
     [InlineData("backup prune FOLDER", 2, "--before")]
     [InlineData("backup verify FOLDER", 1, "does not exist")]
     [InlineData("restore FOLDER --until soon", 2, "invalid time")]

@@ -24,6 +24,7 @@ tests:
       - {series: 'kraftsharp_mirror_lag_age_seconds', values: 1+0x20 61+0x20}
       - {series: 'kraftsharp_backup_newest_point_timestamp_seconds', values: -5900+0x41}
       - {series: 'kraftsharp_backup_newest_point_lost_offsets', values: 0+0x20 3+0x20}
+      - {series: 'kraftsharp_backup_newest_point_missing_topics', values: 0+0x20 1+0x20}
       - {series: 'kafka_consumergroup_lag', values: 0+0x20 5+0x20}
       - {series: 'kafka_consumergroup_current_offset', values: 7+0x20 7+0x20}
       - {series: 'kafka_consumergroup_members', values: 1+0x20 1+0x20}
@@ -32,4 +33,14 @@ tests:
       - {expr: ALERTS, eval_time: 20m, exp_samples: []}
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 40m
-        exp_samples: [{labels: '{}', value: 20}]
+        exp_samples: [{labels: '{}', value: 21}]
+  # Of two old CronJobs, one has never succeeded.
+  - interval: 1m
+    input_series:
+      - {series: 'kube_cronjob_created{cronjob="kraftsharp-backup",namespace="never"}', values: -9000+0x5}
+      - {series: 'kube_cronjob_created{cronjob="kraftsharp-backup",namespace="good"}', values: -9000+0x5}
+      - {series: 'kube_cronjob_status_last_successful_time{cronjob="kraftsharp-backup",namespace="good"}', values: 0+60x5}
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="KafkaBackupOld"})
+        eval_time: 5m
+        exp_samples: [{labels: '{namespace="never"}', value: 1}]

@@ -150,6 +150,10 @@ internal sealed class BackupWorld
         {
             // The store and the target keep what the tool had done.
         }
+        catch (NoPointException)
+        {
+            Assert.Empty(Source.Load.Topics);
+        }
         finally
         {
             _callsLeft = int.MaxValue;

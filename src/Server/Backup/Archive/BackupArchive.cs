@@ -10,12 +10,17 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
 {
     private const int FirstReadBytes = 16 * 1024;
     private const int FirstRetryMs = 10_000;
+    private const int KeysPerDeletion = 1000;
 
     private readonly Retries _retries = new(services, Math.Min(FirstRetryMs, services.RetryMs));
+    private long _responses;
 
     public string Name => store.Name;
 
     public BackupServices Services => services;
+
+    /// <summary>A number that rises while the store lists, reads or deletes files.</summary>
+    public long Responses => Volatile.Read(ref _responses);
 
     public Task<List<ObjectEntry>> ListAsync(string prefix, CancellationToken cancellation) => _retries.RunAsync(
         async () =>
@@ -24,6 +29,7 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
             await foreach (ObjectEntry entry in store.ListAsync(prefix, cancellation))
             {
                 entries.Add(entry);
+                Interlocked.Increment(ref _responses);
             }
 
             return entries;
@@ -78,9 +84,14 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
         await _retries.RunAsync(() => store.TryCreateAsync(key, bytes, cancellation), cancellation)
         || (await TryReadAllAsync(key, cancellation) is { } found && found.AsSpan().SequenceEqual(bytes));
 
-    public Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellation) => keys.Count == 0
-        ? Task.CompletedTask
-        : _retries.RunAsync(() => store.DeleteAsync(keys, cancellation), cancellation);
+    public async Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellation)
+    {
+        foreach (string[] some in keys.Chunk(KeysPerDeletion))
+        {
+            await _retries.RunAsync(() => store.DeleteAsync(some, cancellation), cancellation);
+            Interlocked.Increment(ref _responses);
+        }
+    }
 
     /// <inheritdoc cref="IObjectStore.AbortWritesAsync"/>
     public Task AbortWritesAsync(string prefix, DateTimeOffset before, CancellationToken cancellation) =>
@@ -89,7 +100,7 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
     public BackupException NoPoint() => new(
         $"{Name} has no point of a backup", "check the URL; 'kraftsharp backup create' adds a point");
 
-    private async Task<byte[]> ReadAllAsync(string key, CancellationToken cancellation) =>
+    public async Task<byte[]> ReadAllAsync(string key, CancellationToken cancellation) =>
         await TryReadAllAsync(key, cancellation) ?? throw DamagedFileException.Missing(key);
 
     private Task<ObjectRead?> TryReadAsync(
@@ -99,7 +110,9 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
             {
                 try
                 {
-                    return await store.ReadAsync(key, position, buffer, cancellation);
+                    ObjectRead read = await store.ReadAsync(key, position, buffer, cancellation);
+                    Interlocked.Increment(ref _responses);
+                    return read;
                 }
                 catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
                 {

@@ -1,14 +1,32 @@
 using KRaftSharp.Client;
+using KRaftSharp.Log.Remote;
 using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Server.Backup.Archive;
 
 /// <summary>Follows the indexes of partitions back to their log starts, newest first. It reads each index once, also
 /// for many points, and holds only the partitions that it has not finished.</summary>
-internal sealed class IndexWalk(BackupArchive archive)
+/// <param name="listing">The data files and indexes, if the caller has listed them.</param>
+internal sealed class IndexWalk(BackupArchive archive, IReadOnlyList<ObjectEntry>? listing = null)
 {
+    // An index names only the one before it. After so many, a list of all is worth its requests.
+    private const int ShortChain = 4;
+
     private readonly SortedDictionary<string, Dictionary<TopicPartition, Need>> _pending =
         new(Comparer<string>.Create(static (one, other) => string.CompareOrdinal(other, one)));
+
+    private ReadAhead _indexes = new(archive, []);
+    private int _reads;
+
+    /// <summary>The key of the next index, or null if none is left.</summary>
+    public string? NextKey => _pending.Keys.FirstOrDefault();
+
+    /// <summary>Returns the partitions that need the next index, with the end of their records in it.</summary>
+    public Dictionary<TopicPartition, long> NextEnds() =>
+        _pending.Values.First().ToDictionary(one => one.Key, one => one.Value.End);
+
+    /// <summary>Leaves out the next index, and those that only it leads to.</summary>
+    public void Skip() => _pending.Remove(NextKey!);
 
     /// <summary>Asks for the records of a partition of a point.</summary>
     public void Add(TopicPartition partition, SavedPartition saved)
@@ -43,7 +61,7 @@ internal sealed class IndexWalk(BackupArchive archive)
         }
 
         _pending.Remove(key);
-        IndexView view = new(key, await archive.ReadIndexAsync(key, cancellation));
+        IndexView view = await ReadAsync(key, cancellation);
         int found = 0;
         foreach (IndexedPartition entry in view.Index.Partitions)
         {
@@ -61,6 +79,18 @@ internal sealed class IndexWalk(BackupArchive archive)
 
         DamagedFileException.ThrowUnless(found == needs.Count, key, "it lacks records that a point needs");
         return view.Where((partition, piece) => piece.Contents.To > needs.GetValueOrDefault(partition)?.Start);
+    }
+
+    private async Task<IndexView> ReadAsync(string key, CancellationToken cancellation)
+    {
+        if (_reads++ == ShortChain)
+        {
+            IEnumerable<string> keys = (listing ?? await archive.ListAsync(BackupKeys.Data, cancellation))
+                .Where(file => !file.IsArchived).Select(file => file.Key);
+            _indexes = new ReadAhead(archive, keys.Where(BackupKeys.IsIndex).Order(_pending.Comparer));
+        }
+
+        return await _indexes.ReadIndexAsync(key, cancellation);
     }
 
     private void Add(string key, TopicPartition partition, Need need)

@@ -12,17 +12,16 @@ internal delegate Task PieceHandler(
 /// and different partitions side by side.</summary>
 internal sealed class PieceFeed
 {
-    private const int FilesAhead = 4;
     private const int MaxHandlers = 16;
 
     private readonly SemaphoreSlim _handlers = new(MaxHandlers);
     private readonly Dictionary<TopicPartition, Task> _last = [];
     private readonly BackupArchive _archive;
     private readonly TaskGroup _group;
-    private readonly FileBuffers _buffers;
+    private readonly ReadBuffers _buffers;
 
     private PieceFeed(BackupArchive archive, TaskGroup group) =>
-        (_archive, _group, _buffers) = (archive, group, new FileBuffers(FilesAhead, archive.Services));
+        (_archive, _group, _buffers) = (archive, group, new ReadBuffers(archive.Services));
 
     /// <summary>Ends when all pieces that <paramref name="fill"/> has added are handled.</summary>
     public static Task RunAsync(BackupArchive archive, Func<PieceFeed, Task> fill, CancellationToken cancellation) =>

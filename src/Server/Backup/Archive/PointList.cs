@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Remote;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Running;
 
@@ -6,8 +7,6 @@ namespace KRaftSharp.Server.Backup.Archive;
 /// <summary>The points of a backup, as the names of its files show them.</summary>
 internal sealed class PointList
 {
-    private const int ReadWidth = 16;
-
     public PointList(IEnumerable<string> keys)
     {
         Keys = keys.Where(key => BackupKeys.PointOf(key) > 0).ToHashSet();
@@ -32,9 +31,60 @@ internal sealed class PointList
     {
         var found = new PointSummary?[Numbers.Count];
         await TaskGroup.ForEachAsync(
-            [.. Enumerable.Range(0, found.Length)], ReadWidth,
+            [.. Enumerable.Range(0, found.Length)], ReadAhead.Width,
             async (i, token) => found[i] = await TryReadSummaryAsync(archive, Numbers[i], token), cancellation);
         return [.. found.OfType<PointSummary>()];
+    }
+
+    /// <summary>Returns the last point at or before a time, or else the first point. Returns null if none can be read.
+    /// </summary>
+    public async Task<PointSummary?> FindAsync(BackupArchive archive, long timeMs, CancellationToken cancellation)
+    {
+        List<int> left = [.. Numbers];
+        PointSummary? before = null, after = null;
+        while (left.Count > 0)
+        {
+            int middle = left.Count / 2;
+            PointSummary? found = await TryReadSummaryAsync(archive, left[middle], cancellation);
+            if (found is null)
+            {
+                left.RemoveAt(middle);
+            }
+            else if (found.Time <= timeMs)
+            {
+                (before, left) = (found, left[(middle + 1)..]);
+            }
+            else
+            {
+                (after, left) = (found, left[..middle]);
+            }
+        }
+
+        return before ?? after;
+    }
+
+    /// <summary>Hands on some points in order, and warns of those that cannot be read.</summary>
+    /// <returns>True if all were read.</returns>
+    public static async Task<bool> ReadEachAsync(
+        BackupArchive archive, IReadOnlyList<int> numbers, Action<BackupPoint> handle, CancellationToken cancellation)
+    {
+        ReadAhead files = new(archive, numbers.Select(BackupKeys.Point));
+        bool isComplete = true;
+        foreach (int number in numbers)
+        {
+            try
+            {
+                handle(await files.ReadPointAsync(number, cancellation));
+            }
+            catch (Exception error) when (
+                error is DamagedFileException or ObjectStoreException { Error: ObjectStoreError.Denied })
+            {
+                archive.Services.Warn($"{error.Message}; the topics of this point are unknown");
+                isComplete = false;
+            }
+        }
+
+        return isComplete;
     }
 
     private static async Task<PointSummary?> TryReadSummaryAsync(

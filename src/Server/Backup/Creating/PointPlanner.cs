@@ -133,7 +133,7 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
 
     /// <summary>Begins a new series if the cleaner can have removed the marker of a transaction that is open in the
     /// previous point. The next marker of its producer would otherwise decide it.</summary>
-    private PartitionPlan CopiedAgain(PartitionPlan plan)
+    public PartitionPlan CopiedAgain(PartitionPlan plan)
     {
         SavedPartition previous = plan.Previous!;
         bool mayLackMarker = services.Time.WallClockMs() > plan.TombstonesSafeUntilMs

@@ -16,12 +16,20 @@ internal sealed record BackupPoint(
 
     [JsonIgnore]
     public long Time => Summary.Time;
+
+    /// <summary>A checksum of the list of all earlier runs' files, at a time when it had those that this point needs.
+    /// </summary>
+    public string? Listing { get; init; }
 }
 
 /// <param name="Time">Unix milliseconds. It rises with the number.</param>
 /// <param name="Bytes">The size of the batches that this point has added.</param>
 /// <param name="Lost">The number of offsets that the source had deleted before this point could save them.</param>
-internal sealed record PointSummary(int Number, long Time, string ClusterId, int Topics, long Bytes, long Lost);
+internal sealed record PointSummary(int Number, long Time, string ClusterId, int Topics, long Bytes, long Lost)
+{
+    /// <summary>The number of topics that it lacks, although they were asked for or in the previous point.</summary>
+    public int MissingTopics { get; init; }
+}
 
 /// <param name="Id">The topic id as text. A source without ids has the id zero.</param>
 internal sealed record SavedTopic(

@@ -23,12 +23,11 @@ internal sealed record PointChoice(
         BackupArchive archive, IRestoreTarget target, RestoreOptions options, CancellationToken cancellation)
     {
         PointList points = await archive.ListPointsAsync(cancellation);
-        List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
         int number = points.Numbers.Count > 0 ? points.Numbers[^1] : throw archive.NoPoint();
-        if (options.Until is { } until && summaries is [var first, ..])
+        if (options.Until is { } until && await points.FindAsync(archive, until, cancellation) is { } found)
         {
-            number = summaries.FindLast(summary => summary.Time <= until)?.Number ?? throw new BackupException(
-                $"{TextOf(until)} is before the first point, which is from {TextOf(first.Time)}",
+            number = found.Time <= until ? found.Number : throw new BackupException(
+                $"{TextOf(until)} is before the first point, which is from {TextOf(found.Time)}",
                 "'kraftsharp backup list' shows the points");
         }
 
@@ -43,6 +42,7 @@ internal sealed record PointChoice(
 
         // An earlier run can have begun when another point was the newest.
         int begun = 0;
+        List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
         await TaskGroup.ForEachAsync(
             summaries.FindAll(summary => summary.Number <= number), SearchWidth,
             async (summary, token) =>

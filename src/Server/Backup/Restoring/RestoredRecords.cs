@@ -76,13 +76,15 @@ internal sealed class RestoredRecords
     {
         var open = Partitions.ToDictionary(partition => partition, _ => new OpenTransactions());
         _archive.Services.Progress.Start(Partitions.Sum(partition => partition.Bytes));
+        ReadAhead indexes = new(_archive, Enumerable.Reverse(_indexes));
+        JoinedPieces joined = new(Partitions, handle, _archive.Services);
         await PieceFeed.RunAsync(
             _archive,
             async feed =>
             {
                 foreach (string key in Enumerable.Reverse(_indexes))
                 {
-                    IndexView view = new(key, await _archive.ReadIndexAsync(key, cancellation));
+                    IndexView view = await indexes.ReadIndexAsync(key, cancellation);
                     await AddAsync(feed, view.Where((source, piece) => IsInPoint(key, source, piece)), isNext: false);
                 }
 
@@ -92,6 +94,7 @@ internal sealed class RestoredRecords
                 }
             },
             cancellation);
+        await joined.FinishAsync(cancellation);
         foreach (RestoredPartition partition in Partitions)
         {
             open[partition].Parts.ToList().ForEach(part => aborted?.Invoke(partition, part));
@@ -108,7 +111,7 @@ internal sealed class RestoredRecords
                     EndTransactions(bytes.Span, open[partition], part => aborted?.Invoke(partition, part));
                 }
 
-                await handle(partition, bytes, token);
+                await joined.AddAsync(partition, bytes, token);
                 _archive.Services.Progress.Add(piece.Size, piece.Size);
             });
     }

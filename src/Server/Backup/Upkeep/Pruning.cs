@@ -5,6 +5,11 @@ using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Server.Backup.Upkeep;
 
+/// <summary>A topic that no point has after a prune.</summary>
+/// <param name="LastTime">The time of its last point.</param>
+/// <param name="IsReplaced">True if a point that stays has a newer topic of this name.</param>
+internal sealed record PrunedTopic(string Name, long LastTime, bool IsReplaced);
+
 /// <summary>The removal of old points, of the data that only they need, and of the files of dead runs.</summary>
 /// <remarks>A kill leaves a mark that hides the removed points, and the next prune finishes the work.</remarks>
 internal sealed class Pruning
@@ -17,6 +22,8 @@ internal sealed class Pruning
     private readonly List<PointSummary> _missingSummaries = [];
     private readonly List<ObjectEntry> _unneeded = [];
     private readonly List<IGrouping<string, ObjectEntry>> _deadRuns = [];
+    private readonly HashSet<(string Name, string Id)> _keptTopics = [];
+    private readonly Dictionary<(string Name, string Id), PrunedTopic> _endedTopics = [];
     private readonly int _lastRemoved;
 
     private Pruning(BackupArchive archive, PointList points, List<PointSummary> removed)
@@ -26,6 +33,12 @@ internal sealed class Pruning
     }
 
     public IReadOnlyList<PointSummary> Removed { get; }
+
+    /// <summary>The topics whose last point is removed.</summary>
+    public IEnumerable<PrunedTopic> EndedTopics => _endedTopics.Values.OrderBy(one => one.Name, StringComparer.Ordinal);
+
+    /// <summary>The point that is old enough and stays, because all later ones have no topic; or null.</summary>
+    public PointSummary? Spared { get; private init; }
 
     public int Kept => _points.Numbers.Count(number => number > _lastRemoved);
 
@@ -38,9 +51,15 @@ internal sealed class Pruning
     {
         PointList points = await archive.ListPointsAsync(cancellation);
         List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
-        Pruning plan = new(archive, points, [.. summaries.SkipLast(1).TakeWhile(one => one.Time < beforeMs)]);
-        HashSet<string> needed = await plan.FindNeededAsync(cancellation);
-        foreach (IGrouping<string, ObjectEntry> run in (await archive.ListAsync(BackupKeys.Data, cancellation))
+        PointSummary? last = summaries.FindLast(one => one.Topics > 0) ?? summaries.LastOrDefault();
+        Pruning plan = new(archive, points, [.. summaries.TakeWhile(one => one.Time < beforeMs && one != last)])
+        {
+            Spared = last?.Time < beforeMs && last != summaries[^1] ? last : null,
+        };
+        List<ObjectEntry> listing = await archive.ListAsync(BackupKeys.Data, cancellation);
+        HashSet<string> needed = await plan.FindNeededAsync(listing, cancellation);
+        await plan.FindEndedTopicsAsync(cancellation);
+        foreach (IGrouping<string, ObjectEntry> run in listing
             .Where(file => BackupKeys.RunOf(file.Key) is not null).GroupBy(file => BackupKeys.RunOf(file.Key)!))
         {
             // A run whose number has a point is finished, or can never finish.
@@ -92,13 +111,30 @@ internal sealed class Pruning
         }
     }
 
-    private async Task<HashSet<string>> FindNeededAsync(CancellationToken cancellation)
+    private async Task FindEndedTopicsAsync(CancellationToken cancellation)
+    {
+        HashSet<string> names = [.. _keptTopics.Select(topic => topic.Name)];
+        await PointList.ReadEachAsync(_archive, [.. Removed.Select(point => point.Number)], Add, cancellation);
+
+        void Add(BackupPoint point)
+        {
+            foreach (SavedTopic topic in point.Topics.Where(one => !_keptTopics.Contains((one.Name, one.Id))))
+            {
+                _endedTopics[(topic.Name, topic.Id)] = new(topic.Name, point.Time, names.Contains(topic.Name));
+            }
+        }
+    }
+
+    private async Task<HashSet<string>> FindNeededAsync(List<ObjectEntry> listing, CancellationToken cancellation)
     {
         HashSet<string> needed = [];
-        IndexWalk walk = new(_archive);
-        foreach (int number in _points.Numbers.Where(number => number > _lastRemoved).Reverse())
+        IndexWalk walk = new(_archive, listing);
+        int[] kept = [.. _points.Numbers.Where(number => number > _lastRemoved).Reverse()];
+        ReadAhead files = new(_archive, kept.Select(BackupKeys.Point));
+        foreach (int number in kept)
         {
-            BackupPoint point = await _archive.ReadPointAsync(number, cancellation);
+            BackupPoint point = await files.ReadPointAsync(number, cancellation);
+            _keptTopics.UnionWith(point.Topics.Select(topic => (topic.Name, topic.Id)));
             if (!_points.Keys.Contains(BackupKeys.Summary(number)))
             {
                 _missingSummaries.Add(point.Summary);

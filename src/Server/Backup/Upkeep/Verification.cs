@@ -13,7 +13,6 @@ internal sealed record VerificationResult(
 /// <summary>Reads every file of every point, with the checks of a restore.</summary>
 internal sealed class Verification
 {
-    private const int Readers = 4;
     private const int MaxNamedGap = 1000;
 
     private readonly SortedDictionary<string, DamagedFileException> _damage = new(StringComparer.Ordinal);
@@ -54,11 +53,13 @@ internal sealed class Verification
         }
 
         IndexWalk walk = new(_archive);
+        ReadAhead files = new(_archive, points.Numbers.Reverse().SelectMany(
+            number => new[] { BackupKeys.Point(number), BackupKeys.Summary(number) }));
         Dictionary<string, HashSet<int>> needed = [];
         long bytes = 0;
         foreach (int number in points.Numbers.Reverse().Append(0))
         {
-            await TryAsync(() => number > 0 ? CheckPointAsync(number, walk) : Task.CompletedTask);
+            await TryAsync(() => number > 0 ? CheckPointAsync(number, points, files, walk) : Task.CompletedTask);
             for (bool hasMore = true; hasMore;)
             {
                 await TryAsync(async () =>
@@ -78,29 +79,31 @@ internal sealed class Verification
         return new VerificationResult(points.Numbers.Count, _files, bytes, [.. _damage.Values]);
     }
 
-    private async Task CheckPointAsync(int number, IndexWalk walk)
+    private async Task CheckPointAsync(int number, PointList points, ReadAhead files, IndexWalk walk)
     {
         BackupPoint? point = null;
-        await TryAsync(async () => walk.Add(point = await _archive.ReadPointAsync(number, _cancellation)));
+        await TryAsync(async () => walk.Add(point = await files.ReadPointAsync(number, _cancellation)));
         _files += 2;
 
         // A run holds its claim until it has written the summary.
-        if (point is null || await _archive.TryReadAllAsync(BackupKeys.Claim(point.Run), _cancellation) is null
+        if (point is null || points.Keys.Contains(BackupKeys.Summary(number))
+            || await _archive.TryReadAllAsync(BackupKeys.Claim(point.Run), _cancellation) is null
             || await _archive.TryReadAllAsync(BackupKeys.Summary(number), _cancellation) is not null)
         {
-            await _archive.ReadSummaryAsync(number, _cancellation);
+            await files.ReadSummaryAsync(number, _cancellation);
         }
     }
 
     /// <param name="needed">The numbers of the data files, by the key of their index.</param>
     private async Task CheckFilesAsync(Dictionary<string, HashSet<int>> needed, TaskGroup group)
     {
-        FileBuffers buffers = new(Readers, _archive.Services);
+        ReadBuffers buffers = new(_archive.Services);
+        ReadAhead indexes = new(_archive, needed.Keys);
         foreach ((string key, HashSet<int> numbers) in needed)
         {
             await TryAsync(async () =>
             {
-                IndexView view = new(key, await _archive.ReadIndexAsync(key, group.Token));
+                IndexView view = await indexes.ReadIndexAsync(key, group.Token);
                 _files += 1 + numbers.Count;
                 foreach (DataFile file in view.Index.Files.Where(file => numbers.Contains(file.Number)))
                 {

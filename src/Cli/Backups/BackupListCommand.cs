@@ -1,0 +1,77 @@
+using System.CommandLine;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Server.Backup.Archive;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Cli.Backups;
+
+/// <summary><c>backup list</c>: shows all points, or those that have some topics.</summary>
+internal static class BackupListCommand
+{
+    public static Command Create(ClusterOptions options)
+    {
+        Argument<string> url = BackupSession.UrlArgument();
+        Option<FileInfo?> metrics = MetricsFile.Option();
+        Option<string?> topics = new("--topics")
+        {
+            Description = "Only the points with a topic whose whole name matches, and the names of these topics",
+            HelpName = "regex",
+        };
+        Command command = new("list", "List the points, oldest first, with the bytes that each added")
+        {
+            url, topics, metrics,
+        };
+        return command.Run(options, (context, cancellation) =>
+        {
+            TopicPattern pattern = new(context.Value(topics));
+            FileInfo? file = context.Value(metrics);
+            Usage.RejectIf(
+                pattern.Text is not null && file is not null,
+                "--metrics-file describes the whole backup, so leave out --topics");
+            MetricsFile.Begin(file, context.Required(url));
+            return BackupSession.RunAsync(context, context.Required(url), createsFolder: false, session =>
+                pattern.Text is null
+                    ? ListAllAsync(context, session.Archive, file, cancellation)
+                    : ListMatchingAsync(context, session.Archive, pattern, cancellation));
+        });
+    }
+
+    private static async Task<int> ListAllAsync(
+        ToolContext context, BackupArchive archive, FileInfo? metrics, CancellationToken cancellation)
+    {
+        PointList points = await archive.ListPointsAsync(cancellation);
+        List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
+        context.Screen.Show(BackupCommand.Table(summaries));
+
+        // Release 0.2 added points without a topic, which protect nothing.
+        MetricsFile.Write(metrics, archive.Name, summaries.FindLast(point => point.Topics > 0));
+        return summaries.Count == points.Numbers.Count ? 0 : CommandErrors.Failed;
+    }
+
+    private static async Task<int> ListMatchingAsync(
+        ToolContext context, BackupArchive archive, TopicPattern pattern, CancellationToken cancellation)
+    {
+        List<Cell[]> rows = [];
+        PointList points = await archive.ListPointsAsync(cancellation);
+        bool isComplete = await PointList.ReadEachAsync(archive, points.Numbers, Add, cancellation);
+        if (rows.Count == 0)
+        {
+            throw new ToolException(
+                $"no point of {archive.Name} has a topic that matches '{pattern.Text}'",
+                "--topics must match whole names; '.*' shows all");
+        }
+
+        context.Screen.Show(new Report([.. BackupCommand.Columns, "matching"]).AddRange(rows));
+        return isComplete ? 0 : CommandErrors.Failed;
+
+        void Add(BackupPoint point)
+        {
+            string[] names = [.. point.Topics.Select(topic => topic.Name).Where(pattern.Matches)];
+            if (names.Length > 0)
+            {
+                rows.Add([.. BackupCommand.RowOf(point.Summary), string.Join(',', names)]);
+            }
+        }
+    }
+}

@@ -45,6 +45,27 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} violates {{ $labels.invariant }}. Save /v1/invariants and report a bug."
+      - alert: KafkaLogDamaged
+        expr: kraftsharp_log_directory_damaged_logs > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} logs of {{ $labels.instance }} are damaged and not repaired yet. /v1/health names the offsets and the remedy."
+      - alert: KafkaDamageRepaired
+        expr: >-
+          (kraftsharp_log_repairs_total + kraftsharp_log_scan_rebuilt_indexes_total) > 0
+          unless (kraftsharp_log_repairs_total + kraftsharp_log_scan_rebuilt_indexes_total)
+          == (kraftsharp_log_repairs_total offset 6h + kraftsharp_log_scan_rebuilt_indexes_total offset 6h)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has repaired damaged files. Check its disk and its memory."
+      - alert: KafkaLogScanOld
+        expr: >-
+          time() - (kraftsharp_log_scan_completed_timestamp_seconds != 0
+          or process_start_time_seconds and kraftsharp_log_scan_completed_timestamp_seconds) > 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has completed no scan for damage for {{ $value | humanizeDuration }}. See /v1/health, or raise kraftsharp.log.scan.max.bytes.per.second."
       - alert: KafkaUnderReplicated
         expr: kafka_server_replicamanager_underreplicatedpartitions > 0
         for: 5m

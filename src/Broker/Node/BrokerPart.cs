@@ -74,6 +74,7 @@ internal sealed class BrokerPart
         _directories.Failed = _replicas.DirectoryFailed;
         _directories.Changed = _lifecycle.DirectoriesChanged;
         _cleaner = new CleanerPart(core, _directories, _replicas);
+        Scans = new ScanPart(core, _logs, _replicas);
         _groups = new GroupPart(core, _replicas);
         _transactions = new TransactionPart(core, _replicas, _groups.Coordinator);
         Forwarder forwarder = new(_forwarding, core.Loader, ForwardTimeout);
@@ -101,6 +102,8 @@ internal sealed class BrokerPart
     public TieringPart? Tiering { get; }
 
     public MirrorLeaders Mirrors { get; }
+
+    public ScanPart Scans { get; }
 
     public LogManager Logs => _logs;
 
@@ -131,6 +134,7 @@ internal sealed class BrokerPart
         loader.Subscribe(_lifecycle);
         _lifecycle.Start();
         _cleaner.Cleaner.Start();
+        _ = Scans.RunAsync(_lifecycle.Unfenced);
         return _lifecycle.Unfenced;
     }
 
@@ -166,6 +170,7 @@ internal sealed class BrokerPart
         _transactions.Dispose();
         await (Tiering?.StopAsync() ?? Task.CompletedTask);
         await _cleaner.Cleaner.StopAsync();
+        await Scans.StopAsync();
         await _replicas.ShutdownAsync();
         _heartbeats.Dispose();
         _forwarding.Dispose();

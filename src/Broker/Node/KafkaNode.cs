@@ -11,6 +11,7 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Scanning;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log.Checkpoints;
@@ -156,6 +157,9 @@ public sealed class KafkaNode
 
     /// <summary>The numbers of tiered storage. Null without it.</summary>
     internal TierStats? TierStats => _broker?.Tiering?.Stats;
+
+    /// <summary>The state of the scans for damage. Null on a dedicated controller.</summary>
+    internal ScanStatus? Scan => _broker?.Scans.Status;
 
     /// <summary>The client quotas. Null on a dedicated controller.</summary>
     internal ClientQuotas? Quotas => _broker?.Quotas;

@@ -43,7 +43,7 @@ internal sealed class BalanceCommand
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
         int[] drained = [.. (context.Value(_drain) ?? []).SelectMany(ids => ids.Split(',')).Select(ParseBroker)];
-        long? throttle = context.Value(_throttle) is { } text ? ParseRate(text) : null;
+        long? throttle = context.Value(_throttle) is { } text ? UnitOption.ParseThrottle(text) : null;
         await using KafkaAdmin admin = context.Admin();
         AdminCluster cluster = new(admin, cancellation);
         Survey survey = await Survey.TakeAsync(cluster);
@@ -136,19 +136,4 @@ internal sealed class BalanceCommand
         int.TryParse(text.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out int id)
             ? id
             : throw new ArgumentException($"--drain must be a list of node ids such as 4,5, not '{text}'");
-
-    private static long ParseRate(string text)
-    {
-        try
-        {
-            string number = ConfigUnits.Resolve(ReassignmentThrottle.LeaderRate, text);
-            return long.TryParse(number, CultureInfo.InvariantCulture, out long rate) && rate > 0
-                ? rate
-                : throw new FormatException();
-        }
-        catch (FormatException)
-        {
-            throw new ArgumentException($"--throttle must be 1 or more bytes per second, such as 20MB, not '{text}'");
-        }
-    }
 }

@@ -93,6 +93,7 @@ internal static class HealthCommand
         {
             screen.PrintNote(Headline(status, health));
             Array.ForEach(reasons, reason => PrintReason(screen, reason));
+            PrintScans(screen, health);
         }
 
         return status switch
@@ -122,6 +123,23 @@ internal static class HealthCommand
         screen.PrintNote($"{Text(reason, "status"),-7}{Text(reason, "code")}: {Text(reason, "message")}"
             + (examples.Length > 0 ? $": {string.Join(", ", examples)}" : ""));
         Array.ForEach(details, detail => screen.PrintNote($"         {detail}"));
+    }
+
+    private static void PrintScans(Screen screen, JsonElement health)
+    {
+        JsonElement[] scans = health.TryGetProperty("scans", out JsonElement list) ? [.. list.EnumerateArray()] : [];
+        foreach (JsonElement scan in scans)
+        {
+            string completed = scan.GetProperty("completed_ms") is { ValueKind: JsonValueKind.Number } time
+                ? $"last complete scan {Cell.Time(time.GetInt64()).Text}"
+                : "no complete scan yet";
+            screen.PrintNote($"node {scan.GetProperty("node")}: {completed}"
+                + Count(scan, "damaged_logs", "logs found damaged")
+                + Count(scan, "repaired_logs", "logs repaired") + Count(scan, "rebuilt_indexes", "indexes rebuilt"));
+        }
+
+        static string Count(JsonElement scan, string name, string words) =>
+            scan.GetProperty(name).GetInt64() is > 0 and long count ? $"; {words}: {count}" : "";
     }
 
     private static string? Text(JsonElement reason, string name) => reason.GetProperty(name).GetString();

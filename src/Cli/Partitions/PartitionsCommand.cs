@@ -2,11 +2,11 @@ using System.CommandLine;
 
 namespace KRaftSharp.Cli.Partitions;
 
-/// <summary><c>partitions</c>: reassignments, leader elections and offset lookups.</summary>
+/// <summary><c>partitions</c>: reassignments, leader elections, offset lookups and checks of files.</summary>
 internal static class PartitionsCommand
 {
     public static Command Create(ClusterOptions options) =>
-        options.AddTo(new("partitions", "Reassign partitions, elect leaders and look up offsets")
+        options.AddTo(new("partitions", "Reassign partitions, elect leaders, look up offsets and verify files")
         {
             ReassignCommand.Create(options),
             MovesCommand.Create(options),
@@ -14,5 +14,6 @@ internal static class PartitionsCommand
             ElectCommand.Create(options),
             RecoverCommand.Create(options),
             OffsetsCommand.Create(options),
+            VerifyCommand.Create(options),
         });
 }

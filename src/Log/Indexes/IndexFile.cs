@@ -134,6 +134,16 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         }
     }
 
+    /// <summary>Replaces the file and the entries of a sealed index. A failed write changes nothing.</summary>
+    public void Replace(byte[] entries)
+    {
+        storage.WriteAtomically(Path, entries, isDurable: false);
+        Volatile.Write(ref _memory, entries);
+        Volatile.Write(ref _count, entries.Length / entrySize);
+        _isWritten = true;
+        Seal();
+    }
+
     public void Dispose()
     {
         _sealed?.Dispose();

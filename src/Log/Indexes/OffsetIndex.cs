@@ -136,9 +136,9 @@ internal sealed class OffsetIndex(IStorage storage, string directory, long baseO
         return low;
     }
 
-    private static int PositionAt(ReadOnlySpan<byte> entries, int slot) =>
+    public static int PositionAt(ReadOnlySpan<byte> entries, int slot) =>
         BinaryPrimitives.ReadInt32BigEndian(entries[((slot * EntrySize) + sizeof(int))..]);
 
-    private long OffsetAt(ReadOnlySpan<byte> entries, int slot) =>
+    public long OffsetAt(ReadOnlySpan<byte> entries, int slot) =>
         baseOffset + BinaryPrimitives.ReadInt32BigEndian(entries[(slot * EntrySize)..]);
 }

@@ -101,9 +101,9 @@ internal sealed class TimeIndex(IStorage storage, string directory, long baseOff
 
     public void Dispose() => _file.Dispose();
 
-    private static long TimestampAt(ReadOnlySpan<byte> entries, int slot) =>
+    public static long TimestampAt(ReadOnlySpan<byte> entries, int slot) =>
         BinaryPrimitives.ReadInt64BigEndian(entries[(slot * EntrySize)..]);
 
-    private long OffsetAt(ReadOnlySpan<byte> entries, int slot) =>
+    public long OffsetAt(ReadOnlySpan<byte> entries, int slot) =>
         baseOffset + BinaryPrimitives.ReadInt32BigEndian(entries[((slot * EntrySize) + sizeof(long))..]);
 }

@@ -78,6 +78,9 @@ public static class OwnMessages
     public static readonly OwnMessage<long?> StrayBytes =
         new(ApiKey.DescribeLogDirs, 10_001, OwnRight.Describe, Number);
 
+    public static readonly OwnMessage<VerifyData, VerifyResultData> Verify =
+        new(ApiKey.DescribeLogDirs, 10_100, OwnRight.Alter, Schema<VerifyData>(), Schema<VerifyResultData>());
+
     public static readonly OwnMessage<OfflinePartitionsData> OfflinePartitions =
         new(ApiKey.ListPartitionReassignments, 10_100, OwnRight.Describe, Schema<OfflinePartitionsData>());
 
@@ -101,7 +104,7 @@ public static class OwnMessages
     [
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
-        OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, NodeSample,
+        OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

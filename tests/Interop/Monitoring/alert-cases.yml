@@ -11,6 +11,10 @@ tests:
       - {series: 'kafka_server_replicamanager_underminisrpartitioncount', values: 0+0x20 1+0x20}
       - {series: 'kafka_controller_controllerstats_uncleanleaderelections_total', values: 0+0x20 1+0x20}
       - {series: 'kraftsharp_invariant_violations', values: 0+0x20 1+0x20}
+      - {series: 'kraftsharp_log_directory_damaged_logs', values: 0+0x20 1+0x20}
+      - {series: 'kraftsharp_log_repairs_total', values: 0+0x20 1+0x20}
+      - {series: 'kraftsharp_log_scan_rebuilt_indexes_total', values: 0+0x41}
+      - {series: 'kraftsharp_log_scan_completed_timestamp_seconds', values: -1208000+0x41}
       - {series: 'kafka_server_replicamanager_underreplicatedpartitions', values: 0+0x20 1+0x20}
       - {series: 'kafka_controller_kafkacontroller_fencedbrokercount', values: 0+0x20 1+0x20}
       - {series: 'kraftsharp_log_directory_free_bytes', values: 16+0x20 14+0x20}
@@ -33,7 +37,7 @@ tests:
       - {expr: ALERTS, eval_time: 20m, exp_samples: []}
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 40m
-        exp_samples: [{labels: '{}', value: 21}]
+        exp_samples: [{labels: '{}', value: 24}]
   # Of two old CronJobs, one has never succeeded.
   - interval: 1m
     input_series:

@@ -2,6 +2,7 @@ using FsCheck;
 using FsCheck.Xunit;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Log.Verifying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
@@ -37,6 +38,25 @@ public sealed class DamagedReadTests
         Assert.False(world.Log.IsOffline);
     }
 
+    [Property(MaxTest = 200)]
+    public void Scan_SegmentIsDamaged_NamesOnlyThatSegment(DoNotSize<ulong> seed)
+    {
+        Prng random = new(seed.Item);
+        bool hasGaps = random.Below(3) == 0;
+        LogWorld world = Write(random, hasGaps, out List<ModelBatch> batches);
+        RestartSometimes(world, random);
+        Assert.Empty(world.Log.Scan());
+        int chosen = random.Below(world.Log.SegmentCount);
+        (long from, long to) = (world.Log.Segments[chosen].BaseOffset, world.Log.Segments[chosen].NextOffset);
+        using (IStorageFile file = world.Files.Open(world.Log.Segments[chosen].File.Path, StorageOpenMode.Existing))
+        {
+            Spoil(file, batches.FindAll(batch => batch.BaseOffset >= from && batch.BaseOffset < to), hasGaps, random);
+        }
+
+        Assert.Equal([FindingKind.Damaged], world.Log.Scan().Select(one => one.Kind).Distinct());
+        Assert.All(world.Log.Damage, range => Assert.True(range.FirstOffset >= from && range.EndOffset <= to));
+    }
+
     [Property(MaxTest = 100)]
     public void Read_GapsAndDamagedIndexes_AreNoDamage(DoNotSize<ulong> seed)
     {
@@ -54,6 +74,9 @@ public sealed class DamagedReadTests
 
         world.Open(isClean: true, recoveryPoint: batches[^1].LastOffset + 1);
 
+        Assert.Empty(ReadEachOffset(world.Log, batches, random));
+        Assert.All(world.Log.Scan(), one => Assert.Equal(FindingKind.Rebuilt, one.Kind));
+        Assert.Empty(world.Log.Scan());
         Assert.Empty(ReadEachOffset(world.Log, batches, random));
         Assert.Empty(world.Log.Damage);
     }

@@ -48,6 +48,12 @@ public sealed class OwnMessageTests
             OwnMessages.Tiers.Response, [new("t", 1, 2, 3, 4, 5, "e")],
             "10000:02740000000100000000000000020000000000000003000000000000000400000000000000050265");
         Pin(OwnMessages.StrayBytes, 0, "10001:0000000000000000");
+        Pin(
+            OwnMessages.Verify, new() { RunId = 7, Topics = [new() { Name = "t", Partitions = [1] }] },
+            "10100:0000000000000000000702027402000000010000");
+        Pin(
+            OwnMessages.Verify.Response, new() { IsDone = true, DoneBytes = 7, Findings = [new() { Kind = 2 }] },
+            "10100:000000010000000000000007000000000000000002010000000002010000");
         Pin(OwnMessages.OfflinePartitions, new() { MaxPartitions = 7 }, "10100:0000000000070100");
         Pin(OwnMessages.UserRemoval, new() { User = "u" }, "10100:0000027500010101000000000101000000000000000000");
         Pin(OwnMessages.UserLogins, new() { User = "u" }, "10100:0000027500000000000000000000000000000000000000000100");

@@ -176,6 +176,13 @@ public sealed class LogAdmin
                         response.ErrorCode, null, OwnMessages.Tiers.Response.Read(response.UnknownTags) ?? []))]),
             cancellation);
 
+    /// <summary>Lets a broker check a further part of its logs. Returns null if it does not know how.</summary>
+    internal Task<VerifyResultData?> VerifyAsync(int broker, VerifyData step, CancellationToken cancellation) =>
+        _calls.BrokerAsync<DescribeLogDirsResponse, VerifyResultData?>(
+            broker, OwnRequests.Verify(step),
+            response => Outcome.Of(response.ErrorCode, null, OwnMessages.Verify.Response.Read(response.UnknownTags)),
+            cancellation);
+
     // An older broker would treat a newer special timestamp as an ordinary time.
     private static VersionRange LowestVersion(IEnumerable<OffsetSpec> specs) =>
         new(specs.Select(spec => spec.LowestVersion).DefaultIfEmpty((short)1).Max(), short.MaxValue);

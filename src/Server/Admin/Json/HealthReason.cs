@@ -37,6 +37,9 @@ public sealed record UnreachableNode(int Node, long SinceMs, string Cause);
 /// <param name="MetadataTimeMs">The time of the node's newest metadata record, or null if it has read none.</param>
 public sealed record ControllerOutage(string Message, bool IsMajorityLost, long? MetadataTimeMs);
 
+/// <summary>A broker's last complete scan for damage, and what it has found and repaired since its start.</summary>
+public sealed record NodeScan(int Node, long? CompletedMs, long DamagedLogs, long RepairedLogs, long RebuiltIndexes);
+
 /// <summary>The overall health status and its reasons.</summary>
 public sealed record HealthResult(HealthStatus Status, IReadOnlyList<HealthReason> Reasons)
 {
@@ -45,6 +48,9 @@ public sealed record HealthResult(HealthStatus Status, IReadOnlyList<HealthReaso
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<UnreachableNode>? Unreachable { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<NodeScan>? Scans { get; init; }
 
     internal static HealthResult Of(IReadOnlyList<HealthReason> reasons) => new(
         reasons.Count == 0 ? HealthStatus.Green : reasons.Max(reason => reason.Status), reasons);

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Scanning;
 using KRaftSharp.Server.Stores;
 
 namespace KRaftSharp.Server.Admin.Json;
@@ -17,6 +18,10 @@ internal sealed record NodeSample(
     LatencyData Fetch, double Cpu, long MemoryBytes, long MetadataEnd, long AppliedOffset, bool IsLoading, bool IsHeld,
     int Connections, double? CommitMs, IReadOnlyList<DiskState> Disks, bool AcceptsUnsignedTokens = false)
 {
+    /// <summary>Null on a dedicated controller and on an older release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScanStatus? Scan { get; init; }
+
     /// <summary>Null without tiered storage.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoreState? Store { get; init; }

@@ -41,6 +41,12 @@ internal sealed class Overview(AdminServices services)
         (NodeSample[] others, int[] silent) = await _peers.CollectAsync(reach);
         IReadOnlyList<NodeSample> samples = [.. others.Append(services.Sample()).OrderBy(sample => sample.Node)];
         QuorumData? quorum = await describing;
+        HealthResult health = reach.Health(
+            ClusterHealth.Reasons(image, census, await offline).Concat(CapacityHealth.Reasons(image)),
+            ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))
+                .Concat(SilenceHealth.Reasons(silent)).Concat(ScanHealth.Reasons(samples))
+                .Concat(MirrorHealth.Reasons(image, samples.SelectMany(sample => sample.MirrorFaults ?? [])))
+                .Concat(ClockHealth.Reasons(services.Node.WrongClocks)));
         return new OverviewData(
             services.ClusterId, services.Node.Config.NodeId, services.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             image.Provenance.EndOffset, isCurrent ? reach.Leader : null, services.Node.Quorum.Leader.Epoch, quorum,
@@ -48,13 +54,7 @@ internal sealed class Overview(AdminServices services)
             new CensusData(
                 census.Topics, census.Partitions, census.Offline.Count, census.UnderReplicated.Count,
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
-            reach.Health(
-                ClusterHealth.Reasons(image, census, await offline).Concat(CapacityHealth.Reasons(image)),
-                ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))
-                    .Concat(SilenceHealth.Reasons(silent))
-                    .Concat(MirrorHealth.Reasons(image, samples.SelectMany(sample => sample.MirrorFaults ?? [])))
-                    .Concat(ClockHealth.Reasons(services.Node.WrongClocks))),
-            samples, services.Node.Quorum.KRaftVersion > 0);
+            health with { Scans = ScanHealth.Scans(samples) }, samples, services.Node.Quorum.KRaftVersion > 0);
     }
 
     /// <summary>Returns the result of a call, or null if the time limit ends first.</summary>

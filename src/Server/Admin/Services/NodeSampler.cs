@@ -44,6 +44,7 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
             [.. node.Disks], listeners.Any(listener => listener.AcceptsUnsignedTokens))
         {
             MirrorFaults = MirrorHealth.FaultsOf(node.Mirrors.DescribeLocal(), time.GetUtcNow()),
+            Scan = node.Scan,
         };
         (_at, _last, _cpu) = (now, totals, cpu);
         return _taken;

@@ -1,5 +1,7 @@
 using FsCheck;
 using FsCheck.Xunit;
+using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Verifying;
 using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Tests.Property.Log.Compaction;
@@ -29,6 +31,27 @@ public sealed class CompactionTests
             }
 
             world.Check();
+        }
+    }
+
+    [Property(MaxTest = 30)]
+    public void Scan_SegmentsChangeBeforeTheyAreRead_FindsNothing(DoNotSize<ulong> seed)
+    {
+        var world = new CompactionWorld(new Prng(seed.Item));
+        CleanerTarget target = new(world.Log, static action => action());
+        List<string> findings = [];
+        for (int round = 0; round < 20; round++)
+        {
+            SegmentVerification[] checks = Array.ConvertAll(
+                world.Log.Segments, one => new SegmentVerification(target, one, (_, text) => findings.Add(text)));
+            for (int i = 0; i < 10; i++)
+            {
+                world.Step();
+            }
+
+            Assert.All(checks, check => Assert.True(check.StepAsync().IsCompletedSuccessfully && check.IsDone));
+            Assert.Empty(findings);
+            Assert.Empty(world.Log.Scan());
         }
     }
 

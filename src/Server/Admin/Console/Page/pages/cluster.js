@@ -44,6 +44,9 @@ export function clusterPage(view) {
         return !events.length ? empty('No events yet.') : h('ol.log.short', { tabindex: 0, 'aria-label': 'Events' },
           events.map(event => h('li', h('time', dateTime(event.ms)), h(`span.${event.tone}`, event.text))));
       }, { events: ['committed', 'connected', 'noted'] }))),
+    section('Scans for damage',
+      hint('Each broker checks its files in the background. The counts begin at its last start.'),
+      sampled(now => scanTable(now.nodes))),
     historySection(view, '/v1/history', nodes => [withoutHistory(nodes), nodeHistory(nodes, events)]),
   ];
 }
@@ -93,6 +96,24 @@ export function brokerTable(now, brokers) {
       : bytes(Math.min(...disks.map(disk => Number(disk.free_bytes)))), 'num.wide'],
     ['', row => /^https?:/.test(row.admin) && link(`${row.admin}/`, 'Console'), 'wide'],
   ], rows, { key: row => row.id });
+}
+
+function scanTable(nodes) {
+  const damaged = row => sum(row.disks, disk => disk.damaged?.length ?? 0);
+  const state = row => {
+    if (damaged(row)) return pill(plural(damaged(row), 'damaged log'), 'bad');
+    if (row.scan.failure) return pill('Files left out', 'warn');
+    return row.scan.progress === null ? pill('No known damage', 'good') : ['Scanning', meter(row.scan.progress)];
+  };
+  const rows = nodes.filter(row => row.scan);
+  return !rows.length ? empty('No running broker reports a scan.') : table('Scans for damage', [
+    ['Broker', row => nodeTag(row.node)], ['State', state],
+    ['Last complete scan', ({ scan }) => scan.completed_ms ? dateTime(scan.completed_ms) : soft('None yet'), 'wrap'],
+    ['Checked', ({ scan }) => bytes(scan.scanned_bytes), 'num.extra'],
+    ['Logs found damaged', ({ scan }) => exact(scan.damaged_logs), 'num.wide'],
+    ['Logs repaired', ({ scan }) => exact(scan.repaired_logs), 'num.wide'],
+    ['Indexes rebuilt', ({ scan }) => exact(scan.rebuilt_indexes), 'num.wide'],
+  ], rows, { key: row => row.node });
 }
 
 function quorum({ quorum, time_ms, nodes, health, is_quorum_dynamic }) {

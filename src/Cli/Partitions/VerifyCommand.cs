@@ -1,0 +1,138 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Security.Cryptography;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Cli.Topics;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Metadata;
+using KRaftSharp.Log.Verifying;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Cli.Partitions;
+
+/// <summary><c>partitions verify</c>: lets the brokers check the files of all replicas now.</summary>
+internal sealed class VerifyCommand(ClusterOptions options)
+{
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly PartitionsArgument _partitions = new(options, "all, with the internal topics");
+
+    private readonly Option<string?> _throttle = new("--throttle")
+    {
+        Description = "Bytes per second that each broker reads, such as 20MB (default: no limit)",
+        HelpName = "rate",
+    };
+
+    public static Command Create(ClusterOptions options)
+    {
+        VerifyCommand verify = new(options);
+        Command command = new("verify", "Check the files of all replicas. Exits with 1 if one is damaged or left out")
+        {
+            verify._partitions, verify._throttle,
+        };
+        return command.Run(options, verify.RunAsync);
+    }
+
+    private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
+    {
+        double rate = context.Value(_throttle) is { } text ? UnitOption.ParseThrottle(text) : double.MaxValue;
+        await using KafkaAdmin admin = context.Admin();
+        BrokerVerification[] brokers = await PlanAsync(context, admin, cancellation);
+        Task all = Task.WhenAll(brokers.Select(one => AskAsync(context, one, rate, cancellation)));
+        using (ProgressLine line = new(context.Configuration) { PrintLine = context.Warn })
+        {
+            while (await Task.WhenAny(all, Task.Delay(ProgressInterval, CancellationToken.None)) != all)
+            {
+                long done = brokers.Sum(one => one.Progress.DoneBytes);
+                long total = brokers.Sum(one => Math.Max(one.Progress.DoneBytes, one.Progress.TotalBytes));
+                line.Update(done, total, $"checked {Amounts.Bytes(done)} of {Amounts.Bytes(total)}");
+            }
+        }
+
+        await all;
+        Show(context.Screen, brokers);
+        return Conclude(context, brokers);
+    }
+
+    private async Task<BrokerVerification[]> PlanAsync(
+        ToolContext context, KafkaAdmin admin, CancellationToken cancellation)
+    {
+        HashSet<TopicPartition> named = [.. await _partitions.FindAsync(context, admin, cancellation)];
+        IReadOnlyList<TopicView> topics = named.Count == 0
+            ? await admin.Topics.ListAsync(includeInternal: true, cancellation)
+            : await TopicLookup.FindAsync(admin, [.. named.Select(one => one.Topic).Distinct()], cancellation);
+        return
+        [
+            .. from topic in topics
+               from partition in topic.Partitions
+               let name = new TopicPartition(topic.Name, partition.Index)
+               where named.Count == 0 || named.Contains(name)
+               from broker in partition.Replicas
+               group name by broker into replicas
+               select new BrokerVerification(replicas.Key, [.. replicas]),
+        ];
+    }
+
+    private static async Task AskAsync(
+        ToolContext context, BrokerVerification broker, double bytesPerSecond, CancellationToken cancellation)
+    {
+        // A client of its own, because one that has waited in vain for a broker no longer waits for the others.
+        await using KafkaAdmin admin = context.Admin(warns: false);
+        long startedAt = Stopwatch.GetTimestamp();
+        await broker.RunAsync(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))), async request =>
+        {
+            while (broker.Progress.DoneBytes / bytesPerSecond > Stopwatch.GetElapsedTime(startedAt).TotalSeconds)
+            {
+                await Task.Delay(ProgressInterval, cancellation);
+            }
+
+            return await admin.Logs.VerifyAsync(broker.Broker, request, cancellation);
+        });
+    }
+
+    private static void Show(Screen screen, BrokerVerification[] brokers)
+    {
+        Report report = new Report("topic", "partition", "node", "state", "description").AddRange(
+            from broker in brokers
+            from finding in broker.Findings
+            orderby finding.Partition, broker.Broker
+            select new Cell[]
+            {
+                finding.Partition.Topic, finding.Partition.Partition, broker.Broker, StateOf(finding.Kind),
+                finding.Description,
+            });
+        if (report.Rows.Count > 0 || screen.IsJson || screen.IsTsv)
+        {
+            screen.Show(report);
+        }
+    }
+
+    private static Cell StateOf(FindingKind kind) => kind switch
+    {
+        FindingKind.Damaged => ((Cell)"damaged").As(Tone.Bad),
+        FindingKind.Rebuilt => ((Cell)"rebuilt").As(Tone.Warning),
+        _ => ((Cell)"unverified").As(Tone.Bad),
+    };
+
+    private static int Conclude(ToolContext context, BrokerVerification[] brokers)
+    {
+        string replicas = Amounts.Of(brokers.Sum(one => one.ReplicaCount), "replica");
+        (int damaged, int unverified) = (Count(FindingKind.Damaged), Count(FindingKind.Unverified));
+        if (damaged + unverified > 0)
+        {
+            throw new ToolException(
+                $"of {replicas}: {damaged} damaged, {unverified} not verified",
+                damaged > 0
+                    ? "a replica is repaired if an intact one exists; follow it with 'kraftsharp cluster health'"
+                    : "remove the cause that the list names, and run the command again");
+        }
+
+        context.Warn($"verified {replicas} ({Amounts.Bytes(brokers.Sum(one => one.Progress.DoneBytes))}): "
+            + "all records are intact");
+        return 0;
+
+        int Count(FindingKind kind) => brokers.Sum(
+            broker => broker.Findings.Where(one => one.Kind == kind).DistinctBy(one => one.Partition).Count());
+    }
+}

@@ -1,0 +1,41 @@
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>The part of the health that comes from the scans for damage.</summary>
+internal static class ScanHealth
+{
+    public static IEnumerable<HealthReason> Reasons(IReadOnlyList<NodeSample> samples)
+    {
+        NodeSample[] failed = [.. samples.Where(sample => sample.Scan?.Failure is not null)];
+        if (failed.Length > 0)
+        {
+            yield return new HealthReason(
+                HealthStatus.Yellow, "scan-incomplete",
+                $"The scan for damage has left out files on {Amounts.Of(failed.Length, "node")}",
+                Array.ConvertAll(failed, sample => $"{sample.Node}"))
+            {
+                Details =
+                [
+                    .. failed.Select(sample => $"Node {sample.Node}: {sample.Scan!.Failure}"),
+                    "Remove the cause, then run 'kraftsharp partitions verify'.",
+                ],
+            };
+        }
+    }
+
+    /// <summary>Returns the scans of the brokers that have completed one or found something, or null.</summary>
+    public static IReadOnlyList<NodeScan>? Scans(IReadOnlyList<NodeSample> samples)
+    {
+        NodeScan[] scans =
+        [
+            .. from sample in samples
+               let scan = sample.Scan
+               where scan is not (null or { CompletedMs: null, DamagedLogs: 0, RepairedLogs: 0, RebuiltIndexes: 0 })
+               select new NodeScan(
+                   sample.Node, scan.CompletedMs, scan.DamagedLogs, scan.RepairedLogs, scan.RebuiltIndexes),
+        ];
+        return scans.Length > 0 ? scans : null;
+    }
+}

@@ -47,6 +47,7 @@ internal static class Tool
             DeadLettersCommand.Create(options),
             BackupCommand.Create(options),
             RestoreCommand.Create(options),
+            TierCommand.Create(options),
             PartitionsCommand.Create(options),
             MirrorCommands.Create(options),
             BalanceCommand.Create(options),

@@ -11,6 +11,7 @@ using KRaftSharp.Broker.Tiering.Tasks;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Node;
@@ -25,6 +26,7 @@ internal sealed class TieringPart
     private readonly RemoteCatalog _catalog;
     private readonly TierServices _services;
     private readonly PrefixClaim _claim;
+    private readonly DeletionProofs _proofs;
     private readonly RemoteReads _reads;
     private TierManager? _manager;
 
@@ -44,6 +46,8 @@ internal sealed class TieringPart
             Objects = store,
             KeyPrefix = environment.Layout.KeyPrefix,
             Segments = new SegmentStore(store, environment.Layout),
+            Own = new OwnObjects(store, environment.Layout.KeyPrefix),
+            Configs = new EffectiveConfigs(core.Config.Properties, core.Config.NodeId),
             Catalog = _catalog,
             Options = TieringOptions.Track(core.Config, () => core.Loader.Current.Configs),
             Image = () => core.Loader.Current,
@@ -59,6 +63,8 @@ internal sealed class TieringPart
             Stopping = _stopping.Token,
         };
         _claim = new PrefixClaim(_services);
+        _proofs = new DeletionProofs(_services, _claim);
+        core.Loader.TopicRemoved += _proofs.OnTopicRemoved;
         _reads = new RemoteReads(
             _services.Segments, _catalog, _services.Options, Stats, environment.Time, _services.Logger);
         Followers = new TieredFollowers(_services);
@@ -86,7 +92,7 @@ internal sealed class TieringPart
     public void Start(MetadataLoader loader, ReplicaManager replicas, Uuid incarnationId)
     {
         replicas.ReadRemoteWith(_reads);
-        _manager = new TierManager(_services, replicas, _claim);
+        _manager = new TierManager(_services, replicas, _claim, _proofs);
         loader.Subscribe(new RegistrationGate(_services.BrokerId, incarnationId, _catalog));
         _manager.Start();
     }

@@ -26,6 +26,8 @@ internal sealed class TierManager : IDisposable
     private readonly SegmentRemover _remover;
     private readonly SegmentCopier _copier;
     private readonly SeenCopies _seen;
+    private readonly DeletedTopics _deleted;
+    private readonly OrphanSweep _orphans;
     private readonly TierJob _claiming;
     private readonly TierJob _seeing;
     private readonly TierJob _deletedTopics;
@@ -35,20 +37,23 @@ internal sealed class TierManager : IDisposable
     private readonly ITimer _timer;
     private long _rounds;
 
-    public TierManager(TierServices services, ReplicaManager replicas, PrefixClaim claim)
+    public TierManager(TierServices services, ReplicaManager replicas, PrefixClaim claim, DeletionProofs proofs)
     {
         (_services, _replicas, _claim) = (services, replicas, claim);
         _remover = new SegmentRemover(services, claim);
         _copier = new SegmentCopier(services, claim, _remover);
         _seen = new SeenCopies(services);
+        _deleted = new DeletedTopics(services, _remover, proofs);
+        _orphans = new OrphanSweep(services, claim, _remover, _deleted);
         _claiming = NewJob("the check of the store's owner", claim.VerifyAsync);
         _seeing = NewJob("the check of other brokers' copies", _seen.SearchAsync);
-        _deletedTopics = NewJob("the cleanup after deleted topics", new DeletedTopics(services, _remover).RunAsync);
-        _sweep = NewJob("the search for orphans in the store", new OrphanSweep(services, claim, _remover).RunAsync);
+        _deletedTopics = NewJob("the cleanup after deleted topics", _deleted.RunAsync);
+        _sweep = NewJob("the search for orphans in the store", _orphans.RunAsync);
         _strand = new Strand { OnFatalError = services.OnFatalError, Dispatcher = services.Offload };
         _timer = services.Time.CreateTimer(
             _ => _strand.Post(RunRound), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         services.Stats.Partitions = Describe;
+        services.Stats.Strays = Strays;
         services.Stats.TaskLoad = () => Math.Min(1, (_copier.Slots.Running + _remover.Slots.Running)
             / ((double)services.Options().MaxCopies + services.Options().MaxExpirations));
         services.Catalog.Changed += changed =>
@@ -97,8 +102,11 @@ internal sealed class TierManager : IDisposable
         }
 
         _deletedTopics.Start();
-        if (++_rounds % RoundsPerSweep == FirstSweepRound
-            && _services.Image().Topics.Partition(TopicNames.RemoteLogMetadata, 0)?.Leader == _services.BrokerId)
+        bool isSweepDue = ++_rounds % RoundsPerSweep == FirstSweepRound
+            && _services.Image().Topics.Partition(TopicNames.RemoteLogMetadata, 0)?.Leader == _services.BrokerId;
+
+        // A node that reports unlisted segments looks more often, so that the health follows a repair.
+        if (isSweepDue || (_orphans.UnlistedTopics.Count > 0 && _rounds % FirstSweepRound == 0))
         {
             _sweep.Start();
         }
@@ -110,7 +118,13 @@ internal sealed class TierManager : IDisposable
     }
 
     private bool UsesStore(Partition partition) =>
-        partition.Log.Options.IsTiered || SegmentsOf(partition) is { All.Count: > 0 };
+        partition.Log.Options.IsTiered || SegmentsOf(partition) is { All.Count: > 0 } || _led.ContainsKey(partition);
+
+    private IEnumerable<RemoteStray> Strays() =>
+        _deleted.Strays.Select(static partition => new RemoteStray(partition.Topic, StrayKind.Unknown))
+            .Union(_led.Where(static led => led.Value.Describer.IsHeld)
+                .Select(static led => new RemoteStray(led.Key.TopicPartition.Topic, StrayKind.Held)))
+            .Union(_orphans.UnlistedTopics.Select(static topic => new RemoteStray(topic, StrayKind.Unlisted)));
 
     private RemoteSegmentList? SegmentsOf(Partition partition) =>
         _services.Catalog.SegmentsOf(partition.TopicId, partition.TopicPartition.Partition);
@@ -132,10 +146,11 @@ internal sealed class TierManager : IDisposable
     private LeaderJobs NewJobs(Partition partition)
     {
         CancellationTokenSource resigned = new();
-        RemoteExpiry expiry = new(partition, _services, _remover, resigned.Token);
+        LogDescriber describer = new(partition, _services, _claim, resigned.Token);
+        RemoteExpiry expiry = new(partition, _services, _remover, describer, resigned.Token);
         return new LeaderJobs(
             NewJob($"{partition.TopicPartition}: copying", () => _copier.CopyAsync(partition, resigned.Token)),
-            NewJob($"{partition.TopicPartition}: remote retention", expiry.RunAsync), expiry, resigned);
+            NewJob($"{partition.TopicPartition}: remote retention", expiry.RunAsync), expiry, describer, resigned);
     }
 
     private void EndJobs(Func<Partition, bool> isEnded)
@@ -174,5 +189,6 @@ internal sealed class TierManager : IDisposable
     }
 
     private sealed record LeaderJobs(
-        TierJob Copying, TierJob Expiring, RemoteExpiry Expiry, CancellationTokenSource Resigned);
+        TierJob Copying, TierJob Expiring, RemoteExpiry Expiry, LogDescriber Describer,
+        CancellationTokenSource Resigned);
 }

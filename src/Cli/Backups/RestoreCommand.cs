@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Server.Backup.Clusters;
 using KRaftSharp.Server.Backup.Restoring;
+using KRaftSharp.Server.Backup.Tier;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Backups;
@@ -10,6 +11,7 @@ namespace KRaftSharp.Cli.Backups;
 internal sealed class RestoreCommand
 {
     private readonly Argument<string> _url = BackupSession.UrlArgument();
+    private readonly StoreConfigOption _layout = new();
 
     private readonly Option<string?> _until = new("--until")
     {
@@ -40,10 +42,10 @@ internal sealed class RestoreCommand
     public static Command Create(ClusterOptions options)
     {
         RestoreCommand restore = new();
-        Command command = new("restore", "Create topics from a backup, as they were at a time; a dry run by default")
+        Command command = new("restore", "Create topics from a backup or from tiered storage; a dry run by default")
         {
             restore._url, restore._until, restore._topics, restore._renames, restore._newOffsets, restore._acls,
-            restore._execute,
+            restore._layout.Option, restore._execute,
         };
         return options.AddTo(command).Run(options, restore.RunAsync);
     }
@@ -56,8 +58,13 @@ internal sealed class RestoreCommand
             await using ClusterLink link = session.Connect();
             ClusterTarget target =
                 context.Value(_newOffsets) ? new NewOffsetsTarget(link) : new SameOffsetsTarget(link);
-            RestorePlan plan = await new RestorePlanner(session.Archive, target, options).PlanAsync(cancellation);
+            TierBackup? tier = await session.Display.DuringAsync(
+                () => TierBackup.TryOpenAsync(session.Archive, _layout.Read(context), options, cancellation));
+            RestorePlan plan =
+                await new RestorePlanner(tier?.Archive ?? session.Archive, target, options).PlanAsync(cancellation);
             Print(context, session, options, plan);
+            TierGap[] gaps = tier?.Gaps ?? [];
+            Array.ForEach(gaps, gap => session.Note($"{gap.Name}: {gap.Reason}; {gap.Remedy}"));
             if (!context.Value(_execute))
             {
                 context.Warn("nothing was changed: add --execute to restore");
@@ -82,7 +89,7 @@ internal sealed class RestoreCommand
             session.Note($"restored {Amounts.Of(plan.Topics.Length, "topic")}, the offsets of "
                 + $"{Amounts.Of(groups, "group")}{(options.RestoresAcls ? rights : "")}: {Amounts.Bytes(bytes)} "
                 + session.Display.Speed(bytes));
-            return 0;
+            return Array.Exists(gaps, gap => gap.IsLoss) ? CommandErrors.Failed : 0;
         });
     }
 

@@ -1,4 +1,6 @@
 using KRaftSharp.Log;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Raft;
 using Microsoft.Extensions.Logging;
@@ -21,6 +23,10 @@ public sealed class MetadataLoader(
     private volatile MetadataImage _current = MetadataImage.Empty;
     private volatile Task _applied = Task.CompletedTask;
     private bool _isCaughtUp;
+
+    /// <summary>Raised on the loader's strand for each committed RemoveTopicRecord, also before the first image. A
+    /// delta cannot tell such a deletion from a snapshot that lacks the topic.</summary>
+    public event Action<Uuid>? TopicRemoved;
 
     /// <summary>Adds <see cref="ConfigSet.Resolved"/> to an image before it is published.</summary>
     public Func<MetadataImage, MetadataImage> Resolve { get; init; } = static image => image;
@@ -83,6 +89,10 @@ public sealed class MetadataLoader(
             foreach (var record in batch.Records)
             {
                 _transaction.Replay(record, delta);
+                if (record is RemoveTopicRecord removal)
+                {
+                    TopicRemoved?.Invoke(removal.TopicId);
+                }
             }
 
             _trigger.Add(batch);

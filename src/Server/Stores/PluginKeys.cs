@@ -7,22 +7,22 @@ namespace KRaftSharp.Server.Stores;
 /// <summary>The keys of a storage plugin in a node's config, without their prefix. Remembers which were read.
 /// </summary>
 /// <remarks>Any of them can be a secret, so only an error about a number or a choice repeats its value.</remarks>
-internal sealed class PluginKeys(NodeConfig config)
+internal sealed class PluginKeys(IReadOnlyDictionary<string, string> properties)
 {
     private readonly HashSet<string> _read = [];
 
-    public string Prefix { get; } = TieringKeys.StorePrefix(config.Properties);
+    public string Prefix { get; } = TieringKeys.StorePrefix(properties);
 
     /// <summary>The full names of the keys that are set and were not read.</summary>
-    public IEnumerable<string> Unread => config.Properties.Keys
+    public IEnumerable<string> Unread => properties.Keys
         .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal) && !_read.Contains(name))
-        .Where(name => TieringKeys.IsOfPlugin(config.Properties, name)).Order(StringComparer.Ordinal);
+        .Where(name => TieringKeys.IsOfPlugin(properties, name)).Order(StringComparer.Ordinal);
 
     /// <summary>Returns a value, or null for an absent or empty one.</summary>
     public string? Text(string key)
     {
         _read.Add(Prefix + key);
-        return config.Properties.GetValueOrDefault(Prefix + key) is { Length: > 0 } value ? value : null;
+        return properties.GetValueOrDefault(Prefix + key) is { Length: > 0 } value ? value : null;
     }
 
     public string Required(string key) => Text(key) ?? throw Error(key, "must be set");

@@ -25,13 +25,14 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
 
     /// <summary>Returns the lines for a broker that names a store and does not use it.</summary>
     public static IEnumerable<string> UnusedOn(NodeConfig config) => config.IsBroker
-        ? new PluginKeys(config).Unread.Concat(new[] { UrlKey, ClassKey, ClassPathKey }.Where(config.IsSet))
+        ? new PluginKeys(config.Properties).Unread
+            .Concat(new[] { UrlKey, ClassKey, ClassPathKey }.Where(config.IsSet))
             .Select(key => NoEffect(key, $"{TieringKeys.Enable} is not true"))
         : [];
 
     private static StoreConfig Read(NodeConfig config, bool needsStore)
     {
-        PluginKeys keys = new(config);
+        PluginKeys keys = new(config.Properties);
         List<string> warnings = [];
         StoreAddress? ofUrl = UrlOf(config);
         if (config.GetString(ClassKey) is { } plugin and not AivenClass)

@@ -11,6 +11,7 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
 {
     private const long IdleProbeMs = 10_000;
     private const long BadObjectMs = 600_000;
+    private const int MaxStrays = 100;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
 
     private readonly DiskForecast _forecast = new(node, time.MonotonicMs());
@@ -34,7 +35,8 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
             _forecast.Sample(nowMs);
             return new StoreState(
                 store.Store.Name, fault, cause, led.Sum(one => one.CopyLagBytes), _forecast.FullInMs(),
-                stats.LastBadObject is { } bad && nowMs - bad.AtMs < BadObjectMs ? bad.Message : null);
+                stats.LastBadObject is { } bad && nowMs - bad.AtMs < BadObjectMs ? bad.Message : null,
+                [.. stats.Strays().Take(MaxStrays)]);
         }
     }
 

@@ -16,6 +16,9 @@ internal sealed class TierStats
     /// <summary>Returns the tiered partitions that this node leads.</summary>
     public Func<IEnumerable<PartitionTier>> Partitions { get; set; } = static () => [];
 
+    /// <summary>Returns the strays that this node has found in the store.</summary>
+    public Func<IEnumerable<RemoteStray>> Strays { get; set; } = static () => [];
+
     /// <summary>Returns the share of the allowed copy and expiry tasks that run now, from 0 to 1.</summary>
     public Func<double> TaskLoad { get; set; } = static () => 0;
 

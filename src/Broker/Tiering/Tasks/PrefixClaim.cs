@@ -15,10 +15,8 @@ namespace KRaftSharp.Broker.Tiering.Tasks;
 /// has seen the earlier one.</remarks>
 internal sealed class PrefixClaim(TierServices services)
 {
-    private const int MaxBytes = 128;
-
-    private readonly string _key = services.KeyPrefix + "kraftsharp/cluster-id";
-    private readonly string _catalogKey = services.KeyPrefix + "kraftsharp/catalog-id";
+    private readonly string _key = services.Own.ClusterIdKey;
+    private readonly string _catalogKey = services.Own.CatalogIdKey;
     private Task? _verification;
     private bool _hasForeignTopics;
     private string? _provenCatalog;
@@ -138,7 +136,8 @@ internal sealed class PrefixClaim(TierServices services)
 
     private string ClaimedBy(string owner) =>
         $"{Place} belongs to the cluster {owner}, and this is the cluster {services.ClusterId}. Give each cluster a "
-        + "folder or prefix of its own. If that cluster is gone for good, delete everything there first.";
+        + "folder or prefix of its own. If that cluster is lost, keep its objects: 'kraftsharp restore URL' brings "
+        + "its tiered topics into this one.";
 
     private async Task<bool> HasOnlyForeignTopicsAsync()
     {
@@ -177,20 +176,5 @@ internal sealed class PrefixClaim(TierServices services)
             ObjectStoreError.Unavailable, $"{Place} has lost the object {_key} right after it was written.");
     }
 
-    private async Task<string?> ReadAsync(string key)
-    {
-        byte[] bytes = new byte[MaxBytes];
-        try
-        {
-            ObjectRead read = await services.Objects.ReadAsync(key, 0, bytes, services.Stopping);
-
-            // An operator's editor can add a byte order mark and a line end.
-            return string.Concat(Encoding.UTF8.GetString(bytes, 0, read.Count)
-                .Where(static letter => letter != '\uFEFF' && !char.IsControl(letter))).Trim();
-        }
-        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
-        {
-            return null;
-        }
-    }
+    private Task<string?> ReadAsync(string key) => services.Own.ReadTextAsync(key, services.Stopping);
 }

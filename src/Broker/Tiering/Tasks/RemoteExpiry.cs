@@ -12,7 +12,8 @@ namespace KRaftSharp.Broker.Tiering.Tasks;
 /// <summary>Moves the start of a partition that this node leads, and deletes the remote segments that it no longer
 /// needs (KIP-405, KIP-950). One run at a time.</summary>
 internal sealed class RemoteExpiry(
-    Partition partition, TierServices services, SegmentRemover remover, CancellationToken cancellation)
+    Partition partition, TierServices services, SegmentRemover remover, LogDescriber describer,
+    CancellationToken cancellation)
 {
     private volatile PartitionTier _measures = new(partition.TopicPartition);
 
@@ -33,11 +34,20 @@ internal sealed class RemoteExpiry(
         if (!partition.Log.Options.IsTiered)
         {
             await RemoveAllAsync();
+            return;
         }
-        else if (await LookAsync() is { } log && HasWork(log))
+
+        // A full store takes no description, and only deletions make room.
+        ObjectStoreException? undescribed = await services.AttemptAsync(describer.DescribeAsync);
+        if (await LookAsync() is { } log && HasWork(log) && !await describer.IsHeldAsync())
         {
             await services.Catalog.CatchUpAsync(partition.TopicId, Index, cancellation);
             await ExpireAsync();
+        }
+
+        if (undescribed is not null)
+        {
+            throw undescribed;
         }
     }
 
@@ -75,7 +85,11 @@ internal sealed class RemoteExpiry(
                 services.Logger, partition.TopicPartition, "remote offsets", log.StartOffset, start - 1, reason);
         }
 
-        foreach (RemoteSegment[] batch in Measure(moved).Chunk(SegmentRemover.BatchSize))
+        List<RemoteSegment> unneeded = Measure(moved);
+
+        // First the new start, or a restore would take the deleted segments for a loss.
+        await services.AttemptAsync(describer.DescribeAsync);
+        foreach (RemoteSegment[] batch in unneeded.Chunk(SegmentRemover.BatchSize))
         {
             await remover.RemoveAsync(batch, cancellation);
             _measures = _measures with
@@ -129,8 +143,9 @@ internal sealed class RemoteExpiry(
         {
             if (entry.Key.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal)
                 && ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name)
-                && name.StartOffset >= log.StartOffset && name.StartOffset < endOffset
-                && log.Segments.Find(name.SegmentId) is null)
+                && name.StartOffset < endOffset && log.Segments.Find(name.SegmentId) is null
+                && (name.StartOffset >= log.StartOffset
+                    || (await services.Segments.TryDescribeAsync(name, cancellation))?.EndOffset >= log.StartOffset))
             {
                 throw new ObjectStoreException(
                     ObjectStoreError.Missing,
@@ -142,20 +157,27 @@ internal sealed class RemoteExpiry(
 
     private async Task RemoveAllAsync()
     {
-        if (services.Catalog.SegmentsOf(partition.TopicId, Index) is not { All.Count: > 0 } listed)
+        if (services.Catalog.SegmentsOf(partition.TopicId, Index) is not { } listed
+            || (listed.All.Count == 0 && !describer.HasDescribed && !describer.IsHeld) || await describer.IsHeldAsync())
         {
             return;
         }
 
         // Tiering may be on again, and these the copies of a leader that this node has not heard of.
         MetadataImage image = await services.CurrentImageAsync();
-        string? value = image.Configs.For(ConfigResource.Topic(partition.TopicPartition.Topic))
-            .GetValueOrDefault("remote.storage.enable");
-        if (bool.TryParse(value, out bool isTiered) && isTiered)
+        TieringState state = HoldRule.StateOf(image.Configs, partition.TopicPartition.Topic);
+        if (state == TieringState.On || !image.Topics.ById.ContainsKey(partition.TopicId))
         {
             return;
         }
 
+        if (state == TieringState.Lost && listed.All.Count > 0)
+        {
+            await describer.HoldAsync();
+            return;
+        }
+
+        await describer.RemoveAsync();
         foreach (RemoteSegment[] batch in listed.All.Chunk(SegmentRemover.BatchSize))
         {
             if (!await services.OnStrandAsync(partition, () => TryCondemn(batch)))

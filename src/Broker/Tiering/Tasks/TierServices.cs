@@ -6,6 +6,7 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
 
@@ -24,6 +25,10 @@ internal sealed class TierServices
     public required string KeyPrefix { get; init; }
 
     public required SegmentStore Segments { get; init; }
+
+    public required OwnObjects Own { get; init; }
+
+    public required EffectiveConfigs Configs { get; init; }
 
     public required IRemoteCatalog Catalog { get; init; }
 

@@ -44,6 +44,39 @@ internal static class ManifestJson
         }
     }
 
+    /// <summary>Returns the segment that a manifest describes, for a reader without the catalog.</summary>
+    /// <exception cref="InvalidDataException">The text is no manifest of the named segment.</exception>
+    public static RemoteSegment SegmentOf(ReadOnlyMemory<byte> json, ObjectName name)
+    {
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(json);
+            JsonElement metadata = Field(document.RootElement, "remoteLogSegmentMetadata");
+            IEnumerable<EpochEntry> epochs = Field(metadata, "segmentLeaderEpochs").EnumerateObject().Select(
+                static one => new EpochEntry(int.Parse(one.Name, CultureInfo.InvariantCulture), one.Value.GetInt64()));
+            RemoteSegment segment = new()
+            {
+                Partition = new RemotePartition(name.Topic, name.TopicId, name.Partition),
+                Id = name.SegmentId,
+                StartOffset = Field(metadata, "startOffset").GetInt64(),
+                EndOffset = Field(metadata, "endOffset").GetInt64(),
+                MaxTimestampMs = Field(metadata, "maxTimestampMs").GetInt64(),
+                SizeBytes = Number(Field(document.RootElement, "chunkIndex"), "originalFileSize"),
+                Epochs = [.. epochs.OrderBy(static entry => entry.Epoch)],
+                State = RemoteSegmentState.CopyFinished,
+            };
+            return segment is { Epochs.Count: > 0, EndOffset: < long.MaxValue }
+                && segment.StartOffset == name.StartOffset && segment.StartOffset <= segment.EndOffset
+                    ? segment
+                    : throw new InvalidDataException("its offsets or leader epochs are not valid");
+        }
+        catch (Exception error) when (
+            error is JsonException or InvalidOperationException or FormatException or OverflowException)
+        {
+            throw new InvalidDataException($"it is no manifest: {error.Message}", error);
+        }
+    }
+
     /// <param name="manifest">Its chunks have a fixed size.</param>
     public static ReadOnlyMemory<byte> Write(Manifest manifest, RemoteSegment segment)
     {

@@ -23,26 +23,32 @@ public static class ObjectNames
     {
         name = default;
         const int FileLength = OffsetLength + 1 + IdLength;
-        if (!key.StartsWith(prefix, StringComparison.Ordinal)
-            || key[prefix.Length..].Split('/') is not
-                [{ Length: > IdLength + 1 } topic, var partition, { Length: > FileLength } file]
+        if (PartitionOf(key, prefix) is not { } partition
+            || key[(key.LastIndexOf('/') + 1)..] is not { Length: > FileLength } file
             || file[FileLength..] is not (Log or Indexes or Manifest)
-            || !Uuid.TryParse(topic[^IdLength..], out Uuid topicId)
-            || !int.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out int index)
             || !long.TryParse(file[..OffsetLength], NumberStyles.None, CultureInfo.InvariantCulture, out long start)
             || !Uuid.TryParse(file[(OffsetLength + 1)..FileLength], out Uuid id))
         {
             return false;
         }
 
-        name = new ObjectName(topic[..^(IdLength + 1)], topicId, index, start, id);
+        name = new ObjectName(partition.Topic, partition.TopicId, partition.Index, start, id);
         return key == prefix + PathOf(name) + file[FileLength..];
     }
+
+    /// <summary>Returns the partition that the folders of a key name, or null.</summary>
+    internal static RemotePartition? PartitionOf(string key, string prefix) =>
+        key.StartsWith(prefix, StringComparison.Ordinal)
+        && key[prefix.Length..].Split('/') is [{ Length: > IdLength + 1 } topic, var partition, _]
+        && Uuid.TryParse(topic[^IdLength..], out Uuid topicId)
+        && int.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out int index)
+            ? new RemotePartition(topic[..^(IdLength + 1)], topicId, index)
+            : null;
 
     /// <summary>Returns a segment's key without prefix and ending.</summary>
     internal static string PathOf(RemoteSegment segment) => PathOf(new ObjectName(
         segment.Partition.Topic, segment.Partition.TopicId, segment.Partition.Index, segment.StartOffset, segment.Id));
 
-    private static string PathOf(in ObjectName name) => FolderOf("", name.Topic, name.TopicId, name.Partition)
+    internal static string PathOf(in ObjectName name) => FolderOf("", name.Topic, name.TopicId, name.Partition)
         + string.Create(CultureInfo.InvariantCulture, $"{name.StartOffset:D20}-{name.SegmentId}");
 }

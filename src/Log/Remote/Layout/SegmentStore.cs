@@ -1,3 +1,5 @@
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Segments;
 
@@ -56,6 +58,46 @@ public sealed class SegmentStore(IObjectStore store, LayoutOptions options)
         {
             throw StoreErrors.Of(ObjectStoreError.Damaged, store, "read", key, error.Message);
         }
+    }
+
+    /// <summary>Returns a segment as its manifest describes it, with the key pair if it is encrypted.</summary>
+    public async Task<(RemoteSegment Segment, string? KeyId)> DescribeAsync(
+        ObjectName name, CancellationToken cancellation)
+    {
+        string key = options.KeyPrefix + ObjectNames.PathOf(name) + ObjectNames.Manifest;
+        try
+        {
+            ReadOnlyMemory<byte> json = await ReadManifestAsync(key, cancellation);
+            return (ManifestJson.SegmentOf(json, name), ManifestJson.Parse(json).Encryption?.KeyId);
+        }
+        catch (InvalidDataException error)
+        {
+            throw StoreErrors.Of(ObjectStoreError.Damaged, store, "read", key, error.Message);
+        }
+    }
+
+    /// <summary>Returns null if the manifest is missing or damaged.</summary>
+    public async Task<RemoteSegment?> TryDescribeAsync(ObjectName name, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await DescribeAsync(name, cancellation)).Segment;
+        }
+        catch (ObjectStoreException error) when (error.Error is ObjectStoreError.Missing or ObjectStoreError.Damaged)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the leader epochs from the log start at the upload to the segment's end.</summary>
+    public async Task<EpochEntry[]> ReadEpochsAsync(RemoteSegment segment, CancellationToken cancellation)
+    {
+        StoredSegment stored = await OpenAsync(segment, cancellation);
+        byte[] file = await stored.ReadIndexAsync(IndexKind.LeaderEpoch, cancellation);
+        EpochEntry[] epochs = LeaderEpochCache.Parse(CheckpointText.TryParse(file, LeaderEpochCache.Fields) ?? []);
+        return RemoteSegmentList.Empty.In(epochs, long.MaxValue).RangeOf(segment)?.EndOffset == segment.EndOffset
+            ? epochs
+            : throw Damaged(segment, "its leader epochs are not valid");
     }
 
     public async Task<SegmentState> ReadStateAsync(RemoteSegment segment, CancellationToken cancellation)

@@ -79,6 +79,29 @@ public sealed class StoredSegment
         }
     }
 
+    /// <summary>Fills a buffer from any position, by reading the whole chunks around it.</summary>
+    public async Task ReadUnalignedAsync(long position, Memory<byte> buffer, CancellationToken cancellation)
+    {
+        long start = position / Alignment * Alignment;
+        long end = Math.Min((position + buffer.Length + Alignment - 1) / Alignment * Alignment, Segment.SizeBytes);
+        if (end - start == buffer.Length)
+        {
+            await ReadAsync(position, buffer, cancellation);
+            return;
+        }
+
+        byte[] chunks = BytePool.Rent((int)(end - start));
+        try
+        {
+            await ReadAsync(start, chunks.AsMemory(0, (int)(end - start)), cancellation);
+            chunks.AsMemory((int)(position - start), buffer.Length).CopyTo(buffer);
+        }
+        finally
+        {
+            BytePool.Return(chunks);
+        }
+    }
+
     /// <summary>Returns the bytes of an index file, or none if the segment has no such file.</summary>
     public async Task<byte[]> ReadIndexAsync(IndexKind kind, CancellationToken cancellation)
     {

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Operations;
 using KRaftSharp.Server.Stores;
@@ -35,7 +36,31 @@ internal static class StoreHealth
                 ],
             };
         }
+
+        if (samples.SelectMany(one => one.Store?.Strays ?? []).Distinct()
+            .OrderBy(stray => stray.Topic, StringComparer.Ordinal).ToArray() is [_, ..] strays)
+        {
+            yield return new HealthReason(
+                HealthStatus.Yellow, "remote-strays", "The remote store keeps records that the metadata has lost",
+                [.. strays.Select(stray => stray.Topic).Distinct()])
+            {
+                Details =
+                [
+                    .. strays.GroupBy(stray => stray.Kind, stray => stray.Topic)
+                        .Select(kind => Describe(kind.Key, string.Join(", ", kind))),
+                    "They may be the only copy. 'kraftsharp restore URL --topics NAME' makes a topic from them.",
+                ],
+            };
+        }
     }
+
+    private static string Describe(StrayKind kind, string topics) => kind switch
+    {
+        StrayKind.Unknown => $"The metadata lacks partitions of {topics}. See 'kraftsharp tier strays list URL'.",
+        StrayKind.Held => $"The metadata had lost configs of {topics}, so their remote retention is stopped. "
+            + "See 'kraftsharp tier strays list URL'.",
+        _ => $"__remote_log_metadata lacks segments of {topics}. 'kraftsharp topics delete-records' gives them up.",
+    };
 
     private static HealthReason ReasonOf(StoreFault fault, NodeSample[] nodes)
     {

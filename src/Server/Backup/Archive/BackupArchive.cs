@@ -17,6 +17,9 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
 
     public string Name => store.Name;
 
+    /// <summary>The store itself, whose calls are not repeated.</summary>
+    public IObjectStore Store => store;
+
     public BackupServices Services => services;
 
     /// <summary>A number that rises while the store lists, reads or deletes files.</summary>

@@ -10,5 +10,6 @@ internal static class TierProperties
     public const string AbortsListed = "an aborted transaction in the tier is listed";
     public const string Retention = "retention keeps what it must and deletes the rest";
     public const string NoOrphans = "no orphan stays in the store";
+    public const string Restorable = "the store alone gives the leader's log";
     public const string Finishes = "a healed cluster finishes what is under way";
 }

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Tests.Property.Simulation.Clock;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
@@ -29,6 +30,8 @@ internal sealed class TieringCluster
     private readonly TieredTopic[] _topics;
     private readonly TierClients[] _clients;
     private readonly CopyChecker _copies;
+    private readonly RestoreChecker _restores;
+    private readonly MemoryStore _store;
 
     public TieringCluster(SimWorld world, IEnumerable<Fault> tierFaults)
     {
@@ -37,9 +40,9 @@ internal sealed class TieringCluster
         _machines = [.. Enumerable.Range(0, setup.MachineCount).Select(id => new ClusterMachine(world, id, setup))];
         _roles = new ClusterFaults(world, _machines, setup.BrokerCount);
         world.IsRecovering = () => _roles.IsRecovering;
-        MemoryStore store = new(new SimTimeProvider(world.Scheduler, world.Scheduler.World, TimeSpan.Zero, 0));
+        _store = new(new SimTimeProvider(world.Scheduler, world.Scheduler.World, TimeSpan.Zero, 0));
         _faults = new FaultInjector(world, _roles);
-        _tierFaults = new TierFaults(world, _machines, _roles, store);
+        _tierFaults = new TierFaults(world, _machines, _roles, _store);
         _topics =
         [
             new("kept", _machines),
@@ -51,7 +54,8 @@ internal sealed class TieringCluster
             },
             new("switched", _machines) { IsSwitched = true },
         ];
-        _copies = new CopyChecker(world, store, _topics);
+        _copies = new CopyChecker(world, _store, _topics);
+        _restores = new RestoreChecker(_store);
         world.Scheduler.Ran = context =>
         {
             if (context.NodeId >= 0 && context.NodeId < _machines.Length && _machines[context.NodeId].IsRunning)
@@ -85,7 +89,7 @@ internal sealed class TieringCluster
 
         // The remains of an upload may stay for a day.
         Array.ForEach(_machines, machine => machine.SetClock(TimeSpan.FromHours(25)));
-        Await(TierProperties.NoOrphans, Orphan, SweepMs);
+        Await(TierProperties.NoOrphans, () => DeleteStrays() ?? Orphan(), SweepMs);
         Living.ToList().ForEach(one => one.Clients.ReadAll());
         Await(TierProperties.NothingLost, () => Living.FirstOrDefault(one => one.Clients.Reader.All is null)
             .Clients?.Reader.State);
@@ -95,6 +99,9 @@ internal sealed class TieringCluster
             clients.Broken(start).Take(1).ToList().ForEach(one => _world.Violations.Add(one.Property, one.What));
         }
 
+        Await(
+            TierProperties.Restorable, () => Living.Select(one => _restores.Check(one.Topic)).FirstOrDefault(Is),
+            SweepMs);
         Array.ForEach(_topics, topic => topic.IsDeleted = true);
         Await(TierProperties.NoOrphans, Orphan, SweepMs);
     }
@@ -155,6 +162,25 @@ internal sealed class TieringCluster
 
         int bytes = topic.Branch(leader.View.LeaderEpoch, leader.Log.LogStartOffset).Sum(batch => batch.SizeBytes);
         return bytes > topic.RetentionBytes + (2 * MaxSegmentBytes) ? $"{topic} keeps {bytes} bytes" : null;
+    }
+
+    /// <summary>Acts as the operator for a deletion whose record all nodes have lost in a snapshot, while the store
+    /// was down. Describes any other stray.</summary>
+    private string? DeleteStrays()
+    {
+        string[] strays =
+            [.. _machines.SelectMany(machine => machine.Node?.TierStats?.Strays() ?? []).Select(one => one.Topic)];
+        foreach (TieredTopic topic in _topics.Where(topic => strays.Contains(topic.Name)))
+        {
+            if (topic is not { IsDeleted: true, Id: { } id })
+            {
+                return $"{topic} has strays";
+            }
+
+            _store[new OwnObjects(_store, "").DeletionOf(id)] = [];
+        }
+
+        return null;
     }
 
     /// <summary>Describes a segment or an object that should be gone. A lost branch may stay while the log start is

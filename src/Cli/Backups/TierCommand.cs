@@ -1,0 +1,85 @@
+using System.CommandLine;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Backup.Tier;
+
+namespace KRaftSharp.Cli.Backups;
+
+/// <summary><c>tier strays</c>: lists and deletes the strays in the store of tiered storage.</summary>
+internal sealed class TierCommand
+{
+    private readonly Argument<string> _url = BackupSession.UrlArgument();
+    private readonly Argument<string> _topic = new("topic") { Description = "A topic or a topic id of the list" };
+    private readonly StoreConfigOption _layout = new();
+    private readonly Option<bool> _execute = new("--execute") { Description = "Apply changes (default: dry run)" };
+
+    public static Command Create(ClusterOptions options) => new TierCommand().Build(options);
+
+    private static void Show(ToolContext context, StrayTopic[] strays) => context.Screen.Show(
+        new Report("topic", "topic id", "state", "partitions", "segments", "bytes") { Empty = "no stray topics" }
+            .AddRange(strays.Select(Cell[] (stray) =>
+            [
+                stray.Topic.Label, stray.Topic.Id, stray.IsKnown ? "held" : "unknown", stray.Topic.Logs.Length,
+                stray.Topic.Logs.Sum(log => log.Manifests.Count()),
+                Cell.Bytes(stray.Topic.Logs.SelectMany(log => log.Objects).Sum(entry => entry.Size)),
+            ])));
+
+    private Command Build(ClusterOptions options) => options.AddTo(new("tier", "Look after the store of tiered storage")
+    {
+        new Command("strays", "Manage the remote segments that the metadata has lost")
+        {
+            new Command("list", "List the topics with strays") { _url, _layout.Option }.Run(options, ListAsync),
+            new Command("delete", "Let the brokers delete the strays of a topic permanently; a dry run by default")
+            {
+                _url, _topic, _layout.Option, _execute,
+            }.Run(options, DeleteAsync),
+        },
+    });
+
+    private Task<int> ListAsync(ToolContext context, CancellationToken cancellation) =>
+        RunAsync(context, async (_, strays) => Show(context, await strays.FindAsync(cancellation)), cancellation);
+
+    private Task<int> DeleteAsync(ToolContext context, CancellationToken cancellation) => RunAsync(
+        context,
+        async (session, strays) =>
+        {
+            string name = context.Required(_topic);
+            StrayTopic[] chosen = Array.FindAll(
+                await strays.FindAsync(cancellation), one => name == one.Topic.Label || name == $"{one.Topic.Id}");
+            if (chosen.Length == 0)
+            {
+                throw new ToolException($"no stray topic matches '{name}'", "'kraftsharp tier strays list' shows them");
+            }
+
+            Show(context, chosen);
+            if (Array.Exists(chosen, stray => stray.IsKnown))
+            {
+                session.Note("a held partition loses only what lies before its log start or beyond its retention");
+            }
+
+            if (!context.Value(_execute))
+            {
+                context.Warn("nothing was changed: add --execute to delete what may be the only copy");
+                return;
+            }
+
+            foreach (StrayTopic stray in chosen)
+            {
+                await strays.DeleteAsync(stray, cancellation);
+            }
+
+            session.Note($"the brokers delete the strays of {name} in the background");
+        },
+        cancellation);
+
+    private Task<int> RunAsync(
+        ToolContext context, Func<BackupSession, TierStrays, Task> action, CancellationToken cancellation) =>
+        BackupSession.RunAsync(context, context.Required(_url), createsFolder: false, async session =>
+        {
+            TierContents contents =
+                await TierContents.ListAsync(session.Archive, _layout.Read(context).KeyPrefix, cancellation);
+            await using KafkaAdmin admin = context.Admin();
+            await action(session, new TierStrays(session.Archive, contents, admin));
+            return 0;
+        });
+}

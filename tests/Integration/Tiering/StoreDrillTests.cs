@@ -1,0 +1,70 @@
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Testing;
+using KRaftSharp.Tests.Integration.Tool;
+
+namespace KRaftSharp.Tests.Integration.Tiering;
+
+/// <summary>Runs the commands of "All nodes are lost" in docs/emergencies.md. Only the store's URL is replaced.
+/// </summary>
+public sealed class StoreDrillTests : IAsyncLifetime
+{
+    private const string Url = "s3://history/prod";
+    private const string Consume = "consume orders --from-beginning --until-end --isolation-level read_committed";
+
+    private readonly DirectoryInfo _store = Directory.CreateTempSubdirectory("kraftsharp-drill-");
+    private readonly HistoryCluster _lost = new();
+    private readonly HistoryCluster _fresh = new();
+
+    public Task InitializeAsync() => Task.WhenAll(_lost.InitializeAsync(), _fresh.InitializeAsync());
+
+    public async Task DisposeAsync()
+    {
+        await Task.WhenAll(_lost.DisposeAsync(), _fresh.DisposeAsync());
+        _store.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task Drill_WithOnlyTheStore_BringsTheTopicBack()
+    {
+        await _lost.FillAsync("orders");
+        await RunAsync(_lost, "topics alter orders --config local.retention.bytes=0");
+        await Wait.UntilAsync(() => _lost.Nodes.RemoteStore.Entries
+            .Count(entry => LogDescription.TryParse(_lost.Nodes.RemoteStore[entry.Key])?.TieredEnd == 33) == 3);
+        string[] before = await RunAsync(_lost, Consume);
+        CopyStore();
+        Assert.DoesNotContain("orders", string.Concat(await RunAsync(_lost, $"tier strays list {_store}")));
+        Assert.Equal(1, (await _lost.ToolAsync($"tier strays delete {_store} orders --execute")).Code);
+
+        foreach (string line in MarkdownPage.Read(Repository.Root, "docs/emergencies.md").Lines("sh")
+            .Where(line => line.Contains(Url)))
+        {
+            await RunAsync(_fresh, line.Trim()["kraftsharp ".Length..].Replace(Url, _store.FullName));
+        }
+
+        Assert.Equal(HistoryCluster.Count * 2 / 3, before.Length);
+        Assert.Equal(before, await RunAsync(_fresh, Consume));
+
+        File.Delete(_store.GetFiles("*.log", SearchOption.AllDirectories)[0].FullName);
+        ToolRun holed = await _fresh.ToolAsync($"restore {_store} --rename orders=holed --execute");
+        Assert.Equal(1, holed.Code);
+        Assert.Contains("are lost", holed.Output + holed.Error);
+    }
+
+    private static async Task<string[]> RunAsync(HistoryCluster cluster, string line)
+    {
+        ToolRun run = await cluster.ToolAsync(line);
+        Assert.True(run.Code == 0, run.Error);
+        return [.. run.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)];
+    }
+
+    private void CopyStore()
+    {
+        foreach (ObjectEntry entry in _lost.Nodes.RemoteStore.Entries)
+        {
+            FileInfo file = new(Path.Combine(_store.FullName, entry.Key));
+            file.Directory!.Create();
+            File.WriteAllBytes(file.FullName, _lost.Nodes.RemoteStore[entry.Key] ?? []);
+        }
+    }
+}

@@ -9,8 +9,8 @@ namespace KRaftSharp.Log;
 public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffset, long EndOffset)
 {
     /// <summary>The remedy for a damaged log.</summary>
-    public const string Advice = "Check the disk. If another replica is in sync and the damage stays, stop the "
-        + "node and move the partition's folder out of the log directory, so that it is copied again.";
+    public const string Advice = "Check the disk. The node copies the records from another replica by itself. If the "
+        + "damage stays, 'kraftsharp partitions accept-loss TOPIC' shows the reason.";
 
     internal const int FieldCount = 4;
 

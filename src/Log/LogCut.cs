@@ -21,8 +21,21 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
     /// <summary>The later segments, whose files the receiver may take.</summary>
     public IReadOnlyList<LogSegment> Segments { get; init; } = [];
 
-    /// <summary>Returns the intact batches that directly follow an invalid one, or null.</summary>
-    public static SegmentTail? TailAfterDamage(IStorageFile file, long damagedAt)
+    /// <summary>Returns the bytes from the first intact batch after an invalid one on, or null.</summary>
+    /// <param name="wasFlushed">False if a crash can explain the damage. Only the next batch then counts.</param>
+    public static SegmentTail? TailAfterDamage(IStorageFile file, long damagedAt, bool wasFlushed)
+    {
+        SegmentTail? tail = TailAfterBatch(file, damagedAt);
+        for (long at = damagedAt; wasFlushed && tail is null && at < file.Length;)
+        {
+            at = LogFolder.FindMagic(file, at + 1);
+            tail = TailAt(file, at);
+        }
+
+        return tail;
+    }
+
+    private static SegmentTail? TailAfterBatch(IStorageFile file, long damagedAt)
     {
         Span<byte> start = stackalloc byte[RecordBatchLayout.LogOverhead];
         if (file.Read(start, damagedAt) < start.Length
@@ -31,7 +44,11 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
             return null;
         }
 
-        long next = damagedAt + start.Length + length;
+        return TailAt(file, damagedAt + start.Length + length);
+    }
+
+    private static SegmentTail? TailAt(IStorageFile file, long next)
+    {
         using var scanner = new BatchScanner(file, next, file.Length, checksCrc: true);
         return scanner.MoveNext() ? new SegmentTail(file, next, file.Length, scanner.BaseOffset) : null;
     }

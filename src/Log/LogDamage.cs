@@ -89,6 +89,14 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
 
     public void OnTruncated(long end) => Forget(range => range.Kind != DamageKind.LostEnd && range.FirstOffset >= end);
 
+    /// <summary>Forgets and returns the ranges whose files were replaced while the log is closed.</summary>
+    public DamagedRange[] OnRepaired(Predicate<DamagedRange> isRepaired)
+    {
+        DamagedRange[] repaired = Array.FindAll(Ranges, range => IsLasting(range) && isRepaired(range));
+        Write([.. Ranges.Where(IsLasting).Except(repaired)], isDurable: true);
+        return repaired;
+    }
+
     public void Forget(Predicate<DamagedRange> isOver)
     {
         lock (_gate)
@@ -123,14 +131,16 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
 
         try
         {
-            openOptions.Storage.WriteAtomically(
-                Path, CheckpointText.Format(lasting, static (text, range) => text.Append(range.Format())), isDurable);
+            Write(lasting, isDurable);
         }
         catch (StorageException) when (!isDurable)
         {
             // A read must not take the directory offline. After a restart, the next read finds the damage again.
         }
-
-        static bool IsLasting(DamagedRange range) => range.Kind != DamageKind.LostEnd;
     }
+
+    private void Write(DamagedRange[] ranges, bool isDurable) => openOptions.Storage.WriteAtomically(
+        Path, CheckpointText.Format(ranges, static (text, range) => text.Append(range.Format())), isDurable);
+
+    private static bool IsLasting(DamagedRange range) => range.Kind != DamageKind.LostEnd;
 }

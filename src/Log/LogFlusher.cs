@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 
@@ -117,8 +118,7 @@ internal sealed class LogFlusher(LogState log)
 
         if (work.Epochs is { } epochs && !log.IsClosed)
         {
-            log.OpenOptions.Storage.WriteAtomically(
-                SegmentFiles.Path(log.Directory, SegmentFiles.LeaderEpochCheckpoint), epochs);
+            EpochFiles.Write(log.OpenOptions.Storage, log.Directory, epochs, log.Options.IsTiered);
         }
 
         if (work.SnapshotOffset is { } offset && !log.IsClosed)

@@ -49,7 +49,7 @@ public sealed class LogFolder(IStorage storage, string directory)
     }
 
     /// <summary>Returns the next position at which a batch could begin, or the length of the file.</summary>
-    private static long FindMagic(IStorageFile file, long position)
+    internal static long FindMagic(IStorageFile file, long position)
     {
         Span<byte> chunk = stackalloc byte[SearchBytes];
         while (file.Read(chunk, position + RecordBatchLayout.MagicAt) is > 0 and int count)

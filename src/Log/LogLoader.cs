@@ -43,7 +43,9 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             SegmentSwap.Recover(_storage, _directory, _storage.ListFiles(_directory)));
         string epochPath = SegmentFiles.Path(_directory, SegmentFiles.LeaderEpochCheckpoint);
         _epochs.Load(_storage, epochPath);
+        bool hasEpochs = _epochs.LatestEpoch >= 0;
         OpenSegments(names);
+        Losses.RestoreListed(_segments, offset => LogSegment.Create(_storage, _directory, offset, 0, _nowMs, 0));
         if (names.Contains(LogDamage.FileName))
         {
             Losses.LoadKnown(_segments);
@@ -63,7 +65,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             ? Math.Clamp(openOptions.LogStartOffset, 0, localStart)
             : localStart;
         long logEnd = _segments[^1].NextOffset;
-        RestoreEpochs(logStart, logEnd);
+        RestoreEpochs(logStart, logEnd, hasEpochs || (firstToRecover == 0 && !names.Contains(EpochFiles.CopyName)));
         var snapshots = new ProducerSnapshots(_storage, _directory, names);
         if (firstToRecover < _segments.Count)
         {
@@ -221,7 +223,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     /// <summary>Repairs a segment that no crash can have torn. Its damage says nothing about later segments.</summary>
     private void CheckFlushed(LogSegment segment, long limitOffset, bool isLast)
     {
-        if (!TryAccept(segment, limitOffset, isLast))
+        if (!TryAccept(segment, limitOffset, isLast) || Losses.IsShortened(segment))
         {
             Recover(segment, limitOffset, isUnflushed: false);
         }
@@ -271,8 +273,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             BatchInfo batch = scanner.Info;
             if (batch.BaseOffset < expected || batch.LastOffset >= limitOffset
                 || batch.LastOffset - segment.BaseOffset > int.MaxValue
-                || (!isUnflushed && batch.BaseOffset > expected
-                    && SegmentCheck.OverlapsNext(segment.File, scanner.Header, scanner.BatchPosition)))
+                || (batch.BaseOffset > expected && Losses.HasGrownOffset(segment, scanner, expected)))
             {
                 scanner.RejectCurrent();
                 break;
@@ -319,7 +320,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private bool EndsEarly(LogSegment segment, long limitOffset) =>
         limitOffset != long.MaxValue && limitOffset - segment.NextOffset is > 0 and < int.MaxValue / 2
         && limitOffset > Math.Max(openOptions.CleanedTo, openOptions.RecoveryPoint)
-        && (!openOptions.Options.IsCompacted || IsLastWithBatches(segment));
+        && (!openOptions.Options.IsCompacted || IsLastWithBatches(segment) || Losses.IsShortened(segment));
 
     private void KeepIntactRest(LogSegment segment, bool dropsLater) => openOptions.Cutting?.Invoke(
         new LogCut(
@@ -327,7 +328,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             $"the log is damaged or incomplete at offset {segment.NextOffset}")
         {
             LogStartOffset = openOptions.LogStartOffset,
-            Tail = LogCut.TailAfterDamage(segment.File, segment.SizeBytes),
+            Tail = LogCut.TailAfterDamage(
+                segment.File, segment.SizeBytes, wasFlushed: segment.NextOffset < openOptions.RecoveryPoint),
             Segments = dropsLater ? _segments[(_segments.IndexOf(segment) + 1)..] : [],
         });
 
@@ -408,11 +410,14 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         return start;
     }
 
-    private void RestoreEpochs(long logStart, long logEnd)
+    /// <param name="areComplete">False if the file was lost, so that only the recovered segments have epochs.</param>
+    private void RestoreEpochs(long logStart, long logEnd, bool areComplete)
     {
         _epochs.TruncateFromEnd(logEnd);
-        if (_epochs.LatestEpoch < 0 && logEnd > _segments[0].BaseOffset)
+        if (!areComplete || _epochs.LatestEpoch < 0)
         {
+            _epochs.Load(_storage, SegmentFiles.Path(_directory, EpochFiles.CopyName));
+            _epochs.TruncateFromEnd(_segments[0].BaseOffset);
             foreach (LogSegment segment in _segments)
             {
                 using var scanner = new BatchScanner(segment.File, 0, segment.SizeBytes);

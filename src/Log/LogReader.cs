@@ -174,6 +174,11 @@ internal sealed class LogReader(LogState log)
     {
         LogReadResult read = ReadAll(slice);
         ReadOnlySpan<byte> bytes = read.Records.Span;
+        if (checkedTo == int.MaxValue)
+        {
+            NoteFutureEpoch(slice, bytes);
+        }
+
         if (read.Error != ErrorCode.None || FindDamage(slice, bytes, bytes.Length, checkedTo) is not { } damage)
         {
             return read;
@@ -189,6 +194,23 @@ internal sealed class LogReader(LogState log)
 
         read.Dispose();
         return Result(error, default, null, slice);
+    }
+
+    /// <summary>Finds an epoch that followers reject. No checksum covers it, and consumers can use its batch.</summary>
+    private void NoteFutureEpoch(in LogSlice slice, ReadOnlySpan<byte> bytes)
+    {
+        int latest = log.Epochs.LatestEpoch;
+        long offset = slice.FirstOffset;
+        for (var batches = new RecordBatchEnumerator(bytes); latest >= 0 && batches.MoveNext();)
+        {
+            if (batches.Current.PartitionLeaderEpoch > latest && batches.Current.IsCrcValid())
+            {
+                NoteDamage(slice.Lease!, slice.Version, new((int)slice.Position + batches.Position, offset));
+                return;
+            }
+
+            offset = batches.Current.NextOffset;
+        }
     }
 
     private LogSlice NotLocal(long offset, long end) => new()

@@ -20,7 +20,13 @@ internal sealed class LogState
         _owner = owner;
         (OpenOptions, Options, CleanedTo) = (openOptions, openOptions.Options, openOptions.CleanedTo);
         (Epochs, Producers, Snapshots) = (loaded.Epochs, loaded.Producers, loaded.Snapshots);
-        Segments = new SegmentList(openOptions.Storage, openOptions.Time, openOptions.Directory, [.. loaded.Segments]);
+        Segments = new SegmentList(openOptions.Storage, openOptions.Time, openOptions.Directory, [.. loaded.Segments])
+        {
+            Manifest = openOptions.Damaged is null
+                ? null
+                : new SegmentManifest(openOptions.Storage, openOptions.Directory, () => CleanedTo),
+        };
+        Segments.Manifest?.Update(Segments.All[..^1]);
         Recovery = new RecoveryState(loaded.RecoveryPoint);
         (StartOffset, EndOffset) = (loaded.LogStartOffset, Segments.Active.NextOffset);
         FirstLocalOffset = loaded.Segments[0].BaseOffset;

@@ -1,7 +1,6 @@
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
-using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log;
 
@@ -90,8 +89,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         long offset = prefix.EndOffset;
         log.Snapshots.Write(offset, prefix.ProducerSnapshot);
         log.Epochs.Replace(LeaderEpochCache.From([.. prefix.Epochs], prefix.LogStartOffset));
-        log.OpenOptions.Storage.WriteAtomically(
-            SegmentFiles.Path(log.Directory, SegmentFiles.LeaderEpochCheckpoint), log.Epochs.TakeChanges());
+        EpochFiles.Write(log.OpenOptions.Storage, log.Directory, log.Epochs.TakeChanges()!, isTiered: true);
 
         (log.FirstLocalOffset, log.Tiered) = (offset, null);
         log.Segments.Reset(() => log.CreateSegment(offset), log.Options.FileDeleteDelayMs);

@@ -7,6 +7,33 @@ namespace KRaftSharp.Log;
 /// <remarks>Compaction, mirrors and restores leave gaps, so a gap counts only with a second sign of a loss.</remarks>
 internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
 {
+    private SortedDictionary<long, long> _listedSizes = [];
+
+    /// <summary>Puts an empty segment in the place of each one that only the manifest still has.</summary>
+    public void RestoreListed(List<LogSegment> segments, Func<long, LogSegment> create)
+    {
+        _listedSizes =
+            new SegmentManifest(openOptions.Storage, openOptions.Directory, () => openOptions.CleanedTo).Read();
+        foreach (long offset in _listedSizes.Keys.Except(segments.ConvertAll(static one => one.BaseOffset)).Reverse())
+        {
+            if (segments.FindIndex(segment => segment.BaseOffset > offset) is >= 0 and int next
+                && segments[next].BaseOffset > openOptions.LogStartOffset && !HasBatchFrom(segments, offset))
+            {
+                segments.Insert(next, create(offset));
+            }
+        }
+    }
+
+    /// <summary>Tells a damaged base offset from a gap before the current batch. It then overlaps the next batch, or
+    /// passes the end that the log had at its clean shutdown.</summary>
+    public bool HasGrownOffset(LogSegment segment, BatchScanner batch, long expected) =>
+        SegmentCheck.OverlapsNext(segment.File, batch.Header, batch.BatchPosition)
+        || (openOptions.HadCleanShutdown && batch.Position == segment.File.Length
+            && expected + batch.LastOffset - batch.BaseOffset + 1 == openOptions.RecoveryPoint);
+
+    public bool IsShortened(LogSegment segment) =>
+        segment.SizeBytes < _listedSizes.GetValueOrDefault(segment.BaseOffset);
+
     /// <summary>Loads the known damage, without the holes whose records an operator has put back.</summary>
     public void LoadKnown(List<LogSegment> segments) => damage.Load(range =>
         segments.Count == 0 || range.EndOffset <= segments[0].BaseOffset
@@ -17,7 +44,7 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     /// <param name="indexedOffset">The highest offset in its old indexes.</param>
     public void CheckScanned(LogSegment segment, long limitOffset, long indexedOffset)
     {
-        bool wasLonger = segment.SizeBytes < segment.File.Length
+        bool wasLonger = segment.SizeBytes < segment.File.Length || IsShortened(segment)
             || (indexedOffset >= segment.NextOffset && indexedOffset < limitOffset
                 && limitOffset > openOptions.CleanedTo);
         if (wasLonger && segment.NextOffset < limitOffset)

@@ -285,6 +285,11 @@ public sealed class PartitionLog : IDisposable
             FlushMarker.Clear();
         }
 
+        if (options.IsTiered && !Options.IsTiered)
+        {
+            Epochs.Replace([.. Epochs.Entries]); // so that the next flush writes their second file
+        }
+
         _state.Options = options;
         if (!options.IsTiered)
         {

@@ -4,10 +4,15 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Mirroring;
 using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Quotas;
+using KRaftSharp.Broker.Repair;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Log.Directories;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -17,6 +22,7 @@ namespace KRaftSharp.Broker.Node;
 internal sealed class BrokerPart
 {
     private static readonly TimeSpan ForwardTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RepairTimeout = TimeSpan.FromSeconds(5);
 
     private readonly NodeCore _core;
     private readonly DirectoryPart _directories;
@@ -35,6 +41,7 @@ internal sealed class BrokerPart
     private readonly TelemetryPart _telemetry;
     private readonly ClientQuotas _quotas;
     private readonly StallPart _stalls;
+    private readonly ReplicaRepairs _repairs;
 
     public BrokerPart(NodeCore core, NodeStorage storage, MirrorServices mirrors)
     {
@@ -84,6 +91,8 @@ internal sealed class BrokerPart
         _telemetry = new TelemetryPart(core);
         _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
+        _repairs = new ReplicaRepairs(new RepairServices(
+            _replicas, _logs, new BrokerRequests(core.Peers, "repair", RepairTimeout), _directories.HandleError));
         Mirrors = new MirrorLeaders(mirrors, _replicas);
         _replicas.Observe(Mirrors);
         Processor = new RequestProcessor(NewTable(forwarder, creator), environment.Time, core.RequestLogger)
@@ -132,6 +141,7 @@ internal sealed class BrokerPart
         loader.Subscribe(_telemetry.Telemetry);
         loader.Subscribe(_quotas);
         loader.Subscribe(_lifecycle);
+        _repairs.Start();
         _lifecycle.Start();
         _cleaner.Cleaner.Start();
         _ = Scans.RunAsync(_lifecycle.Unfenced);
@@ -160,6 +170,7 @@ internal sealed class BrokerPart
             await Task.WhenAny(_lifecycle.ShutDownAsync(), late.Task);
         }
 
+        await _repairs.DisposeAsync();
         long epoch = _lifecycle.Epoch;
         _lifecycle.Dispose();
         Mirrors.Dispose();
@@ -190,6 +201,9 @@ internal sealed class BrokerPart
         _shares.AddTo(apis);
         _transactions.AddTo(apis);
         apis.AddOwnMessages(_stalls.Monitor, Mirrors);
+        _core.OwnHandlers.Serve(
+            ListenerKind.Broker, OwnMessages.AcceptLoss,
+            (request, _) => Task.FromResult<AcceptLossResultData?>(_repairs.Respond(request)));
         return apis.Table;
     }
 

@@ -126,6 +126,7 @@ internal sealed class LogReporter : IDisposable
             EndOffset = log.LogEndOffset,
             HighWatermark = log.HighWatermark,
             IsFlushed = log.FlushMarker.IsSet,
+            IsDamaged = log.Damage.Any(static range => range.Kind != DamageKind.LostEnd),
             Epochs =
             [
                 .. log.Epochs.Entries.Where(entry => entry.StartOffset < log.LogEndOffset).TakeLast(MaxEpochs).Select(

@@ -58,7 +58,7 @@ internal static class TextDump
         bool isEpochs = name == "leader-epoch-checkpoint";
         for (int i = 2; i < lines.Length; i++)
         {
-            string[] fields = lines[i].Split(' ');
+            string[] fields = lines[i].TrimEnd().Split(' ');
             if (fields.Length != (isEpochs ? 2 : 3) || !long.TryParse(fields[^1], out long offset)
                 || !int.TryParse(fields[^2], out int number))
             {

@@ -12,6 +12,7 @@ internal static class PartitionsCommand
             MovesCommand.Create(options),
             CancelCommand.Create(options),
             ElectCommand.Create(options),
+            AcceptLossCommand.Create(options),
             RecoverCommand.Create(options),
             OffsetsCommand.Create(options),
             VerifyCommand.Create(options),

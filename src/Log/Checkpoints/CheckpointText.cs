@@ -30,11 +30,11 @@ internal static class CheckpointText
     public static List<string[]>? TryParse(byte[] bytes, int fieldCount)
     {
         string[] lines = Encoding.UTF8.GetString(bytes).Split('\n');
-        if (lines.Length < 2
+        if (lines.Length < 2 || CheckpointSeal.IsBroken(bytes)
             || !int.TryParse(lines[0].Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out int version)
             || version != Version
             || !int.TryParse(lines[1].Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out int count)
-            || lines.Length - 2 < count)
+            || lines.Length - 3 < count) // a last line without its end may lack digits
         {
             return null;
         }

@@ -45,7 +45,7 @@ public static class OffsetCheckpoint
         bool isDurable = true) =>
         storage.WriteAtomically(
             $"{directory}/{name}",
-            CheckpointText.Format(offsets, static (text, entry) => text.Append(
-                CultureInfo.InvariantCulture, $"{entry.Key.Topic} {entry.Key.Partition} {entry.Value}")),
+            CheckpointSeal.Add(CheckpointText.Format(offsets, static (text, entry) => text.Append(
+                CultureInfo.InvariantCulture, $"{entry.Key.Topic} {entry.Key.Partition} {entry.Value}"))),
             isDurable);
 }

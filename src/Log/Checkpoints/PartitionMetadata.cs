@@ -19,6 +19,11 @@ internal static class PartitionMetadata
                 : Uuid.Zero;
     }
 
+    /// <summary>Tests for one wrong character in a random id. Two such ids are never so alike.</summary>
+    public static bool IsDamagedId(Uuid stored, Uuid assigned) =>
+        stored != assigned && assigned.ToString() is var text && text.Distinct().Count() > text.Length / 2
+        && text.Zip(stored.ToString()).Count(static pair => pair.First != pair.Second) == 1;
+
     /// <param name="isDurable">If false, the file survives a process crash but not a power loss.</param>
     public static void Write(IStorage storage, string directory, Uuid topicId, bool isDurable) =>
         storage.WriteAtomically(

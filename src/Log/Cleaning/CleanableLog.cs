@@ -50,8 +50,11 @@ internal static class CleanableLog
     }
 
     /// <summary>Records the end of a cleaning. On the owner's strand.</summary>
-    public static void MarkCleaned(this PartitionLog log, long offset) =>
+    public static void MarkCleaned(this PartitionLog log, long offset)
+    {
         log.State.CleanedTo = Math.Min(offset, log.LogEndOffset);
+        log.State.Segments.WriteManifest();
+    }
 
     /// <summary>Returns the last record of each producer. On the owner's strand.</summary>
     public static IReadOnlyDictionary<long, LastRecord> LastRecordsOfProducers(this PartitionLog log) =>

@@ -4,7 +4,7 @@ namespace KRaftSharp.Log.Cleaning;
 public sealed record CleanerTarget(PartitionLog Log, Action<Action> Post)
 {
     /// <summary>Runs a function on the owner's strand; the task completes there.</summary>
-    internal Task<T> RunAsync<T>(Func<T> function)
+    public Task<T> RunAsync<T>(Func<T> function)
     {
         var done = new TaskCompletionSource<T>();
         Post(() =>

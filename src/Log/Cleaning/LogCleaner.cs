@@ -129,8 +129,8 @@ public sealed class LogCleaner
                     continue;
                 }
 
-                // In a merged segment, readers would take a hole for a gap.
-                if (log.State.Damage.Find(DamageKind.Hole, 0, long.MaxValue) is not null)
+                // In a merged segment, readers would take a hole for a gap. And a repair would have to start again.
+                if (log.Damage.Any(static range => range.Kind != DamageKind.LostEnd))
                 {
                     continue;
                 }

@@ -108,7 +108,7 @@ public sealed partial class LogManager
         {
             // A crash must not leave the copy without its log start, or deleted records would return.
             directory.Arriving[partition] = current;
-            WriteLogStarts(directory);
+            _checkpoints.WriteLogStarts(directory);
 
             // Rename the copy first. If a crash leaves both logs, the next start keeps the longer one.
             ReplacementMarker.Write(_storage, future.Directory);
@@ -131,6 +131,6 @@ public sealed partial class LogManager
             directory.Arriving.TryRemove(partition, out _);
         }
 
-        Checkpoint(directory);
+        _checkpoints.WriteAll(directory);
     }
 }

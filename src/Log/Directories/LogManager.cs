@@ -19,14 +19,15 @@ public sealed partial class LogManager : IDisposable
     private readonly DelayedDeletion _deletion;
     private readonly PartitionMap<PartitionLog> _logs = new();
     private readonly HashSet<TopicPartition> _unconfirmed = []; // found on disk, not yet assigned by the metadata
-    private readonly Lock _cleanerCheckpoint = new();
-    private volatile bool _isDisposed;
+    private readonly LogCheckpoints _checkpoints;
+    private long _repairedCount;
 
     private LogManager(LogManagerOptions openOptions)
     {
         _options = openOptions;
         _storage = openOptions.Storage;
         _deletion = new DelayedDeletion(openOptions.Storage, openOptions.Time);
+        _checkpoints = new LogCheckpoints(openOptions.Storage, LogsIn);
         Owners = new FolderOwners(openOptions.Storage, openOptions.Directories);
     }
 
@@ -41,6 +42,9 @@ public sealed partial class LogManager : IDisposable
 
     /// <summary>A snapshot of all logs, sorted by partition.</summary>
     public IReadOnlyList<PartitionLog> Logs => _logs.InOrder;
+
+    /// <summary>The number of completed repairs since the start.</summary>
+    public long RepairedCount => Interlocked.Read(ref _repairedCount);
 
     internal FolderOwners Owners { get; }
 
@@ -80,7 +84,7 @@ public sealed partial class LogManager : IDisposable
         bool isUnconfirmed = _unconfirmed.Remove(partition);
         if (_logs.TryGet(partition, out PartitionLog? found))
         {
-            if (found.TopicId.IsZero && !topicId.IsZero)
+            if ((found.TopicId.IsZero && !topicId.IsZero) || PartitionMetadata.IsDamagedId(found.TopicId, topicId))
             {
                 PartitionMetadata.Write(_storage, found.Directory, topicId, isDurable: false);
                 found.AdoptTopicId(topicId);
@@ -175,6 +179,13 @@ public sealed partial class LogManager : IDisposable
         _options.Warn?.Invoke($"{log.TopicPartition}: log renamed to {path}, because {reason}. {StrayLog.Advice}");
     }
 
+    /// <summary>Replaces a log in one step, so that no checkpoint lacks its partition.</summary>
+    internal void AddRepaired(PartitionLog log)
+    {
+        _logs.Set(log.TopicPartition, log);
+        Interlocked.Increment(ref _repairedCount);
+    }
+
     internal void DeleteNow(string path) => _deletion.Schedule(storage => storage.DeleteDirectory(path), 0);
 
     internal string NewPath(string directory, TopicPartition partition, string suffix) =>
@@ -205,7 +216,7 @@ public sealed partial class LogManager : IDisposable
 
         if (log.CleanedTo >= 0)
         {
-            WriteCleanerCheckpoint(parent);
+            _checkpoints.WriteCleanedTo(parent);
         }
 
         return renamed;
@@ -222,7 +233,7 @@ public sealed partial class LogManager : IDisposable
                 if (directory.IsOnline
                     && (directory.RecoveryPoints.MayHold(partition) || directory.LogStarts.MayHold(partition)))
                 {
-                    Checkpoint(directory);
+                    _checkpoints.WriteAll(directory);
                 }
             }
             catch (StorageException) when (directory != target)
@@ -238,7 +249,7 @@ public sealed partial class LogManager : IDisposable
         foreach (LogDirectory directory in _inOrder.Where(static directory => directory.IsOnline))
         {
             directory.ThrowIfGone(_storage);
-            Checkpoint(directory);
+            _checkpoints.WriteAll(directory);
         }
 
         return default;
@@ -247,7 +258,7 @@ public sealed partial class LogManager : IDisposable
     /// <summary>Writes the log starts of one of log.dirs, apart from the calling thread. Any thread.</summary>
     /// <exception cref="StorageException">The disk failed.</exception>
     public Task CheckpointLogStartsAsync(string directory) =>
-        _storage.RunFlushesAsync(() => WriteLogStarts(_directories[directory]));
+        _storage.RunFlushesAsync(() => _checkpoints.WriteLogStarts(_directories[directory]));
 
     /// <summary>Closes all logs, writes the checkpoints and the clean-shutdown marker.</summary>
     public async ValueTask CleanShutdownAsync(long brokerEpoch = CleanShutdownMarker.NoBrokerEpoch)
@@ -261,7 +272,7 @@ public sealed partial class LogManager : IDisposable
 
         foreach (LogDirectory directory in _inOrder.Where(static directory => directory.IsOnline))
         {
-            Checkpoint(directory);
+            _checkpoints.WriteAll(directory);
             if (!failed.Contains(directory.Path))
             {
                 directory.WriteUnconfirmedEnds(_storage, LogsIn(directory.Path));
@@ -287,7 +298,7 @@ public sealed partial class LogManager : IDisposable
     /// <summary>Closes all files without flushing, like a process crash.</summary>
     public void Dispose()
     {
-        _isDisposed = true;
+        _checkpoints.Close();
         _deletion.Dispose();
         foreach (PartitionLog log in Logs.Concat(_failed).Concat(_futures.Values))
         {
@@ -315,84 +326,12 @@ public sealed partial class LogManager : IDisposable
             Flushed = _options.Flushed,
             Cutting = KeepAside,
             Damaged = description => _options.Warn?.Invoke($"{description} {DamagedRange.Advice}"),
-            RecoveryPointLowered = log => OnRecoveryPointLowered(directory, log),
+            RecoveryPointLowered = log => _checkpoints.OnRecoveryPointLowered(directory, log),
         };
     }
 
-    /// <summary>Rewrites checkpoints after a truncation. A stale recovery point would make recovery skip the rewritten
-    /// offsets, and a stale log start would delete them.</summary>
-    private void OnRecoveryPointLowered(LogDirectory directory, PartitionLog log)
-    {
-        if (log.CheckpointedRecoveryPoint > log.RecoveryPoint)
-        {
-            WriteRecoveryPoints(directory, LogsIn(directory.Path));
-        }
-
-        if (log.CheckpointedStartOffset > log.LogStartOffset)
-        {
-            WriteLogStarts(directory);
-        }
-
-        // The cleaned offset never exceeds the recovery point. If they are equal, the truncation may have moved both.
-        if (log.CleanedTo == log.RecoveryPoint)
-        {
-            WriteCleanerCheckpoint(directory.Path);
-        }
-    }
-
-    private void Checkpoint(LogDirectory directory)
-    {
-        IReadOnlyList<PartitionLog> logs = LogsIn(directory.Path);
-        WriteRecoveryPoints(directory, logs);
-        WriteLogStarts(directory);
-        directory.HighWatermarks.Write(_storage, logs);
-    }
-
-    private void WriteLogStarts(LogDirectory directory)
-    {
-        lock (directory.LogStartsGate)
-        {
-            ICollection<PartitionLog> arriving = directory.Arriving.Values;
-            IReadOnlyList<PartitionLog> logs = LogsIn(directory.Path);
-            if (_isDisposed || !directory.IsOnline)
-            {
-                return; // The list may lack logs that are still on the disk.
-            }
-
-            if (arriving.Count > 0)
-            {
-                logs = [.. logs.UnionBy(arriving, log => log.TopicPartition).OrderBy(log => log.TopicPartition)];
-            }
-
-            IReadOnlyList<long> starts = directory.LogStarts.Write(_storage, logs);
-            for (int i = 0; i < logs.Count; i++)
-            {
-                logs[i].CheckpointedStartOffset = starts[i];
-            }
-        }
-    }
-
-    private void WriteRecoveryPoints(LogDirectory directory, IReadOnlyList<PartitionLog> logs)
-    {
-        IReadOnlyList<long> points = directory.RecoveryPoints.Write(_storage, logs);
-        for (int i = 0; i < logs.Count; i++)
-        {
-            logs[i].CheckpointedRecoveryPoint = points[i];
-        }
-    }
-
     /// <summary>Writes the cleaner checkpoint of a log's directory. Any thread.</summary>
-    public void WriteCleanerCheckpoint(PartitionLog log) => WriteCleanerCheckpoint(ParentOf(log));
-
-    private void WriteCleanerCheckpoint(string directory)
-    {
-        lock (_cleanerCheckpoint)
-        {
-            OffsetCheckpoint.Write(_storage, directory, OffsetCheckpoint.CleanedTo,
-                [.. LogsIn(directory).Where(static log => log.CleanedTo >= 0).Select(
-                    static log => KeyValuePair.Create(log.TopicPartition, log.CleanedTo))]);
-        }
-    }
+    public void WriteCleanerCheckpoint(PartitionLog log) => _checkpoints.WriteCleanedTo(ParentOf(log));
 
     private IReadOnlyList<PartitionLog> LogsIn(string directory) =>
         _inOrder.Count == 1 ? Logs : [.. Logs.Where(log => IsIn(log, directory))];

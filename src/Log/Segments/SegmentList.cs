@@ -31,6 +31,9 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
     /// <summary>True if file names have changed since the directory was last flushed.</summary>
     public bool IsDirectoryDirty { get; set; } = true;
 
+    /// <summary>Null for a log that does not store its damage.</summary>
+    public SegmentManifest? Manifest { get; init; }
+
     /// <summary>The last segment that starts at or before an offset; -1 if none does.</summary>
     public static int FindFloor(ReadOnlySpan<LogSegment> segments, long offset)
     {
@@ -65,6 +68,15 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
     {
         IsDirectoryDirty = true;
         _segments = [.. _segments, segment];
+        WriteManifest();
+    }
+
+    public void WriteManifest()
+    {
+        if (!_isClosed && _segments is [.. var closed, _])
+        {
+            Manifest?.Write(closed);
+        }
     }
 
     public void Drop(LogSegment[] segments, long deleteDelayMs)
@@ -90,6 +102,7 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
             return false;
         }
 
+        Manifest?.Remove();
         SegmentSwap.MarkSwap(storage, Directory, cleaned.BaseOffset);
 
         // The first segment loses its records last, so that a crash cannot leave its indexes to the cleaned one.
@@ -100,6 +113,7 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
         _segments = [.. now[..first], cleaned, .. now[next..]];
         UpdateSize();
         Release(old);
+        WriteManifest();
         return true;
     }
 
@@ -148,6 +162,7 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
 
     private void Exchange(LogSegment[] dropped, Func<LogSegment[]> remaining, long deleteDelayMs)
     {
+        Manifest?.Remove();
         lock (_fileNames)
         {
             RenameToDeleted(PathsOf(dropped), deleteDelayMs);
@@ -157,6 +172,7 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
         UpdateSize();
         Release(dropped);
         IsDirectoryDirty = true;
+        WriteManifest();
     }
 
     private void RenameToDeleted(IEnumerable<string> paths, long deleteDelayMs)

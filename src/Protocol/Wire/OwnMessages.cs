@@ -72,6 +72,9 @@ public static class OwnMessages
     public static readonly OwnMessage<byte[], byte[]> MirrorForward =
         new(ApiKey.DescribeCluster, 10_100, OwnRight.ClusterAction, Bytes, Bytes) { Prefix = 3 };
 
+    public static readonly OwnMessage<AcceptLossData, AcceptLossResultData> AcceptLoss =
+        new(ApiKey.DescribeLogDirs, 10_101, OwnRight.Alter, Schema<AcceptLossData>(), Schema<AcceptLossResultData>());
+
     public static readonly OwnMessage<string, TierSizes[]> Tiers =
         new(ApiKey.DescribeLogDirs, 10_000, OwnRight.Describe, Text, TierList);
 
@@ -102,6 +105,7 @@ public static class OwnMessages
 
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
+        AcceptLoss,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

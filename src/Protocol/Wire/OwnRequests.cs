@@ -13,6 +13,9 @@ public static class OwnRequests
     public static DescribeLogDirsRequest Verify(VerifyData step) =>
         new() { Topics = [], UnknownTags = OwnMessages.Verify.ToFields(step) };
 
+    public static DescribeLogDirsRequest AcceptLoss(AcceptLossData request) =>
+        new() { Topics = [], UnknownTags = OwnMessages.AcceptLoss.ToFields(request) };
+
     public static ListPartitionReassignmentsRequest OfflinePartitions(int timeoutMs, int maxPartitions) => new()
     {
         TimeoutMs = timeoutMs,

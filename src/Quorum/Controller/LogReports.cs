@@ -34,7 +34,7 @@ internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
 
         round.Logs[broker.Id] = (broker.Epoch, new ReplicaLog(
             broker.Id, report.StartOffset, report.EndOffset, report.HighWatermark, report.IsFlushed,
-            report.Epochs.ConvertAll(start => new EpochEntry(start.Epoch, start.StartOffset))));
+            report.Epochs.ConvertAll(start => new EpochEntry(start.Epoch, start.StartOffset)), report.IsDamaged));
     }
 
     /// <summary>Forgets the reports on partitions that have a leader again, or are gone.</summary>

@@ -7,9 +7,11 @@ namespace KRaftSharp.Quorum.Controller;
 /// <param name="IsFlushed">True if the replica has flushed each record before it counted for an acknowledgement, and
 /// still has that disk.</param>
 /// <param name="Epochs">The latest leader epochs that have records, in order.</param>
+/// <param name="IsDamaged">True if records before the end are unreadable or missing.</param>
 internal sealed record ReplicaLog(
     int BrokerId, long StartOffset, long EndOffset, long HighWatermark, bool IsFlushed,
-    IReadOnlyList<EpochEntry> Epochs)
+    IReadOnlyList<EpochEntry> Epochs,
+    bool IsDamaged = false)
 {
     /// <summary>The epoch of the last record; -1 without records.</summary>
     public int LastEpoch => Epochs.Count == 0 ? -1 : Epochs[^1].Epoch;

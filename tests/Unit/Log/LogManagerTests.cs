@@ -203,5 +203,7 @@ public sealed class LogManagerTests : IDisposable
         return log;
     }
 
-    private string Text(string name) => File.ReadAllText($"{_fixture.Root}/{name}");
+    /// <summary>Returns a file without the white space at the ends of its lines, which Kafka ignores.</summary>
+    private string Text(string name) =>
+        string.Join('\n', File.ReadAllText($"{_fixture.Root}/{name}").Split('\n').Select(line => line.TrimEnd()));
 }

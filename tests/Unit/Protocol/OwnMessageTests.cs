@@ -56,6 +56,8 @@ public sealed class OwnMessageTests
             "10100:000000010000000000000007000000000000000002010000000002010000");
         Pin(OwnMessages.OfflinePartitions, new() { MaxPartitions = 7 }, "10100:0000000000070100");
         Pin(OwnMessages.UserRemoval, new() { User = "u" }, "10100:0000027500010101000000000101000000000000000000");
+        Pin(OwnMessages.AcceptLoss, new() { Topic = "t", Executes = true }, "10101:00000274010100");
+        Pin(OwnMessages.AcceptLoss.Response, new() { IsBusy = true }, "10101:0000010100");
         Pin(OwnMessages.UserLogins, new() { User = "u" }, "10100:0000027500000000000000000000000000000000000000000100");
         Pin(OwnMessages.OffsetReset, true, "10000:01");
         Pin(OwnMessages.OffsetCopy, true, "10001:01");

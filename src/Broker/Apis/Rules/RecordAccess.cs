@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Handlers.Records;
+using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
@@ -35,7 +36,13 @@ internal static class RecordAccess
             return access.Cluster(AclOperation.ClusterAction) is null ? access.Pass() : DenyAll(access, request);
         }
 
-        access.FilterTopics(AclOperation.Read);
+        // A repair needs no more rights than a follower.
+        if (request.ReplicaState.ReplicaId != FetchParameters.DebuggingConsumer
+            || access.Silent.Cluster(AclOperation.ClusterAction) is not null)
+        {
+            access.FilterTopics(AclOperation.Read);
+        }
+
         return access.Pass();
     }
 

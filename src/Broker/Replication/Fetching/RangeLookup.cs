@@ -19,6 +19,7 @@ internal sealed class RangeLookup(
 
     public void Start() => RequestOffset(Latest, latest =>
     {
+        latest = Math.Min(latest, StartOfFutureEpoch());
         if (latest < fetched.Partition.Log.LogEndOffset)
         {
             Change(log => log.TruncateTo(latest), latest);
@@ -38,6 +39,12 @@ internal sealed class RangeLookup(
             });
         }
     });
+
+    /// <summary>Finds an epoch that recovery has taken from a damaged batch. No leader would ever know it.</summary>
+    private long StartOfFutureEpoch() => fetched.Partition.View.Isr.Contains(services.Options.BrokerId)
+        ? long.MaxValue
+        : fetched.Partition.Log.Epochs.Entries.Where(entry => entry.Epoch > fetched.LeaderEpoch)
+            .Select(static entry => entry.StartOffset).FirstOrDefault(long.MaxValue);
 
     private void RequestOffset(long timestamp, Action<long> found)
     {

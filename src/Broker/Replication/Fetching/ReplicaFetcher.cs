@@ -153,7 +153,7 @@ internal sealed class ReplicaFetcher : IDisposable
             StartSession();
         }
 
-        PauseThrottled();
+        PauseHeldBack();
         if (_listed.Exists(NeedsFlush))
         {
             FlushListed();
@@ -209,14 +209,17 @@ internal sealed class ReplicaFetcher : IDisposable
         })));
     }
 
-    /// <summary>Pauses throttled partitions that are not caught up while the rate is exceeded (KIP-73).</summary>
-    private void PauseThrottled()
+    /// <summary>True for a throttled partition that is not caught up while the rate is exceeded (KIP-73).</summary>
+    private bool IsThrottled(FetchedPartition fetched) =>
+        _services.Throttle.Covers(fetched.Partition.TopicPartition) && !fetched.IsCaughtUp
+        && _services.Throttle.IsExceeded(_services.Time.MonotonicMs());
+
+    private void PauseHeldBack()
     {
         for (int i = _listed.Count - 1; i >= 0; i--)
         {
             FetchedPartition fetched = _listed[i];
-            if (!fetched.IsPaused && _services.Throttle.Covers(fetched.Partition.TopicPartition)
-                && !fetched.IsCaughtUp && _services.Throttle.IsExceeded(_services.Time.MonotonicMs()))
+            if (!fetched.IsPaused && (fetched.WaitsForRepair || IsThrottled(fetched)))
             {
                 fetched.IsPaused = true;
                 ResumeLater(fetched, ThrottlePauseMs);

@@ -59,6 +59,11 @@ public sealed partial class Partition
 
     internal PartitionServices Services => _services;
 
+    /// <summary>True while an in-sync replica has records that this one cannot read. Any thread.</summary>
+    internal bool IsUnderRepair { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    internal int MinIsr => _state.EffectiveMinIsr;
+
     /// <summary>Applies new metadata and becomes leader or follower.</summary>
     internal void Assign(PartitionAssignment assignment, int minIsr) =>
         _strand.Post(() => OnAssigned(assignment, minIsr));

@@ -133,6 +133,7 @@ internal static class EntryReader
                 return Failed(read.Error, log);
             }
 
+            entry.LastReadOffset = read.Records.IsEmpty ? entry.LastReadOffset : entry.FetchOffset;
             result.Records = read.Records;
             result.Lease = read.Lease;
             if (fetch.IsReadCommitted && (read.Records.Length > 0 || read.IsTooLarge))
@@ -172,11 +173,13 @@ internal static class EntryReader
         }
     }
 
-    /// <summary>True for a follower that copies old records, and for the topics that nodes consume by fetching. These
-    /// readers would reject a damaged batch, but this node would never learn of it.</summary>
+    /// <summary>True for a follower that copies old records or may have rejected these, for a repair, and for the
+    /// topics that nodes consume by fetching. These readers would reject a damaged batch, but this node would never
+    /// learn of it.</summary>
     private static bool NeedsFullCheck(FetchEntry entry, in FetchParameters fetch, PartitionLog log) => fetch.IsFollower
-        ? entry.FetchOffset < log.HighWatermark
-        : log.TopicPartition.Topic is SchemasTopic.Name or TopicNames.RemoteLogMetadata;
+        ? entry.FetchOffset < log.HighWatermark || entry.FetchOffset <= entry.LastReadOffset
+        : fetch.ReplicaId == FetchParameters.DebuggingConsumer
+            || log.TopicPartition.Topic is SchemasTopic.Name or TopicNames.RemoteLogMetadata;
 
     /// <summary>A follower that must start from tiered storage takes the leader's log start from the error.</summary>
     private static FetchResult Failed(ErrorCode error, PartitionLog log) =>

@@ -20,6 +20,9 @@ internal readonly record struct FetchParameters(
     bool UsesTopicIds,
     Func<long, int>? Admit = null)
 {
+    /// <summary>Kafka's replica id for a consumer that inspects one replica. Repairs use it.</summary>
+    public const int DebuggingConsumer = -2;
+
     public bool IsFollower => ReplicaId >= 0;
 
     /// <summary>Null unless rack-aware reads are on and the fetch is from a consumer with a rack.</summary>

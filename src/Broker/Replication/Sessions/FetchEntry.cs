@@ -36,6 +36,9 @@ internal sealed class FetchEntry(FetchKey key)
     /// <summary>The position in the session's rotation. The lowest is read first.</summary>
     public long ReadOrder { get; set; }
 
+    /// <summary>The fetch offset of the last read that had records; the maximum before the first.</summary>
+    public long LastReadOffset { get; set; } = long.MaxValue;
+
     /// <summary>The offsets of the last response. An incremental response omits a partition while they stay.</summary>
     public (long HighWatermark, long LogStartOffset) Sent { get; set; } = (NotSent, NotSent);
 

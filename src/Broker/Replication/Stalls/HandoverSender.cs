@@ -12,9 +12,9 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
     /// <summary>The controller writes the changes of a request as one batch, whose size is limited.</summary>
     public const int MaxPartitions = 5000;
 
-    private const short MaxVersion = 3;
+    public const short MaxVersion = 3;
     private const int UnsupportedPauseMs = 30_000;
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
 
     private bool _isPending;
     private long _pausedUntilMs = long.MinValue;
@@ -24,15 +24,21 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
     /// <param name="decided">Called on the strand for each handover, with null if its result is unknown.</param>
     public void Send(List<Handover> handovers, Action<Handover, AlterPartitionResponse.PartitionData?> decided)
     {
-        AlterPartitionRequest request = new() { BrokerId = services.BrokerId, BrokerEpoch = services.BrokerEpoch() };
+        AlterPartitionRequest request = RequestOf(services.BrokerId, services.BrokerEpoch(), handovers);
+        _isPending = true;
+        services.Controller(
+            request, MaxVersion, RequestTimeout, result => strand.Post(() => OnResult(handovers, result, decided)));
+    }
+
+    public static AlterPartitionRequest RequestOf(int brokerId, long brokerEpoch, List<Handover> handovers)
+    {
+        AlterPartitionRequest request = new() { BrokerId = brokerId, BrokerEpoch = brokerEpoch };
         foreach (IGrouping<Uuid, Handover> topic in handovers.GroupBy(static one => one.Partition.TopicId))
         {
             request.Topics.Add(new() { TopicId = topic.Key, Partitions = [.. topic.Select(DataOf)] });
         }
 
-        _isPending = true;
-        services.Controller(
-            request, MaxVersion, RequestTimeout, result => strand.Post(() => OnResult(handovers, result, decided)));
+        return request;
     }
 
     private static AlterPartitionRequest.PartitionData DataOf(Handover handover) => new()

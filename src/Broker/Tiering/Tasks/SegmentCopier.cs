@@ -112,23 +112,13 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
         RemoteSegment segment = Describe(partition, source);
         if (await CopyCheck.FindDamageAsync(source, segment, cancellation) is { } position)
         {
-            OnDamage(partition, $"Segment {source.BaseOffset} of {segment.Partition} is damaged at position {position} "
-                + $"on broker {services.BrokerId}");
+            // The copy would replace the segments of all replicas, and nothing could repair it.
+            throw new ObjectStoreException(
+                ObjectStoreError.Damaged, $"Segment {source.BaseOffset} of {segment.Partition} is damaged at position "
+                + $"{position} on broker {services.BrokerId}. It is copied after its repair. {DamagedRange.Advice}");
         }
 
         return await TryCopyAsync(segment, source, cancellation);
-    }
-
-    /// <summary>Ends the copy if other replicas would drop their sound segments for it.</summary>
-    private void OnDamage(Partition partition, string damage)
-    {
-        if (partition.View.Replicas.Count > 1)
-        {
-            throw new ObjectStoreException(
-                ObjectStoreError.Damaged, $"{damage}, so it is not copied. Let another replica lead the partition.");
-        }
-
-        TierLogMessages.CopiesDamage(services.Logger, damage);
     }
 
     private RemoteSegment Describe(Partition partition, SealedSegment source) => new()

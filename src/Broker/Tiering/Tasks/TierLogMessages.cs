@@ -31,9 +31,6 @@ internal static partial class TierLogMessages
         + "copy of their records, so they stay. 'kraftsharp restore URL' reads them")]
     public static partial void UnknownObjects(ILogger logger, int count, string key);
 
-    [LoggerMessage(4857, LogLevel.Error, "{Damage}. No other replica has it, so it is copied as it is")]
-    public static partial void CopiesDamage(ILogger logger, string damage);
-
     [LoggerMessage(4858, LogLevel.Warning,
         "the store has objects of {Topic} that the metadata does not account for. Nothing proves a deletion, so they "
         + "stay. Run 'kraftsharp tier strays list URL'")]

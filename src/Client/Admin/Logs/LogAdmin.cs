@@ -183,6 +183,15 @@ public sealed class LogAdmin
             response => Outcome.Of(response.ErrorCode, null, OwnMessages.Verify.Response.Read(response.UnknownTags)),
             cancellation);
 
+    /// <summary>Lists or gives up a broker's damaged records. Returns null if it does not know how.</summary>
+    internal Task<AcceptLossResultData?> AcceptLossAsync(
+        int broker, AcceptLossData request, CancellationToken cancellation) =>
+        _calls.BrokerAsync<DescribeLogDirsResponse, AcceptLossResultData?>(
+            broker, OwnRequests.AcceptLoss(request),
+            response => Outcome.Of(
+                response.ErrorCode, null, OwnMessages.AcceptLoss.Response.Read(response.UnknownTags)),
+            cancellation);
+
     // An older broker would treat a newer special timestamp as an ordinary time.
     private static VersionRange LowestVersion(IEnumerable<OffsetSpec> specs) =>
         new(specs.Select(spec => spec.LowestVersion).DefaultIfEmpty((short)1).Max(), short.MaxValue);

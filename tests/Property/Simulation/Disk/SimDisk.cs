@@ -18,6 +18,9 @@ internal sealed class SimDisk
     /// <summary>A directory whose disk is detached. All access fails, but the content is kept.</summary>
     public string? Missing { get; set; }
 
+    /// <summary>True while the disk shows no usable space, although small writes still succeed.</summary>
+    public bool ReportsNoSpace { get; set; }
+
     /// <summary>The number of upcoming syncs that fail.</summary>
     public int FailingFlushes { get; set; }
 

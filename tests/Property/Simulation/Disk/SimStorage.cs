@@ -108,7 +108,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
     {
         const long Size = 1L << 40;
         Existing(directory);
-        return (Size, disk.IsFull ? 0 : Size - disk.Now.Files.Values.Sum(static file => file.Length));
+        return (Size, disk.IsFull || disk.ReportsNoSpace ? 0 : Size - disk.Now.Files.Values.Sum(file => file.Length));
     }
 
     public byte[] ReadAllBytes(string path)

@@ -146,4 +146,7 @@ internal enum FaultKind
 
     /// <summary>A file of the target's metadata log is deleted, cut, partly zeroed, or changed in one bit.</summary>
     DamageMetadata,
+
+    /// <summary>Any file of one node's logs is deleted, cut, partly zeroed, or changed in one bit.</summary>
+    DamageFile,
 }

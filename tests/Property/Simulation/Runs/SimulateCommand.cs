@@ -5,6 +5,7 @@ using KRaftSharp.Tests.Property.Simulation.Balancing;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Consumers;
 using KRaftSharp.Tests.Property.Simulation.Coordinators;
+using KRaftSharp.Tests.Property.Simulation.Damage;
 using KRaftSharp.Tests.Property.Simulation.Mirrors;
 using KRaftSharp.Tests.Property.Simulation.Operations;
 using KRaftSharp.Tests.Property.Simulation.OwnClients;
@@ -40,6 +41,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new VoterDiskSimulation(),
         new DurableSimulation(),
         new RecoverySimulation(),
+        new DamageSimulation(),
         new ClusterSimulation(),
         new ClusterSimulation { Reassigns = true },
         new OperationSimulation(),

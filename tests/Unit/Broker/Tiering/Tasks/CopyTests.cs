@@ -115,34 +115,29 @@ public sealed class CopyTests : TieredCase
     [InlineData(7)] // the base offset
     [InlineData(12)] // the leader epoch
     [InlineData(500)]
-    public void Segment_IsDamagedOnTheLeader_IsCopiedFromAnotherReplica(int position)
+    public void Segment_IsDamagedOnTheLeader_IsCopiedIntact(int position)
     {
         Create();
         Write(PerSegment);
         Damage(TieredOrders.BatchBytes + position);
         Write(1);
-        Cluster.Advance(5 * RoundMs);
 
-        Assert.Empty(Objects);
-        Assert.Contains("Segment 0 of orders-0 is damaged at position 1070", Status.Error, StringComparison.Ordinal);
-        Assert.Equal(1, Assert.Single(LeaderLog.Damage).FirstOffset);
-
-        Move(2, 1, 3);
         AwaitTiered();
         AssertReadsBack();
     }
 
     [Fact]
-    public void Segment_IsDamagedOnItsOnlyReplica_DoesNotStopTheCopies()
+    public void Segment_IsDamagedOnItsOnlyReplica_IsNotCopied()
     {
         Create(replicas: 1);
         Write(PerSegment);
         Damage(500);
         Write(PerSegment + 1);
 
-        AwaitTiered();
+        Cluster.Advance(5 * RoundMs);
 
-        Assert.Equal(6, Objects.Count);
+        Assert.Empty(Objects);
+        Assert.Contains("Segment 0 of orders-0 is damaged at position 0", Status.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,98 @@
+using System.CommandLine;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Cli.Topics;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Cli.Partitions;
+
+/// <summary><c>partitions accept-loss</c>: lists damage, and gives up the records that no replica has.</summary>
+internal sealed class AcceptLossCommand(ClusterOptions options)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly PartitionsArgument _partitions = new(options);
+    private readonly Option<bool> _execute = new("--execute") { Description = "Give them up (default: dry run)" };
+
+    public static Command Create(ClusterOptions options)
+    {
+        AcceptLossCommand accept = new(options);
+        Command command = new("accept-loss", "Give up damaged records that no replica has, so that readers skip them")
+        {
+            accept._partitions, accept._execute,
+        };
+        return command.Run(options, accept.RunAsync);
+    }
+
+    private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.Admin();
+        HashSet<TopicPartition> named = [.. await _partitions.FindAsync(context, admin, cancellation)];
+        ILookup<(string Topic, int Broker), int> replicas = (
+            from topic in await TopicLookup.FindAsync(
+                admin, [.. named.Select(one => one.Topic).Distinct()], cancellation)
+            from partition in topic.Partitions
+            where named.Contains(new TopicPartition(topic.Name, partition.Index))
+            from broker in partition.Replicas
+            select (Key: (topic.Name, broker), partition.Index)).ToLookup(one => one.Key, one => one.Index);
+        List<Finding> found = await AskAsync(admin, replicas, executes: false, cancellation);
+        if (found.Count > 0 || context.Screen.IsJson || context.Screen.IsTsv)
+        {
+            context.Screen.Show(new Report("topic", "partition", "node", "first", "last", "reason").AddRange(
+                found.Select(Cell[] (one) =>
+                [
+                    one.Topic, one.Range.PartitionIndex, one.Broker, one.Range.FirstOffset, one.Range.EndOffset - 1,
+                    one.Reason,
+                ])));
+        }
+
+        if (found.Count == 0 || !context.Value(_execute))
+        {
+            context.Warn(found.Count == 0
+                ? "no damage is known in these partitions"
+                : "nothing was changed: add --execute to give up those of these offsets that no replica has");
+            return 0;
+        }
+
+        if (await AskAsync(admin, replicas, executes: true, cancellation) is [var left, ..])
+        {
+            throw new ToolException(
+                $"{left.Topic}-{left.Range.PartitionIndex} is still damaged on node {left.Broker}: {left.Reason}",
+                "all replicas must respond, and further damage needs a further run; run the command again");
+        }
+
+        context.Warn("readers now skip the records that no replica had; their old segments are kept as stray logs");
+        return 0;
+    }
+
+    /// <summary>Returns the damage that is left when the brokers have finished, one after the other.</summary>
+    private static async Task<List<Finding>> AskAsync(
+        KafkaAdmin admin, ILookup<(string Topic, int Broker), int> replicas, bool executes,
+        CancellationToken cancellation)
+    {
+        List<Finding> found = [];
+        foreach (IGrouping<(string Topic, int Broker), int> partitions in replicas.OrderBy(one => one.Key.Broker))
+        {
+            (string topic, int broker) = partitions.Key;
+            AcceptLossData request = new() { Topic = topic, Partitions = [.. partitions], Executes = executes };
+            AcceptLossResultData? result;
+            while ((result = await admin.Logs.AcceptLossAsync(broker, request, cancellation)) is { IsBusy: true })
+            {
+                request.Executes = false;
+                await Task.Delay(PollInterval, cancellation);
+            }
+
+            found.AddRange(result?.Ranges.Select(range => new Finding(topic, broker, range))
+                ?? throw new ToolException(
+                    $"node {broker} cannot list its damage", "it runs Apache Kafka or an older release; upgrade it"));
+        }
+
+        return found;
+    }
+
+    private sealed record Finding(string Topic, int Broker, AcceptLossResultData.Damage Range)
+    {
+        public string Reason => Range.Obstacle.Length > 0 ? Range.Obstacle : "the repair is under way";
+    }
+}

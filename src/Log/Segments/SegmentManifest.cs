@@ -1,0 +1,74 @@
+using System.Globalization;
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log.Segments;
+
+/// <summary>The file that lists the closed segments of a log with their sizes. Without it, a lost segment looks like
+/// the work of compaction or retention. On the owner's strand.</summary>
+/// <remarks>A missing file or line is always safe. So the file is removed before any segment is.</remarks>
+/// <param name="cleanedTo">Returns the end of the compacted range.</param>
+internal sealed class SegmentManifest(IStorage storage, string directory, Func<long> cleanedTo)
+{
+    public const string FileName = "kraftsharp-segments";
+
+    private const int FieldCount = 3;
+
+    private string Path => SegmentFiles.Path(directory, FileName);
+
+    /// <summary>Returns the sizes by base offset. There are none if Apache Kafka or an older release, which do not
+    /// know this file, have compacted the log since.</summary>
+    public SortedDictionary<long, long> Read()
+    {
+        SortedDictionary<long, long> sizes = [];
+        foreach (string[] fields in CheckpointText.TryRead(storage, Path, FieldCount) ?? [])
+        {
+            if (long.TryParse(fields[0], NumberStyles.None, CultureInfo.InvariantCulture, out long baseOffset)
+                && long.TryParse(fields[1], NumberStyles.None, CultureInfo.InvariantCulture, out long size)
+                && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long cleaned) && cleaned >= cleanedTo())
+            {
+                sizes[baseOffset] = size;
+            }
+        }
+
+        return sizes;
+    }
+
+    public void Remove()
+    {
+        if (storage.FileExists(Path))
+        {
+            storage.Delete(Path);
+            storage.SyncDirectory(directory);
+        }
+    }
+
+    /// <summary>Lists more segments than before, or follows <see cref="Remove"/>.</summary>
+    public void Write(LogSegment[] closed)
+    {
+        try
+        {
+            if (closed.Length > 0)
+            {
+                storage.WriteAtomically(Path, Format(closed), isDurable: false);
+            }
+        }
+        catch (StorageException error) when (error.Kind == StorageErrorKind.NoSpace)
+        {
+            // Retention must work on a full disk. The next change of the segments writes the file.
+        }
+    }
+
+    /// <summary>Replaces the file unless it lists exactly these segments.</summary>
+    public void Update(LogSegment[] closed)
+    {
+        if (!storage.FileExists(Path) || !storage.ReadAllBytes(Path).AsSpan().SequenceEqual(Format(closed)))
+        {
+            Remove();
+            Write(closed);
+        }
+    }
+
+    private byte[] Format(LogSegment[] closed) => CheckpointSeal.Add(CheckpointText.Format(closed, (text, segment) =>
+        text.Append(CultureInfo.InvariantCulture, $"{segment.BaseOffset} {segment.SizeBytes} {cleanedTo()}")));
+}

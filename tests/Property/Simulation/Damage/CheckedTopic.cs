@@ -1,0 +1,188 @@
+using System.Text;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Tests.Property.Simulation.Clients;
+
+namespace KRaftSharp.Tests.Property.Simulation.Damage;
+
+/// <summary>A topic with one partition on the brokers 0, 1 and 2. Its client writes plain, committed and aborted
+/// records, and reads them from each replica.</summary>
+internal sealed class CheckedTopic(SimClient client, string name, params string[] configs)
+{
+    private const int Producers = 4;
+    private const int Keys = 12;
+
+    private readonly ClusterView _view = new(client, [0, 1, 2]);
+    private readonly SortedDictionary<long, string> _acknowledged = [];
+    private long _end;
+
+    public SimClient Client => client;
+
+    public int AcknowledgedCount => _acknowledged.Count;
+
+    public bool IsDraining { get; set; }
+
+    /// <summary>What the client waits for; empty when it is done.</summary>
+    public string Waiting { get; private set; } = $"{name} is not created";
+
+    public async Task WriteAsync()
+    {
+        await CreateAsync();
+        int[] sequences = new int[Producers];
+        for (int number = 0; !IsDraining; number++)
+        {
+            int producer = number % Producers;
+            (bool isTransactional, bool isAborted) = (producer > 1, producer > 1 && client.Rng.Below(2) == 0);
+            string value = $"{client.Rng.Below(Keys)}={number}";
+            long offset = await ProduceAsync(value, new()
+            {
+                ProducerId = 5000 + producer,
+                ProducerEpoch = 0,
+                BaseSequence = sequences[producer]++,
+                IsTransactional = isTransactional,
+            });
+            await (isTransactional ? EndAsync(5000 + producer, isAborted) : client.WaitAsync(20, 200));
+            _end = offset + 1;
+            if (!isAborted)
+            {
+                _acknowledged.Add(offset, value);
+            }
+        }
+
+        Waiting = "";
+    }
+
+    /// <summary>Starts to read all replicas. They may respond with errors for a while, but never wrongly.</summary>
+    public void ReadBack()
+    {
+        Waiting = $"{name} is not read";
+        client.Start(async () =>
+        {
+            List<string> expected = Visible(_acknowledged.Select(one => (one.Key, one.Value)));
+            for (int node = 0; node < DamageCluster.NodeCount; node++)
+            {
+                List<string> read = Visible(await ReadAsync(node));
+                client.World.Violations.Require(read.SequenceEqual(expected), DamageCluster.Repairs, () =>
+                    $"{name} of node {node} lacks [{string.Join(' ', expected.Except(read))}] "
+                    + $"and adds [{string.Join(' ', read.Except(expected))}]");
+            }
+
+            Waiting = "";
+        });
+    }
+
+    private List<string> Visible(IEnumerable<(long Offset, string Value)> records) =>
+    [
+        .. (configs.Contains("cleanup.policy=compact")
+            ? records.Reverse().DistinctBy(one => one.Value.Split('=')[0])
+            : records).Select(one => $"{one.Offset}:{one.Value}"),
+    ];
+
+    private async Task CreateAsync()
+    {
+        CreateTopicsRequest.CreatableTopic topic = new()
+        {
+            Name = name,
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { BrokerIds = [0, 1, 2] }],
+        };
+        foreach (string[] pair in configs.Append("internal.segment.bytes=1000").Select(one => one.Split('=')))
+        {
+            topic.Configs.Add(new() { Name = pair[0], Value = pair[1] });
+        }
+
+        CreateTopicsRequest request = new() { TimeoutMs = 2000, Topics = [topic] };
+        while (await client.CallAsync(_view.AnyNode(), request, 7) is not CreateTopicsResponse
+            { Topics: [{ ErrorCode: ErrorCode.None or ErrorCode.TopicAlreadyExists }] })
+        {
+            await client.WaitAsync(50, 100);
+        }
+    }
+
+    private async Task<long> ProduceAsync(string value, RecordBatchOptions options)
+    {
+        using RecordBatchBuilder builder = new(options);
+        builder.Append(
+            client.Time.GetUtcNow().ToUnixTimeMilliseconds(), Encoding.UTF8.GetBytes(value.Split('=')[0]),
+            Encoding.UTF8.GetBytes(value));
+        ProduceRequest request = new()
+        {
+            TransactionalId = options.IsTransactional ? name : null,
+            Acks = -1,
+            TimeoutMs = 2000,
+            TopicData = [new() { Name = name, PartitionData = [new() { Records = builder.Build().ToArray() }] }],
+        };
+        ProduceResponse response = await AtLeaderAsync<ProduceResponse>(
+            request, 9, one => one.Responses[0].PartitionResponses[0].ErrorCode);
+        return response.Responses[0].PartitionResponses[0].BaseOffset;
+    }
+
+    private async Task EndAsync(long producerId, bool isAborted)
+    {
+        WriteTxnMarkersRequest request = new() { Markers = [new() { ProducerId = producerId }] };
+        request.Markers[0].TransactionResult = !isAborted;
+        request.Markers[0].Topics.Add(new() { Name = name, PartitionIndexes = [0] });
+        await AtLeaderAsync<WriteTxnMarkersResponse>(
+            request, 1, one => one.Markers[0].Topics[0].Partitions[0].ErrorCode);
+    }
+
+    private async Task<T> AtLeaderAsync<T>(IApiMessage request, short version, Func<T, ErrorCode> errorOf)
+    {
+        while (true)
+        {
+            if (await client.CallAsync(Math.Max(0, _view.Leader(name, 0)), request, version) is T response)
+            {
+                Waiting = $"{request.Key} to {name} has given {errorOf(response)}";
+                if (errorOf(response) == ErrorCode.None)
+                {
+                    return response;
+                }
+            }
+
+            await client.WaitAsync(50, 150);
+            await _view.RefreshAsync(name);
+        }
+    }
+
+    private async Task<List<(long, string)>> ReadAsync(int node)
+    {
+        List<(long, string)> records = [];
+        for (long offset = 0; offset < _end;)
+        {
+            FetchRequest request = new() { MaxBytes = 4000, IsolationLevel = 1, Topics = [new() { Topic = name }] };
+            request.Topics[0].Partitions.Add(new() { FetchOffset = offset, PartitionMaxBytes = 4000 });
+            FetchResponse.PartitionData? data =
+                (await client.CallAsync(node, request, 12) as FetchResponse)?.Responses[0].Partitions[0];
+            Waiting = $"offset {offset} of {name} on node {node} has given {data?.ErrorCode}";
+            if (data is { ErrorCode: ErrorCode.None, Records.Length: > 0 })
+            {
+                offset = AddCommitted(data, records);
+            }
+            else
+            {
+                await client.WaitAsync(100, 300);
+            }
+        }
+
+        return records;
+    }
+
+    /// <summary>Returns the next offset. Each transaction has one batch.</summary>
+    private static long AddCommitted(FetchResponse.PartitionData data, List<(long, string)> records)
+    {
+        long next = 0;
+        foreach (RecordBatchView batch in new RecordBatchEnumerator(data.Records!.Value.Span))
+        {
+            long first = batch.BaseOffset;
+            next = batch.NextOffset;
+            if (data.AbortedTransactions?.Exists(aborted => aborted.FirstOffset == first) != true)
+            {
+                records.AddRange(RecordTexts.Of(batch));
+            }
+        }
+
+        return next;
+    }
+}

@@ -1,0 +1,152 @@
+using KRaftSharp.Log;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Tests.Property.Simulation.Clients;
+using KRaftSharp.Tests.Property.Simulation.Cluster;
+using KRaftSharp.Tests.Property.Simulation.Damage;
+using KRaftSharp.Tests.Property.Simulation.Disk;
+using KRaftSharp.Tests.Property.Simulation.Faults;
+using KRaftSharp.Tests.Property.Simulation.World;
+
+namespace KRaftSharp.Tests.Property.Simulation.Tests;
+
+/// <summary>Damaged replicas are repaired, and the repair destroys nothing when it has no good source.</summary>
+[Trait("Category", "Slow")]
+public sealed class DamageTests
+{
+    private const string Segment = "/logs/plain-0/00000000000000000000.log";
+    private const int RetriedMs = 11_000;
+
+    private readonly SimWorld _world = new(new Scenario(1, DamageCluster.NodeCount, 0, []), isVerbose: false);
+
+    private DamageCluster Cluster => field ??= Filled();
+
+    private PartitionRegistration State => Cluster.Machines[0].Image!.Topics.Partition("plain", 0)!;
+
+    [Fact]
+    public void Files_OfOneNodeAreDamaged_AllReplicasGetAllRecords() =>
+        SimulationAssert.Seeds(new DamageSimulation(), first: 1, count: 8, minAcknowledged: 50);
+
+    [Fact]
+    public void Leader_IsDamaged_HandsOverAndReturns()
+    {
+        Damage(0, offset: 1);
+        int epoch = State.LeaderEpoch;
+
+        AssertWhole();
+        Assert.True(State.LeaderEpoch > epoch);
+    }
+
+    [Fact]
+    public void ReadError_Passes_MovesNoLeader()
+    {
+        int epoch = State.LeaderEpoch;
+        long position = Damage(0, offset: 1);
+        FileFaults.Flip(FileOf(0), position);
+
+        AssertWhole();
+        Assert.Equal(epoch, State.LeaderEpoch);
+    }
+
+    [Fact]
+    public void AllReplicas_AreDamagedAtDifferentOffsets_RepairEachOther()
+    {
+        Array.ForEach(Cluster.Machines, machine => Damage(machine.Id, offset: 2 * machine.Id));
+
+        AssertWhole();
+    }
+
+    [Fact]
+    public void AllReplicas_AreDamagedAtOneOffset_ChangeNothingUntilTheLossIsAccepted()
+    {
+        (int epoch, SimFile file) = (State.PartitionEpoch, FileOf(0));
+        Array.ForEach(Cluster.Machines, machine => Damage(machine.Id, offset: 1));
+        Cluster.Run(RetriedMs);
+        Assert.Equal((epoch, file), (State.PartitionEpoch, FileOf(0)));
+
+        AcceptLoss();
+        Cluster.Check();
+
+        Assert.Matches(@"lacks \[1:\d+=1\] and adds \[\]", Assert.Single(_world.Violations.Found));
+    }
+
+    [Fact]
+    public void Loss_IsAcceptedWhileTheIntactReplicaIsDown_IsRefused()
+    {
+        Cluster.Machines[2].KillProcess();
+        Damage(0, offset: 1);
+        Damage(1, offset: 1);
+
+        AcceptLoss();
+
+        Assert.NotEmpty(LogOf(0).Damage);
+        AssertWhole();
+    }
+
+    [Fact]
+    public void Disk_HasNoRoomForTheCopy_KeepsTheFileAndStaysOutOfTheIsr()
+    {
+        Cluster.Run(3000);
+        SimFile file = FileOf(0);
+        Damage(0, offset: 1);
+        Cluster.Machines[0].Disk.ReportsNoSpace = true;
+        Cluster.Run(RetriedMs);
+
+        Assert.Same(file, FileOf(0));
+        Assert.DoesNotContain(0, State.Isr);
+        Cluster.Machines[0].Disk.ReportsNoSpace = false;
+        AssertWhole();
+    }
+
+    [Fact]
+    public void Power_FailsAtEachWriteOfARepair_LosesNothing()
+    {
+        ClusterMachine machine = Cluster.Machines[1];
+        for (int writes = 1; writes < 40; writes += 2)
+        {
+            Damage(machine.Id, offset: 3);
+            machine.KillMachineAfterWrites(writes, CrashLoss.Torn, static () => true, machine.Start);
+            Cluster.Run(1000);
+            machine.Disk.PowerLost = null;
+            AssertWhole();
+        }
+    }
+
+    private DamageCluster Filled()
+    {
+        DamageCluster cluster = new(_world);
+        cluster.Run(6000);
+        cluster.Settle();
+        return cluster;
+    }
+
+    private SimFile FileOf(int node) => Cluster.Machines[node].Disk.Now.Files[Segment];
+
+    private PartitionLog LogOf(int node) =>
+        Cluster.Machines[node].Partitions.Single(one => one.TopicPartition.Topic == "plain").Log;
+
+    /// <summary>Flips a bit of a batch, lets the node read it, and returns its position.</summary>
+    private long Damage(int node, long offset)
+    {
+        using LogSlice batch = LogOf(node).Locate(offset, 1, long.MaxValue, minOneBatch: true);
+        FileFaults.Flip(FileOf(node), batch.Position + batch.Length - 1);
+        DamageCluster.ReadAll(Cluster.Machines[node]);
+        Assert.NotEmpty(LogOf(node).Damage);
+        return batch.Position + batch.Length - 1;
+    }
+
+    private void AcceptLoss()
+    {
+        SimClient client = new(_world, 200, ClusterSetup.BrokerPort);
+        AcceptLossData data = new() { Topic = "plain", Partitions = [0], Executes = true };
+        client.Start(() => client.CallAsync(0, OwnRequests.AcceptLoss(data), 4));
+        Cluster.Run(RetriedMs);
+    }
+
+    private void AssertWhole()
+    {
+        Cluster.Check();
+        Assert.True(_world.Violations.Found.Count == 0, string.Join('\n', _world.Violations.Found));
+    }
+}

@@ -1,0 +1,172 @@
+using KRaftSharp.Log;
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Repairing;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Tests.Unit.Log;
+
+/// <summary>Repairs from sources that mislead. The segments start at 0, 20 and 40, and have two batches each.</summary>
+public sealed class LogRepairTests : IDisposable
+{
+    private static readonly long[] All = [0, 10, 20, 30, 40, 50];
+
+    private readonly ManagerFixture _node = new();
+
+    private string Folder => $"{_node.First}/orders-0";
+
+    public void Dispose() => _node.Dispose();
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(20, true)]
+    [InlineData(0, false)]
+    public async Task Segment_IsRemovedWithItsIndexes_IsAHoleAndIsCopied(long segment, bool isClean)
+    {
+        await LoseAsync(segment, isClean);
+        Assert.Equal([new DamagedRange(DamageKind.Hole, segment, segment, segment + 20)], _node.Log.Damage);
+
+        Assert.True(await RepairAsync([Source(All)]));
+
+        await AssertHasAsync(All);
+    }
+
+    [Theory]
+    [InlineData("flips a bit")]
+    [InlineData("has another history")]
+    [InlineData("dies")]
+    public async Task Source_IsBad_ChangesNothing(string fault)
+    {
+        await LoseAsync(20);
+        RepairSource source = fault switch
+        {
+            "flips a bit" => Source(All, static batch => batch[^1] ^= 1),
+            "dies" => Source([20]),
+            _ => Source(All, static batch => RecordBatchMutator.SetPartitionLeaderEpoch(batch, 7)),
+        };
+
+        Assert.False(await RepairAsync([source]));
+
+        Assert.Single(_node.Log.Damage);
+        Assert.Empty(Directory.GetFiles(Folder, "*.tmp"));
+        Assert.True(await RepairAsync([source, Source(All)]));
+        await AssertHasAsync(All);
+    }
+
+    [Fact]
+    public async Task Source_HasAnUnnoticedHole_IsNotCopied()
+    {
+        await LoseAsync(20);
+
+        Assert.False(await RepairAsync([Source([0, 50]), Source([])]));
+        Assert.True(await RepairAsync([Source([0, 50]), Source(All)]));
+
+        await AssertHasAsync(All);
+    }
+
+    [Fact]
+    public async Task Gap_IsOnAllOtherReplicas_IsNoDamage()
+    {
+        await LoseAsync(20);
+
+        Assert.True(await RepairAsync([Source([20, 40]), Source([20, 40])]));
+
+        await AssertHasAsync([0, 10, 20, 40, 50]);
+    }
+
+    [Fact]
+    public async Task Source_HasCompactedMore_NoDeletedValueStays()
+    {
+        await LoseAsync(20);
+        _node.Log.UpdateOptions(new LogOptions { IsCompacted = true });
+
+        Assert.True(await RepairAsync([Source([10, 30, 40])]));
+
+        await AssertHasAsync([10, 30, 40, 50]);
+    }
+
+    [Fact]
+    public async Task Loss_IsAccepted_KeepsTheOtherRecordsAndTheOldFile()
+    {
+        await _node.FillAsync(highWatermark: 60);
+        string path = $"{Folder}/{40:D20}.log";
+        byte[] bytes = await File.ReadAllBytesAsync(path);
+        bytes[100] ^= 1;
+        await _node.RestartAsync(isClean: true, () => File.WriteAllBytes(path, bytes));
+        _node.Log.Read(40, 9999, 60, minOneBatch: true).Dispose();
+
+        Assert.False(await RepairAsync([]));
+        Assert.True(await RepairAsync([], acceptsLoss: true));
+
+        await AssertHasAsync(All);
+        Assert.Equal(bytes[(bytes.Length / 2)..], (await File.ReadAllBytesAsync(path))[RecordBatchLayout.HeaderSize..]);
+        Assert.Equal(bytes.Length, Assert.Single(_node.Strays).SizeBytes);
+    }
+
+    [Theory]
+    [InlineData(OffsetCheckpoint.LogStarts)]
+    [InlineData(OffsetCheckpoint.CleanedTo)]
+    public async Task Segment_WasDeletedByApacheKafka_IsNoDamage(string checkpoint)
+    {
+        await _node.FillAsync(highWatermark: 60);
+        await _node.RestartAsync(isClean: true, () =>
+        {
+            Remove(0);
+            File.WriteAllText($"{_node.First}/{checkpoint}", "0\n1\norders 0 20\n");
+        });
+
+        await AssertHasAsync(All[2..]);
+    }
+
+    [Fact]
+    public void Checkpoint_HasAFlippedBitOrIsShortened_GivesNoOtherOffset()
+    {
+        byte[] file = CheckpointSeal.Add([.. "0\n1\norders 0 1234\n"u8]);
+        Assert.Equal("1234", CheckpointText.TryParse(file, 3)![0][2]);
+        for (int bit = 0; bit < 8 * file.Length; bit++)
+        {
+            byte[] flipped = [.. file];
+            flipped[bit / 8] ^= (byte)(1 << (bit % 8));
+
+            Assert.Null(CheckpointText.TryParse(file[..(bit / 8)], 3));
+            Assert.False(
+                long.TryParse(CheckpointText.TryParse(flipped, 3)?[0][2], out long read) && read != 1234, $"{bit}");
+        }
+    }
+
+    private async Task LoseAsync(long segment, bool isClean = true)
+    {
+        await _node.FillAsync(highWatermark: 60);
+        await _node.Manager.CheckpointAsync();
+        await _node.RestartAsync(isClean, () => Remove(segment));
+    }
+
+    private void Remove(long segment) => Array.ForEach(Directory.GetFiles(Folder, $"{segment:D20}.*"), File.Delete);
+
+    /// <summary>Returns a replica that sends one batch at a time, and does not respond after its last one.</summary>
+    private RepairSource Source(long[] batches, Action<byte[]>? change = null) => new(2, true, offset =>
+    {
+        long first = batches.FirstOrDefault(one => one + 10 > offset, -1);
+        byte[] batch = _node.Files.Batch(10, options: new() { BaseOffset = first, PartitionLeaderEpoch = 0 });
+        change?.Invoke(batch);
+        return Task.FromResult((first < 0 ? ErrorCode.NetworkException : ErrorCode.None, (ReadOnlyMemory<byte>)batch));
+    });
+
+    private async Task<bool> RepairAsync(RepairSource[] sources, bool acceptsLoss = false)
+    {
+        using SlicePacer pacer = new(TimeProvider.System);
+        LogRepair repair = new(_node.Log, _node.Manager);
+        bool isDone = await repair.PlanAsync(sources, isInSync: true, acceptsLoss) && repair.Prepare()
+            && await repair.CopyAsync(pacer) && await repair.SwapAsync() is not null;
+        repair.Discard();
+        return isDone;
+    }
+
+    private async Task AssertHasAsync(long[] batches)
+    {
+        await _node.RestartAsync(isClean: false);
+        Assert.Equal(batches, LogFixture.AllOffsets(_node.Log));
+        Assert.Empty(_node.Log.Damage);
+    }
+}

@@ -138,10 +138,10 @@ internal sealed class GroupCoordinator(
     {
         CoordinatorResult<OffsetWriteResult> result = await Run<OffsetWriteResult>(groupId, (shard, deferred) =>
         {
-            // A group that has committed here has moved, and its offsets in the source are outdated.
-            ErrorCode groupError = origin.IsCopy && shard.Offsets.HasOwn(groupId)
-                ? ErrorCode.PolicyViolation
-                : shard.CheckCommit(groupId, origin, commits);
+            // A group has moved for each topic on which it has committed here. The source's offsets are outdated.
+            bool hasMoved = origin.IsCopy
+                && shard.Offsets.HasOwn(groupId, [.. commits.Select(static commit => commit.Partition.Topic)]);
+            ErrorCode groupError = hasMoved ? ErrorCode.PolicyViolation : shard.CheckCommit(groupId, origin, commits);
             for (int i = 0; origin.IsReset && groupError == ErrorCode.None && i < commits.Count; i++)
             {
                 shard.Offsets.ExpectReset(groupId, commits[i].Partition);

@@ -11,7 +11,9 @@ internal static class TopicStatusRules
 
     private const string TombstoneWarning =
         "The source compacted records while this topic lagged for longer than delete.retention.ms, so tombstones may "
-        + "be missing and deleted keys may still be here. To be sure, delete the topic here; it is copied again.";
+        + "be missing and deleted keys may still be here.";
+
+    private const string CopyAgain = " To be sure, delete the topic here; it is copied again.";
 
     /// <param name="missing">The number of partitions without a report.</param>
     public static MirroredTopicStatus Of(
@@ -20,7 +22,7 @@ internal static class TopicStatusRules
         MirroredTopicStatus status = new(copy.Owner.Name, topic, MirrorState.Writable) { Lost = copy.Lost };
         if (!copy.IsClosed)
         {
-            return status;
+            return status with { Reason = copy.MayLackTombstones ? TombstoneWarning : null };
         }
 
         (MirrorState state, string? reason) = StateOf(copy, reports, missing);
@@ -57,6 +59,6 @@ internal static class TopicStatusRules
 
         string? reason = reports.FirstOrDefault(static report => report.Reason is not null)?.Reason;
         reason ??= missing > 0 ? $"{missing} partition(s) have no leader here that responds." : null;
-        return (MirrorState.Mirroring, reason ?? (copy.MayLackTombstones ? TombstoneWarning : null));
+        return (MirrorState.Mirroring, reason ?? (copy.MayLackTombstones ? TombstoneWarning + CopyAgain : null));
     }
 }

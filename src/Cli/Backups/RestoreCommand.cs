@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Server.Backup.Clusters;
 using KRaftSharp.Server.Backup.Restoring;
 using KRaftSharp.Server.Backup.Tier;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Backups;
@@ -36,6 +37,11 @@ internal sealed class RestoreCommand
         Description = "Produce the committed records with new offsets; works with Apache Kafka too",
     };
 
+    private readonly Option<bool> _acceptLoss = new("--accept-loss")
+    {
+        Description = "Restore although the plan names something as lost",
+    };
+
     private readonly Option<bool> _acls = new("--acls") { Description = "Also add the saved ACLs and quotas" };
     private readonly Option<bool> _execute = new("--execute") { Description = "Apply changes (default: dry run)" };
 
@@ -45,7 +51,7 @@ internal sealed class RestoreCommand
         Command command = new("restore", "Create topics from a backup or from tiered storage; a dry run by default")
         {
             restore._url, restore._until, restore._topics, restore._renames, restore._newOffsets, restore._acls,
-            restore._layout.Option, restore._execute,
+            restore._layout.Option, restore._acceptLoss, restore._execute,
         };
         return options.AddTo(command).Run(options, restore.RunAsync);
     }
@@ -65,6 +71,7 @@ internal sealed class RestoreCommand
             Print(context, session, options, plan);
             TierGap[] gaps = tier?.Gaps ?? [];
             Array.ForEach(gaps, gap => session.Note($"{gap.Name}: {gap.Reason}; {gap.Remedy}"));
+            plan.ThrowIfRefused();
             if (!context.Value(_execute))
             {
                 context.Warn("nothing was changed: add --execute to restore");
@@ -85,7 +92,7 @@ internal sealed class RestoreCommand
             }
 
             long bytes = session.Display.Progress.Bytes;
-            string rights = $", {Amounts.Of(plan.Acls.Length, "ACL")} and {Amounts.Of(plan.Quotas.Length, "quota")}";
+            string rights = $", {RightsOf(plan)}";
             session.Note($"restored {Amounts.Of(plan.Topics.Length, "topic")}, the offsets of "
                 + $"{Amounts.Of(groups, "group")}{(options.RestoresAcls ? rights : "")}: {Amounts.Bytes(bytes)} "
                 + session.Display.Speed(bytes));
@@ -107,20 +114,36 @@ internal sealed class RestoreCommand
             Until = context.Value(_until) is { } time ? Quantities.ParseTime(time).ToUnixTimeMilliseconds() : null,
             Renames = renames,
             RestoresAcls = context.Value(_acls),
+            AcceptsLoss = context.Value(_acceptLoss),
         };
+    }
+
+    private static string RightsOf(RestorePlan plan) =>
+        $"{Amounts.Of(plan.Copy.Acls.Count, "ACL")} and {Amounts.Of(plan.Quotas.Length, "quota")}";
+
+    /// <param name="withPlan">True to give each topic its items. The first also gets those of no topic.</param>
+    private static Report TopicsOf(RestorePlan plan, bool withPlan)
+    {
+        var groups = plan.Groups.SelectMany(group => group.Offsets.Select(offset => offset.Topic).Distinct())
+            .ToLookup(topic => topic);
+        HashSet<string> names = [.. plan.Topics.Select(topic => topic.Creation.Name)];
+        ILookup<string, PlanItem> items = plan.Copy.Items.ToLookup(item =>
+            item.Kind == PlanKinds.Topic && names.Contains(item.Name) ? item.Name : plan.Topics[0].Creation.Name);
+        string[] columns = ["topic", "from", "partitions", "offsets", "bytes", "groups", "plan"];
+        Range shown = withPlan ? .. : ..^1;
+        return new Report(columns[shown]).AddRange(plan.Topics.Select(topic => new Cell[]
+        {
+            topic.Creation.Name, topic.SavedName, topic.Partitions.Length,
+            topic.Partitions.Sum(partition => partition.End - partition.Saved.Start),
+            Cell.Bytes(topic.Partitions.Sum(partition => partition.Bytes)), groups[topic.SavedName].Count(),
+            Cell.Of(PlanOutput.ReportOf(items[topic.Creation.Name])),
+        }[shown]));
     }
 
     private static void Print(ToolContext context, BackupSession session, RestoreOptions options, RestorePlan plan)
     {
-        var groups = plan.Groups.SelectMany(group => group.Offsets.Select(offset => offset.Topic).Distinct())
-            .ToLookup(topic => topic);
-        context.Screen.Show(new Report("topic", "from", "partitions", "offsets", "bytes", "groups").AddRange(
-            plan.Topics.Select(Cell[] (topic) =>
-            [
-                topic.Creation.Name, topic.SavedName, topic.Partitions.Length,
-                topic.Partitions.Sum(partition => partition.End - partition.Saved.Start),
-                Cell.Bytes(topic.Partitions.Sum(partition => partition.Bytes)), groups[topic.SavedName].Count(),
-            ])));
+        context.Screen.Show(TopicsOf(plan, context.Screen.IsJson));
+        PlanText.Lines(plan.Copy.With(PlanResults.Copied)).ForEach(context.Screen.PrintNote);
         string point = PointChoice.TextOf(plan.Point.Time);
         session.Note(plan.UsesNext
             ? $"records until {PointChoice.TextOf(options.Until!.Value)}; topics and group offsets of the point {point}"
@@ -139,8 +162,10 @@ internal sealed class RestoreCommand
 
         if (options.RestoresAcls)
         {
-            session.Note($"{Amounts.Of(plan.Acls.Length, "ACL")} and {Amounts.Of(plan.Quotas.Length, "quota")} are "
-                + "added. Passwords cannot be read, so no backup has them: create the users again");
+            session.Note($"{RightsOf(plan)} are added. Passwords cannot be read, so no backup has them: create the "
+                + "users again");
         }
+
+        PlanText.Lines(plan.Copy.Named).ForEach(line => context.Warn($"warning: {line}"));
     }
 }

@@ -39,10 +39,13 @@ internal sealed class CopyProgress
         double rate = time > first.Time ? (first.Lag - lag) / (time - first.Time).TotalSeconds : 0;
         IsDone = isReachable && active.TrueForAll(
             topic => topic.Lag == 0 || (topic.LagAgeMs < CaughtUpMs && _samples.Count > 2));
-        Part = IsDone ? 1 : (double)copied / Math.Max(copied + lag, 1);
+        string[] stopped = [.. topics.Where(one => one.State == TopicStates.Stopped).Select(one => one.Topic)];
+        Part = (IsDone ? 1 : (double)copied / Math.Max(copied + lag, 1))
+            * (1 - ((double)stopped.Length / Math.Max(active.Count + stopped.Length, 1)));
         string outlook = rate switch
         {
             _ when active.Count == 0 => "no topic is being copied",
+            _ when IsDone && stopped.Length > 0 => $"but these topics are stopped: {string.Join(", ", stopped)}",
             _ when IsDone => "caught up",
             _ when !isReachable => "the source is unreachable",
             > 0 => $"{Quantities.Count(rate)}/s, {Quantities.Duration(TimeLeft(lag, rate))} left",

@@ -2,7 +2,9 @@ using System.CommandLine;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Configuration;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Properties;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Mirroring.Commands;
 using KRaftSharp.Server.Mirroring.Source;
 
@@ -32,6 +34,9 @@ internal static class MirrorCommands
         HelpName = "regex",
     };
 
+    private static Option<bool> DryRunOption() =>
+        new("--dry-run") { Description = "Show the plan, and change nothing" };
+
     private static Command NewMirror(ClusterOptions options)
     {
         (Argument<string> name, Option<string?> topics) = (NameArgument(), TopicsOption());
@@ -47,9 +52,10 @@ internal static class MirrorCommands
             HelpName = "file",
         };
         Option<bool> acls = new("--acls") { Description = "Copy ACLs too, except those of the cluster resource" };
+        Option<bool> dryRun = DryRunOption();
         Command command = new("create", "Log in to a source, and start to copy its topics and group offsets")
         {
-            name, source, file, topics, acls,
+            name, source, file, topics, acls, dryRun,
         };
         return command.Run(options, async (context, cancellation) =>
         {
@@ -59,26 +65,49 @@ internal static class MirrorCommands
                 Login = context.Value(file) is { } path ? ReadLogin(context, path.FullName) : null,
                 Topics = context.Value(topics),
                 CopiesAcls = context.Value(acls),
+                IsDryRun = context.Value(dryRun),
             };
             ChangedMirror change = await ChangeAsync(context, create, cancellation);
-            return Print(context, change, $"created mirror {change.Mirror} with {Count(change)}; "
-                + $"'kraftsharp mirror status {change.Mirror} --watch' shows the progress");
+            return Print(context, change, create.IsDryRun
+                ? $"nothing was changed: mirror {change.Mirror} would have {Count(change)}"
+                : $"created mirror {change.Mirror} with {Count(change)}; "
+                    + $"'kraftsharp mirror status {change.Mirror} --watch' shows the progress");
         });
     }
 
     private static Command Switch(ClusterOptions options, MirrorAction action, Command command)
     {
         (Argument<string> name, Option<string?> topics) = (NameArgument(), TopicsOption());
+        Option<bool> dryRun = DryRunOption();
+        Option<bool> loss = new("--accept-loss") { Description = "Promote although the plan names something as lost" };
         command.Add(name);
         command.Add(topics);
+        command.Add(dryRun);
+        if (action == MirrorAction.Promote)
+        {
+            command.Add(loss);
+        }
+
         return command.Run(options, async (context, cancellation) =>
         {
             await using MirrorCalls calls = new(context);
-            MirrorResult result = await calls.RunAsync(
-                new(action, context.Required(name)) { Topics = context.Value(topics) }, cancellation);
+            MirrorCommand request = new(action, context.Required(name))
+            {
+                Topics = context.Value(topics),
+                IsDryRun = context.Value(dryRun),
+                AcceptsLoss = action == MirrorAction.Promote && context.Value(loss),
+            };
+            MirrorResult result = await calls.RunAsync(request, cancellation);
             ChangedMirror change = result.Change!;
+            if (result.Error == ErrorCode.PolicyViolation)
+            {
+                Print(context, change, "nothing was changed");
+                throw new ToolException(result.Message ?? "", "follow its remedy, or add --accept-loss");
+            }
+
             string names = change.Topics.Count > 0 ? $": {string.Join(", ", change.Topics)}" : "";
-            Print(context, change, $"mirror {change.Mirror}: made {Count(change)} writable{names}");
+            string verb = request.IsDryRun ? "would make" : "made";
+            Print(context, change, $"mirror {change.Mirror}: {verb} {Count(change)} writable{names}");
             return result.Message is { } error
                 ? throw new ToolException(error, "the command is safe to repeat, and then finishes the failover")
                 : 0;
@@ -121,14 +150,17 @@ internal static class MirrorCommands
 
     public static int Print(ToolContext context, ChangedMirror change, string sentence)
     {
+        List<PlanItem> plan = change.Plan ?? [];
+        PlanText.Lines(plan.Where(item => item.Result == PlanResults.Copied)).ForEach(context.Screen.PrintNote);
         change.Warnings.ForEach(warning => context.Warn($"warning: {warning}"));
         if (context.Screen.IsJson || context.Screen.IsTsv)
         {
             Report aborted = new Report("topic", "partition", "producer id", "first offset").AddRange(
                 change.Aborted.Select(Cell[] (one) => [one.Topic, one.Partition, one.ProducerId, one.FirstOffset]));
-            context.Screen.Show(new Page("mirror", change.Mirror)
+            Page page = new Page("mirror", change.Mirror)
                 .Add("topics", new Report("topic").AddRange(change.Topics.Select(Cell[] (topic) => [topic])))
-                .Add("aborted", aborted));
+                .Add("aborted", aborted);
+            context.Screen.Show(context.Screen.IsJson ? page.Add("plan", PlanOutput.ReportOf(plan)) : page);
             return 0;
         }
 

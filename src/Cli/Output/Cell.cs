@@ -60,6 +60,9 @@ internal readonly record struct Cell
     /// <summary>Creates a number cell. A negative value means unknown and gives an empty cell.</summary>
     public static Cell Known(long value) => value < 0 ? None : value;
 
+    /// <summary>Returns a table inside a row, which only JSON can show.</summary>
+    public static Cell Of(Report rows) => new(rows, "");
+
     public static Cell Ids(IEnumerable<int> ids) => (int[])[.. ids];
 
     /// <summary>Creates a cell that displays a Unix timestamp in UTC.</summary>
@@ -106,6 +109,9 @@ internal readonly record struct Cell
                 json.WriteStartArray();
                 Array.ForEach(numbers, json.WriteNumberValue);
                 json.WriteEndArray();
+                break;
+            case Report rows:
+                rows.WriteTo(json);
                 break;
             default:
                 json.WriteNullValue();

@@ -6,6 +6,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Mirroring.Commands;
 using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Server.Mirroring.Sync;
@@ -13,7 +14,7 @@ using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Mirroring;
 
-/// <summary>Tries the login and the rights of a new mirror, and stores it.</summary>
+/// <summary>Tries the login and the rights of a new mirror, makes its plan, and stores it.</summary>
 internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, MirrorLead lead, TimeProvider time)
 {
     private const int MaxTextLength = 8000;
@@ -44,25 +45,30 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
             warnings.Insert(0, "Each copy gets only one replica, because default.replication.factor is 1 here");
         }
 
+        byte[] id = RandomNumberGenerator.GetBytes(2 * sizeof(long));
+        MirrorDefinition mirror = new(
+            name, new Uuid(BitConverter.ToInt64(id, 0), BitConverter.ToInt64(id, sizeof(long))), source.Servers,
+            found.ClusterId ?? "")
+        {
+            TopicPattern = command.Topics,
+            CopiesAcls = command.CopiesAcls,
+        };
+        (Original original, Destination here) =
+            await new MirrorSurvey(SyncRound.Of(node, mirror, source, default)).ReadAsync(isNew: true);
+        CopyPlan plan = CopyPlan.Of(original, here);
         if (!command.IsDryRun)
         {
-            byte[] id = RandomNumberGenerator.GetBytes(2 * sizeof(long));
-            MirrorDefinition mirror = new(
-                name, new Uuid(BitConverter.ToInt64(id, 0), BitConverter.ToInt64(id, sizeof(long))), source.Servers,
-                found.ClusterId ?? "")
-            {
-                TopicPattern = command.Topics,
-                CopiesAcls = command.CopiesAcls,
-            };
             await node.Mirrors.Store.CreateAsync(mirror, login);
+
+            // The mirror exists now, and its rounds store the plan again.
+            await MirrorGaps.StoreAsync(plan, node, name).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Task.WhenAny(lead.SyncOf(mirror)?.FirstRound ?? Task.CompletedTask, Task.Delay(FirstRoundWait, time));
-            MirrorNotes notes = new(node.Image.Mirrors, name);
-            warnings.AddRange(notes.Of(MirrorNotes.Warning).Values);
-            warnings.AddRange(new[] { MirrorNotes.Foreign, MirrorNotes.Blocked, MirrorNotes.Configs }
-                .SelectMany(notes.Of).Select(note => $"Topic {note.Key}: {note.Value}"));
+            warnings.AddRange(new MirrorNotes(node.Image.Mirrors, name).Of(MirrorNotes.Warning).Values);
+            plan = CopyPlan.Of(original with { Gaps = MirrorGaps.Of(node.Image, name, pattern.Matches) }, here);
         }
 
-        return new ChangedMirror(name, topics, [], [.. warnings.Take(MaxWarnings)]);
+        return new ChangedMirror(
+            name, topics, [], [.. warnings.Take(MaxWarnings), .. PlanText.Lines(plan.Named)], [.. plan.Items]);
     }
 
     private static MirrorException Invalid(string message) => new(ErrorCode.InvalidRequest, message);

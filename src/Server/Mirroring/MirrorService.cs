@@ -49,7 +49,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
         command = command with { TimeoutMs = Math.Clamp(command.TimeoutMs, 1, MirrorCommand.MaxTimeoutMs) };
         bool needsLead = command.Action is MirrorAction.Create or MirrorAction.Alter or MirrorAction.Promote;
         MirrorResult result = await GuardAsync(() => needsLead ? RunAtLeadAsync(command) : RunHereAsync(command));
-        if (result.Change is { } change && !command.IsDryRun)
+        if (result is { Change: { } change, Error: not ErrorCode.PolicyViolation } && !command.IsDryRun)
         {
             LogChange(logger, change.Mirror, command.Action, caller.Name, change.Topics.Count, change.Aborted.Count);
         }

@@ -18,7 +18,8 @@ internal static class MirrorStatuses
         Dictionary<string, string> configs = notes.Of(MirrorNotes.Configs);
         foreach ((string name, string reason) in notes.Of(MirrorNotes.Foreign).Concat(blocked))
         {
-            topics[name] = new TopicStatus(name, TopicStates.Stopped, TopicStatus.UnknownLag, 0, reason);
+            string text = notes.HasEnded ? "The mirror has ended without a copy of this topic" : reason;
+            topics[name] = new TopicStatus(name, TopicStates.Stopped, TopicStatus.UnknownLag, 0, text);
         }
 
         foreach (MirroredTopicStatus copy in copies)

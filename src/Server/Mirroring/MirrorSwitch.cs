@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Mirroring.Commands;
 using KRaftSharp.Server.Mirroring.Sync;
 using KRaftSharp.Server.Operations;
@@ -9,43 +10,83 @@ using KRaftSharp.Server.Operations;
 namespace KRaftSharp.Server.Mirroring;
 
 /// <summary>One command that ends a mirror, or its work for some topics.</summary>
-/// <remarks>All calls throw <see cref="MirrorException"/> if they change nothing.</remarks>
+/// <remarks>All calls throw <see cref="MirrorException"/> if they change nothing, except for the refusal of a plan.
+/// </remarks>
 internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, MirrorCommand command, TimeProvider time)
 {
     // The last round may begin just before the deadline.
     private const int LastRoundMs = 2000;
+    private const string Refusal = "No topic was promoted, because the plan names a loss.";
 
     private readonly TopicPattern _pattern = new(command.Topics);
+    private (Original Original, Destination Here)? _facts;
 
     private IEnumerable<(string Name, CopiedTopic State)> Topics => new MirroredTopics(node.Image, mirror.Name).Own
         .Where(topic => _pattern.Matches(topic.Name)).OrderBy(topic => topic.Name, StringComparer.Ordinal);
 
     private List<string> Closed => [.. Topics.Where(topic => topic.State.IsClosed).Select(topic => topic.Name)];
 
+    private MirrorNotes Notes => new(node.Image.Mirrors, mirror.Name);
+
     public async Task<MirrorResult> PromoteAsync(MirrorSync sync)
     {
         CheckPattern();
-        if (command.IsDryRun)
+        using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(command.TimeoutMs + LastRoundMs), time);
+        CopyPlan plan = Plan();
+        IReadOnlyList<string> topics = Closed;
+        try
         {
-            return Topics.FirstOrDefault(topic => topic.State.Phase == CopyPhase.Stopped) is ({ } name, var state)
-                ? throw new MirrorException(ErrorCode.PolicyViolation, $"Topic {name} is stopped: {state.Reason}")
-                : Changed(Closed, [], Warnings());
+            if (!command.IsDryRun)
+            {
+                topics = await node.Mirrors.PromoteAsync(mirror.Name, _pattern.Matches, SyncAsync, command.TimeoutMs);
+            }
+            else if (Topics.FirstOrDefault(topic => topic.State.Phase == CopyPhase.Stopped) is ({ } name, var state))
+            {
+                throw new MirrorException(ErrorCode.PolicyViolation, $"Topic {name} is stopped: {state.Reason}");
+            }
+            else if (topics.Count > 0)
+            {
+                await PlanAsync();
+            }
+
+            Check(plan); // without a closed topic, no round has run
+        }
+        catch (MirrorException error) when (error.Message == Refusal)
+        {
+            return Changed([], [], plan) with { Error = error.Error, Message = Refusal };
         }
 
-        using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(command.TimeoutMs + LastRoundMs), time);
-        IReadOnlyList<string> topics = await node.Mirrors.PromoteAsync(
-            mirror.Name, _pattern.Matches, () => sync.CompleteAsync(_pattern.Matches, limit.Token), command.TimeoutMs);
-        List<string> warnings = Warnings();
-        await EndIfWholeAsync();
-        return Changed([.. topics], [], warnings);
+        MirrorResult result = Changed([.. topics], [], plan);
+        await (command.IsDryRun ? Task.CompletedTask : EndIfWholeAsync());
+        return result;
+
+        // The last call comes when the copies have caught up, so it sees each loss on the way there.
+        async Task SyncAsync()
+        {
+            await sync.CompleteAsync(_pattern.Matches, limit.Token);
+            await PlanAsync();
+        }
+
+        async Task PlanAsync()
+        {
+            _facts ??= await sync.SurveyAsync(_pattern.Matches, limit.Token);
+            Check(plan = Plan());
+        }
     }
 
     public async Task<MirrorResult> FailoverAsync()
     {
         CheckPattern();
+        HashSet<string> closed = [.. Closed];
+        CopyPlan plan = Plan(
+        [
+            .. (await node.Mirrors.DescribeAsync(mirror.Name)).Where(one => closed.Contains(one.Topic))
+                .Select(MirrorGaps.AtFailover),
+            .. MirrorGaps.Stored(Notes, closed.Contains),
+        ]);
         if (command.IsDryRun)
         {
-            return Changed(Closed, [], []);
+            return Changed(Closed, [], plan);
         }
 
         // First, so that a source that returns brings no new topic.
@@ -53,7 +94,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         SwitchResult result = await node.Mirrors.FailoverAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
         List<AbortedPart> aborted = result.Aborted
             .Select(one => new AbortedPart(one.Topic, one.Partition, one.ProducerId, one.FirstOffset)).ToList();
-        return Changed([.. result.Topics], aborted, []) with
+        return Changed([.. result.Topics], aborted, plan) with
         {
             Error = result.Error is null ? ErrorCode.None : ErrorCode.RequestTimedOut,
             Message = result.Error,
@@ -73,14 +114,14 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
                 ErrorCode.PolicyViolation, $"Topic {closed} is not writable. Promote the mirror or fail over first");
         }
 
-        return Changed(topics, [], []);
+        return new MirrorResult { Change = new ChangedMirror(mirror.Name, topics, [], []) };
     }
 
     // A mistyped pattern must not look like a switch.
     private void CheckPattern()
     {
         if (command.Topics is not null && !Topics.Any()
-            && !new MirrorNotes(node.Image.Mirrors, mirror.Name).Of(MirrorNotes.Foreign).Keys.Any(_pattern.Matches))
+            && !Notes.Of(MirrorNotes.Foreign).Keys.Concat(Notes.Of(MirrorNotes.Blocked).Keys).Any(_pattern.Matches))
         {
             throw new MirrorException(
                 ErrorCode.InvalidRequest,
@@ -88,13 +129,32 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         }
     }
 
-    private List<string> Warnings() =>
-        [.. new MirrorNotes(node.Image.Mirrors, mirror.Name).Of(MirrorNotes.Warning).Values];
+    private CopyPlan Plan(params PlanItem[] known)
+    {
+        (Original original, Destination here) = _facts ?? (new Original(_pattern, []), new Destination());
+        List<PlanItem> gaps = MirrorGaps.Of(node.Image, mirror.Name, _pattern.Matches);
+        IEnumerable<PlanItem> unmatched = _pattern
+            .Unmatched([.. Topics.Select(topic => topic.Name), .. gaps.Select(gap => gap.Name)]).Select(part =>
+                PlanItem.LeftOut(PlanKinds.Topic, part, "no topic of the mirror matches", "Check --topics"));
+        return CopyPlan.Of(original with { Gaps = [.. gaps, .. unmatched, .. known] }, here);
+    }
+
+    private void Check(CopyPlan plan)
+    {
+        if (!command.AcceptsLoss && plan.With(PlanResults.Lost).Any())
+        {
+            throw new MirrorException(ErrorCode.PolicyViolation, Refusal);
+        }
+    }
 
     private Task EndIfWholeAsync() => command.Topics is null
         ? node.Mirrors.Store.SetNotesAsync(mirror.Name, [new(MirrorNotes.Ended, command.Action.ToString())])
         : Task.CompletedTask;
 
-    private MirrorResult Changed(List<string> topics, List<AbortedPart> aborted, List<string> warnings) =>
-        new() { Change = new ChangedMirror(mirror.Name, topics, aborted, warnings) };
+    private MirrorResult Changed(List<string> topics, List<AbortedPart> aborted, CopyPlan plan) => new()
+    {
+        Change = new ChangedMirror(
+            mirror.Name, topics, aborted, [.. PlanText.Lines(plan.Named), .. Notes.Of(MirrorNotes.Warning).Values],
+            [.. plan.Items]),
+    };
 }

@@ -1,14 +1,15 @@
+using System.Globalization;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Quorum.Configs;
 using ConfigEntry = KRaftSharp.Client.Admin.ConfigEntry;
 
 namespace KRaftSharp.Server.Operations;
 
-/// <summary>The configs that the copy of a topic takes from its original in another cluster.</summary>
-/// <param name="Values">The configs to set on the copy.</param>
-/// <param name="Skipped">The configs of the original that we do not know or accept, as <c>key=value</c>.</param>
-public sealed record CopiedConfigs(IReadOnlyDictionary<string, string> Values, IReadOnlyList<string> Skipped)
+/// <summary>The configs that the copy of a topic or a group takes from its original in another cluster.</summary>
+public sealed class CopiedConfigs
 {
+    private const string OldTimestampLimit = "message.timestamp.difference.max.ms";
+
     // Our defaults must not delete what the original keeps. These values stand in for one that it does not report.
     private static readonly Dictionary<string, string> AlwaysSet = new(StringComparer.Ordinal)
     {
@@ -18,43 +19,137 @@ public sealed record CopiedConfigs(IReadOnlyDictionary<string, string> Values, I
         ["message.timestamp.type"] = "CreateTime",
     };
 
-    /// <summary>Chooses from all configs of the original, with their defaults, as DescribeConfigs lists them.</summary>
-    public static CopiedConfigs Of(IEnumerable<ConfigEntry> original)
+    private static readonly string[] TimestampLimits =
+        ["message.timestamp.after.max.ms", "message.timestamp.before.max.ms"];
+
+    // An inherited limit is copied if ours would reject records that the original accepts.
+    private static readonly string[] Limits =
+        ["max.message.bytes", "max.decompressed.message.bytes", .. TimestampLimits];
+
+    // An inherited value of these is copied if ours differs, because it decides which records stay.
+    private static readonly string[] Compaction =
+        ["delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms"];
+
+    private static readonly string[] Tiering = [TieredTopics.EnableKey, "local.retention.ms", "local.retention.bytes"];
+
+    /// <summary>The configs to set on the copy.</summary>
+    public SortedDictionary<string, string> Values { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The values of the original in whose place the copy has those of its own cluster.</summary>
+    public SortedDictionary<string, string> Differing { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The configs of the original that we do not know or accept, as <c>key=value</c>.</summary>
+    public List<string> Skipped { get; } = [];
+
+    /// <summary>True if the original is tiered, and the copy cannot be.</summary>
+    public bool LacksStore { get; private init; }
+
+    /// <summary>Chooses from the configs of a topic, as DescribeConfigs lists them.</summary>
+    public static CopiedConfigs Of(IEnumerable<ConfigEntry> original, ClusterDefaults here)
     {
-        SortedDictionary<string, string> values = new(AlwaysSet, StringComparer.Ordinal);
-        List<string> skipped = [];
-        foreach (ConfigEntry entry in original.Where(IsWanted))
+        Dictionary<string, ConfigEntry> entries = Completed(original);
+        bool isTiered = entries.GetValueOrDefault(TieredTopics.EnableKey)?.Value == "true";
+        CopiedConfigs copy = new() { LacksStore = isTiered && !here.HasStore };
+        AlwaysSet.ToList().ForEach(one => copy.Values.Add(one.Key, one.Value));
+        foreach (ConfigEntry entry in entries.Values.Where(one => !IsTiering(one.Name) || (isTiered && here.HasStore)))
         {
-            if (TopicConfigs.All.TryGet(entry.Name, out ConfigKey? key) && key.Check(entry.Value!) is null)
+            copy.Add(entry, here.Of(ConfigResourceType.Topic, entry.Name));
+        }
+
+        return copy;
+    }
+
+    /// <summary>Chooses from the configs of a group that are not built in.</summary>
+    public static CopiedConfigs OfGroup(IEnumerable<ConfigEntry> original, ClusterDefaults here)
+    {
+        CopiedConfigs copy = new();
+        foreach (ConfigEntry entry in original)
+        {
+            (entry.Source == (sbyte)ConfigSource.Group ? copy.Values : copy.Differing)[entry.Name] = entry.Value!;
+        }
+
+        // Some keys are valid only together, so they are tried one by one only after a refusal.
+        if (copy.Values.Count > 0 && !here.AllowsForGroup(copy.Values))
+        {
+            KeyValuePair<string, string>[] all = [.. copy.Values];
+            copy.Values.Clear();
+            foreach ((string key, string value) in all)
             {
-                values[entry.Name] = entry.Value!;
-            }
-            else
-            {
-                skipped.Add($"{entry.Name}={entry.Value}");
+                copy.Values[key] = value;
+                if (!here.AllowsForGroup(copy.Values))
+                {
+                    copy.Values.Remove(key);
+                    copy.Skipped.Add($"{key}={value}");
+                }
             }
         }
 
-        return new CopiedConfigs(values, skipped);
+        return copy;
     }
+
+    /// <summary>True for a key whose value a copy can need also if it is built in.</summary>
+    public static bool Decides(string key) =>
+        AlwaysSet.ContainsKey(key) || Limits.Contains(key) || Compaction.Contains(key) || key == OldTimestampLimit;
+
+    public static bool IsTiering(string key) => Tiering.Contains(key);
 
     /// <summary>True for a key of durability or placement, which each cluster sets for itself.</summary>
     public static bool IsOwn(string key) =>
         key is "min.insync.replicas" or "unclean.leader.election.enable" or "replication.factor"
-        || key.EndsWith(".replication.throttled.replicas", StringComparison.Ordinal)
-        || key.StartsWith("remote.", StringComparison.Ordinal)
-        || key.StartsWith("local.retention.", StringComparison.Ordinal);
+        || IsThrottle(key) || (key.StartsWith("remote.", StringComparison.Ordinal) && !IsTiering(key));
 
-    /// <summary>Returns the changes for a copy on which <paramref name="current"/> is set.</summary>
-    public List<ConfigChange> ChangesFor(IReadOnlyDictionary<string, string> current) =>
-    [
-        .. Values.Where(one => current.GetValueOrDefault(one.Key) != one.Value)
-            .Select(one => ConfigChange.Set(one.Key, one.Value)),
-        .. current.Keys.Where(key => !IsOwn(key) && !Values.ContainsKey(key))
-            .Select(ConfigChange.Delete),
-    ];
+    // Its value names the brokers of a running reassignment.
+    private static bool IsThrottle(string key) =>
+        key.EndsWith(".replication.throttled.replicas", StringComparison.Ordinal);
 
-    private static bool IsWanted(ConfigEntry entry) => entry.Value is not null && !IsOwn(entry.Name)
-        && (entry.Source == (sbyte)ConfigSource.DynamicTopic || AlwaysSet.ContainsKey(entry.Name)
-            || (entry.Name is "delete.retention.ms" or "min.compaction.lag.ms" && !entry.IsDefault));
+    private static bool IsAbove(string value, string ours) =>
+        long.TryParse(value, CultureInfo.InvariantCulture, out long theirs)
+        && long.TryParse(ours, CultureInfo.InvariantCulture, out long limit) && theirs > limit;
+
+    /// <summary>Adds the deciding values that the original has under an older name, or has built in.</summary>
+    private static Dictionary<string, ConfigEntry> Completed(IEnumerable<ConfigEntry> original)
+    {
+        Dictionary<string, ConfigEntry> entries = original.Where(entry => entry.Value is not null)
+            .DistinctBy(entry => entry.Name).ToDictionary(entry => entry.Name);
+        if (entries.Remove(OldTimestampLimit, out ConfigEntry? old))
+        {
+            // KIP-937 has split this key in two.
+            foreach (string key in TimestampLimits.Where(key => entries.GetValueOrDefault(key)?.IsDefault != false))
+            {
+                entries[key] = old with { Name = key };
+            }
+        }
+
+        foreach (string key in Limits.Concat(Compaction))
+        {
+            entries.TryAdd(key, new(key, TopicConfigs.All[key].Default, (sbyte)ConfigSource.Default, false, false));
+        }
+
+        return entries;
+    }
+
+    private void Add(ConfigEntry entry, string? ours)
+    {
+        (string name, string value) = (entry.Name, entry.Value!);
+        bool differs = ours is not null && ours != value;
+        bool isWanted = name switch
+        {
+            _ when IsOwn(name) => false,
+            _ when entry.Source == (sbyte)ConfigSource.DynamicTopic || AlwaysSet.ContainsKey(name) => true,
+            _ when Limits.Contains(name) => differs && IsAbove(value, ours!),
+            _ => differs && (Compaction.Contains(name) || IsTiering(name)),
+        };
+        if (isWanted && TopicConfigs.All.TryGet(name, out ConfigKey? key) && key.Check(value) is null)
+        {
+            Values[name] = value;
+        }
+        else if (isWanted)
+        {
+            Skipped.Add($"{name}={value}");
+        }
+        else if (differs && !entry.IsDefault && !IsThrottle(name))
+        {
+            Differing[name] = value;
+        }
+    }
 }

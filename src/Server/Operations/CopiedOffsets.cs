@@ -1,14 +1,10 @@
 using KRaftSharp.Client;
-using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Server.Operations;
 
 /// <summary>The committed offsets that a group takes along to the copy of its topics.</summary>
 public static class CopiedOffsets
 {
-    /// <summary>False for a share group, whose progress is no committed offset.</summary>
-    public static bool IsCopied(GroupListing group) => group.Type != GroupType.Share;
-
     /// <summary>Returns the offset for a copy that ends at <paramref name="end"/>. Beyond the end, a consumer would
     /// reset its position. With the original's leader epoch, a Java consumer would wait for that epoch (KIP-320).
     /// </summary>

@@ -121,7 +121,8 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
         }
     }
 
-    private static List<SchemaRecord> RecordsOf(ReadOnlySpan<byte> bytes, ref long offset)
+    /// <summary>Returns the records from an offset on, and moves the offset past them.</summary>
+    public static List<SchemaRecord> RecordsOf(ReadOnlySpan<byte> bytes, ref long offset)
     {
         List<SchemaRecord> records = [];
         for (RecordBatchEnumerator batches = new(bytes); batches.MoveNext();)

@@ -85,7 +85,9 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
 
         await _source.CreateTopicAsync("late");
         await CommitAsync(_there, "stays", 14);
-        ToolRun promoted = await _tool.DoAsync("promote old");
+        await _tool.RefusesAsync("promote old --timeout-ms 60000", "lost: topic taken", "--accept-loss");
+        Assert.DoesNotContain("caught up", (await _tool.DoAsync("status old --watch")).Output);
+        ToolRun promoted = await _tool.DoAsync("promote old --accept-loss");
 
         Assert.Contains("made 3 topics writable: _schemas, late, orders", promoted.Output);
         Assert.Contains("not copied: moves", promoted.Error);

@@ -4,6 +4,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Restoring;
+using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Tests.Property.Backup;
 
@@ -75,7 +76,7 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
 
     public Dictionary<TopicPartition, OffsetAndMetadata> Offsets { get; } = [];
 
-    public (SavedAcl[] Acls, SavedQuota[] Quotas) Rights { get; private set; } = ([], []);
+    public (AclBinding[] Acls, SavedQuota[] Quotas) Rights { get; private set; } = ([], []);
 
     public bool IsFinished => _owners.Count > 0 && _owners.Values.All(owner => owner is null);
 
@@ -85,8 +86,16 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
     public Task<IReadOnlyCollection<string>> ListUnfinishedAsync(string id, CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyCollection<string>>([.. _owners.Keys.Where(topic => _owners[topic] == id)]);
 
-    public Task<int> CheckAsync(
-        string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation) => Task.FromResult(1);
+    public Task<Destination> DescribeAsync(
+        Original original, IReadOnlySet<string> others, CancellationToken cancellation) =>
+        Task.FromResult(new Destination { Replicas = 1, OtherTopics = others });
+
+    public Task<string?> TrySetAsync(
+        string group, Dictionary<string, string> configs, CancellationToken cancellation) =>
+        Task.FromResult<string?>(null);
+
+    public Task CheckAsync(
+        string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation) => Task.CompletedTask;
 
     public async Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
     {
@@ -133,13 +142,13 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
     }
 
     public async Task<bool> TryCommitAsync(
-        string group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation)
+        SavedGroup group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation)
     {
         await ChangeAsync(() => offsets.ToList().ForEach(one => Offsets[one.Key] = one.Value));
         return true;
     }
 
-    public Task AddRightsAsync(SavedAcl[] acls, SavedQuota[] quotas, CancellationToken cancellation) =>
+    public Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation) =>
         ChangeAsync(() => Rights = (acls, quotas));
 
     public Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation) =>
@@ -152,7 +161,7 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
         .. Logs.Select(log => $"{log.Key} {log.Value.Start}..{log.Value.End}"
             + $" {Offsets.GetValueOrDefault(log.Key).Offset} '{Offsets.GetValueOrDefault(log.Key).Metadata}':"
             + string.Concat(log.Value.Visible.Select(one => $" {one.Offset}@{one.Timestamp}:{one.Key}={one.Value}"))),
-        .. Rights.Acls.Select(acl => $"{acl.Principal} {acl.Permission} {acl.Operation} {acl.ResourceName}"),
+        .. Rights.Acls.Select(acl => $"{acl.Principal} {acl.Permission:D} {acl.Operation:D} {acl.ResourceName}"),
         .. Rights.Quotas.Select(quota => $"{string.Join(',', quota.Entity.Keys)} {quota.Key} {quota.Value}"),
     ]);
 

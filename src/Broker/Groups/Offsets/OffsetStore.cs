@@ -34,8 +34,10 @@ internal sealed class OffsetStore
 
     public bool HasPending(string groupId) => _pendingCounts.ContainsKey(groupId);
 
-    /// <summary>True if a client of this cluster has committed one of the group's offsets.</summary>
-    public bool HasOwn(string groupId) => HasPending(groupId) || Of(groupId).Values.Any(static one => !one.IsCopy);
+    /// <summary>True if a client of this cluster has committed one of the group's offsets in these topics.</summary>
+    public bool HasOwn(string groupId, HashSet<string> topics) =>
+        Of(groupId).Any(one => !one.Value.IsCopy && topics.Contains(one.Key.Topic)) || (HasPending(groupId)
+            && _writers.Keys.Any(key => key.Group == groupId && topics.Contains(key.Partition.Topic)));
 
     /// <summary>Keeps the next commit of a partition from counting as consumption.</summary>
     public void ExpectReset(string groupId, TopicPartition partition)

@@ -196,7 +196,7 @@ public sealed class LogAdmin
     private static VersionRange LowestVersion(IEnumerable<OffsetSpec> specs) =>
         new(specs.Select(spec => spec.LowestVersion).DefaultIfEmpty((short)1).Max(), short.MaxValue);
 
-    private static LogDirDescription Dir(DescribeLogDirsResponse.DescribeLogDirsResult dir) => new(
+    internal static LogDirDescription Dir(DescribeLogDirsResponse.DescribeLogDirsResult dir) => new(
         dir.LogDir, new Outcome(dir.ErrorCode, null), dir.TotalBytes, dir.UsableBytes, dir.IsCordoned,
         [.. from topic in dir.Topics
             from partition in topic.Partitions

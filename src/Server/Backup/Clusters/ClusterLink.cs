@@ -21,7 +21,7 @@ internal sealed class ClusterLink : IAsyncDisposable
     public ClusterLink(AdminOptions options, BackupServices services)
     {
         Admin = KafkaAdmin.Create(options);
-        Services = services;
+        (Options, Services) = (options, services);
         _cluster = new ClusterClient(options, SocketRuntime.Create(options));
         _cluster.TrackAllTopics();
         _retries = new Retries(services, firstRetryMs: 0);
@@ -29,6 +29,8 @@ internal sealed class ClusterLink : IAsyncDisposable
     }
 
     public KafkaAdmin Admin { get; }
+
+    public AdminOptions Options { get; }
 
     public BackupServices Services { get; }
 

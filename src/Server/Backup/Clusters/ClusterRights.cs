@@ -49,7 +49,7 @@ internal static class ClusterRights
 
     /// <summary>Adds to the ACLs and quotas of a cluster, and removes none.</summary>
     public static async Task AddAsync(
-        KafkaAdmin admin, SavedAcl[] acls, SavedQuota[] quotas, CancellationToken cancellation)
+        KafkaAdmin admin, AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation)
     {
         foreach (SavedQuota[] some in quotas.Chunk(MaxChanges))
         {
@@ -61,19 +61,13 @@ internal static class ClusterRights
                 cancellation: cancellation)).ThrowIfAnyFailed();
         }
 
-        // The ACLs of the cluster come last, because they can take away the right to add more.
-        foreach (SavedAcl[] some in
-            acls.OrderBy(acl => acl.ResourceType == (int)AclResourceType.Cluster).Chunk(MaxChanges))
+        // The ACLs of the cluster come last, because they can take away the right to add more. Before them, no ALLOW
+        // comes without its DENYs.
+        foreach (AclBinding[] some in acls
+            .OrderBy(acl => (acl.ResourceType == AclResourceType.Cluster, acl.Permission != AclPermission.Deny))
+            .Chunk(MaxChanges))
         {
-            (await admin.Acls.CreateAsync(some.Select(BindingOf), cancellation)).ThrowIfAnyFailed();
+            (await admin.Acls.CreateAsync(some, cancellation)).ThrowIfAnyFailed();
         }
     }
-
-    private static AclBinding BindingOf(SavedAcl acl) =>
-        new((AclResourceType)acl.ResourceType, acl.ResourceName, acl.Principal, (AclOperation)acl.Operation)
-        {
-            PatternType = (AclPatternType)acl.PatternType,
-            Host = acl.Host,
-            Permission = (AclPermission)acl.Permission,
-        };
 }

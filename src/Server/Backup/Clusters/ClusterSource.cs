@@ -6,6 +6,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Server.Backup.Creating;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Running;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Backup.Clusters;
@@ -31,11 +32,13 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         SavedQuota[]? quotas = await IfAllowedAsync(
             "the quotas are not saved: the login lacks DESCRIBE_CONFIGS on the cluster",
             () => ClusterRights.ReadQuotasAsync(Admin, cancellation), cancellation);
-        TopicView[] views =
-        [
-            .. (await link.ListTopicsAsync(cancellation))
-                .Where(topic => topic.Partitions.Count > 0 && topics.Matches(topic.Name)),
-        ];
+        IReadOnlyList<TopicView> all = await link.ListTopicsAsync(cancellation);
+        TopicView[] views = [.. all.Where(topic => topic.Partitions.Count > 0 && topics.Matches(topic.Name))];
+        if (!topics.Matches(SchemasTopic.Name) && all.Any(topic => topic.Name == SchemasTopic.Name))
+        {
+            WarnOnce($"the schemas are not saved: if the topics use the registry, add {SchemasTopic.Name} to --topics");
+        }
+
         var configs = await EachAsync(
             () => Admin.Configs.DescribeAsync(views.Select(ResourceOf), new(), cancellation),
             topic => new TopicPartition(topic.Name, 0), cancellation);
@@ -147,24 +150,39 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     private async Task<SavedGroup[]> ReadGroupsAsync(TopicPattern topics, CancellationToken cancellation)
     {
         IReadOnlyList<GroupListing> listed = await link.RetryAsync(() => ListGroupsAsync(cancellation), cancellation);
-        string[] ids = [.. listed.Where(CopiedOffsets.IsCopied).Select(group => group.Id).Distinct()];
-        var groups = new SavedGroup?[ids.Length];
+        GroupListing[] all = [.. listed.DistinctBy(group => group.Id)];
+        var offsets = new SavedOffset[]?[all.Length];
         await TaskGroup.ForEachAsync(
-            [.. Enumerable.Range(0, ids.Length)], GroupWidth,
-            async (i, token) => groups[i] = await IfAllowedAsync(
-                $"the offsets of group {ids[i]} are not saved: the login lacks DESCRIBE on it",
-                () => ReadGroupAsync(ids[i], topics, token), token),
+            [.. Enumerable.Range(0, all.Length)], GroupWidth,
+            async (i, token) => offsets[i] = await IfAllowedAsync(
+                $"the offsets of group {all[i].Id} are not saved: the login lacks DESCRIBE on it",
+                () => ReadGroupAsync(all[i], topics, token), token),
             cancellation);
-        return [.. groups.OfType<SavedGroup>()];
+        int[] readers = [.. Enumerable.Range(0, all.Length).Where(i => offsets[i]?.Length > 0)];
+        List<OriginalGroup> groups = await link.RetryAsync(
+            () => GroupReads.DescribeAsync(Admin, readers.Select(i => all[i]), cancellation), cancellation);
+        if (groups.FindAll(group => group.Configs is null) is [var first, ..] unread)
+        {
+            WarnOnce($"the configs of {Amounts.Of(unread.Count, "group")}, such as {first.Id}, are not saved: the "
+                + "login needs DESCRIBE_CONFIGS on groups");
+        }
+
+        return
+        [
+            .. groups.Zip(readers, (group, i) => new SavedGroup(
+                group.Id, offsets[i]!, group.IsShare,
+                group.Configs?.Select(one => new SavedConfig(one.Name, one.Value!, one.Source)).ToArray())),
+        ];
     }
 
-    private async Task<SavedGroup> ReadGroupAsync(string id, TopicPattern topics, CancellationToken cancellation)
+    private async Task<SavedOffset[]> ReadGroupAsync(
+        GroupListing group, TopicPattern topics, CancellationToken cancellation)
     {
         List<SavedOffset> saved = [];
         try
         {
             foreach ((TopicPartition partition, OffsetAndMetadata offset) in
-                await Admin.Groups.ListOffsetsAsync(id, cancellation: cancellation))
+                await GroupReads.OffsetsAsync(Admin, group, cancellation))
             {
                 if (offset.Offset >= 0 && topics.Matches(partition.Topic))
                 {
@@ -176,8 +194,12 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         {
             // The group was deleted after it was listed.
         }
+        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion && group.Type == GroupType.Share)
+        {
+            WarnOnce($"the share group {group.Id} is not saved: the cluster does not tell its start offsets");
+        }
 
-        return new SavedGroup(id, [.. saved]);
+        return [.. saved];
     }
 
     private async Task<T?> IfAllowedAsync<T>(string warning, Func<Task<T>> read, CancellationToken cancellation)

@@ -3,6 +3,8 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Restoring;
+using KRaftSharp.Server.Copying;
+using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 
 namespace KRaftSharp.Server.Backup.Clusters;
 
@@ -11,6 +13,9 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
 {
     // A controller takes up to 10,000 records for one request.
     private const int MaxRecords = 9000;
+
+    private readonly UploadPace _pace = new(cancellation => ReadRoomAsync(link, cancellation), link.Services);
+    private HashSet<string> _tiered = [];
 
     public abstract bool KeepsOffsets { get; }
 
@@ -21,7 +26,11 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
 
     public abstract Task<IReadOnlyCollection<string>> ListUnfinishedAsync(string id, CancellationToken cancellation);
 
-    public async Task<int> CheckAsync(
+    public Task<Destination> DescribeAsync(
+        Original original, IReadOnlySet<string> others, CancellationToken cancellation) =>
+        new TargetSurvey(link, cancellation).ReadAsync(original, others);
+
+    public async Task CheckAsync(
         string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation)
     {
         if (hasAcls)
@@ -30,7 +39,6 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
                 () => link.Admin.Acls.DescribeAsync(new AclFilter { Host = "*" }, cancellation), cancellation);
         }
 
-        int replicas = -1;
         foreach (List<NewTopic> some in await MissingAsync(id, topics, cancellation))
         {
             await link.RetryAsync(
@@ -40,47 +48,85 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
                         await link.Admin.Topics.CreateAsync(some, validateOnly: true, cancellation))
                     {
                         ClusterLink.ThrowIfFailed($"topic {name}", check.Error, check.Message);
-                        replicas = check.Value.ReplicationFactor;
                     }
                 },
                 cancellation);
         }
-
-        return replicas;
     }
 
-    public abstract Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
+    public Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
+    {
+        _tiered = [.. topics.Where(topic => TieredTopics.IsEnabled(topic.Configs)).Select(topic => topic.Name)];
+        return CreateMissingAsync(id, topics, cancellation);
+    }
 
     public abstract Task<long?> ReadEndAsync(TopicPartition partition, long start, CancellationToken cancellation);
 
-    public abstract Task<long> AppendAsync(
-        TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation);
+    public async Task<long> AppendAsync(
+        TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation)
+    {
+        if (!batches.IsEmpty && _tiered.Contains(partition.Topic))
+        {
+            await _pace.WaitAsync(batches.Length, cancellation);
+        }
+
+        return await WriteAsync(partition, start, end, batches, cancellation);
+    }
 
     public Task<bool> TryCommitAsync(
-        string group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation) =>
+        SavedGroup group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation) =>
         link.RetryAsync(
             async () =>
             {
-                var results = await link.Admin.Groups.AlterOffsetsAsync(group, offsets, cancellation);
+                var results = group.IsShare
+                    ? await link.Admin.ShareGroups.AlterOffsetsAsync(
+                        group.Id, offsets.ToDictionary(one => one.Key, one => one.Value.Offset), cancellation)
+                    : await link.Admin.Groups.AlterOffsetsAsync(group.Id, offsets, cancellation);
                 foreach (Outcome result in results.Values)
                 {
                     if (result.Error is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration
-                        or ErrorCode.RebalanceInProgress or ErrorCode.StaleMemberEpoch or ErrorCode.GroupIdNotFound)
+                        or ErrorCode.RebalanceInProgress or ErrorCode.StaleMemberEpoch or ErrorCode.GroupIdNotFound
+                        or ErrorCode.NonEmptyGroup or ErrorCode.UnsupportedVersion)
                     {
                         return false;
                     }
 
-                    ClusterLink.ThrowIfFailed($"group {group}", result.Error, result.Message);
+                    ClusterLink.ThrowIfFailed($"group {group.Id}", result.Error, result.Message);
                 }
 
                 return true;
             },
             cancellation);
 
-    public Task AddRightsAsync(SavedAcl[] acls, SavedQuota[] quotas, CancellationToken cancellation) =>
+    public async Task<string?> TrySetAsync(
+        string group, Dictionary<string, string> configs, CancellationToken cancellation)
+    {
+        try
+        {
+            IEnumerable<ConfigChange> changes = configs.Select(one => ConfigChange.Set(one.Key, one.Value));
+            await link.RetryAsync(
+                () => link.Admin.Configs.AlterAsync(ConfigResource.Group(group), changes, false, cancellation),
+                cancellation);
+            return null;
+        }
+        catch (KafkaException error) when (!ErrorCodes.IsRetriable(error.Code))
+        {
+            return error.Message;
+        }
+    }
+
+    public Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation) =>
         link.RetryAsync(() => ClusterRights.AddAsync(link.Admin, acls, quotas, cancellation), cancellation);
 
     public abstract Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
+
+    /// <inheritdoc cref="BeginAsync"/>
+    protected abstract Task CreateMissingAsync(
+        string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
+
+    /// <inheritdoc cref="AppendAsync"/>
+    protected abstract Task<long> WriteAsync(
+        TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation);
 
     /// <summary>Returns the topics that the restore has not created yet, in groups that one request can create.
     /// </summary>
@@ -105,5 +151,19 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
         }
 
         return requests;
+    }
+
+    private static async Task<Dictionary<string, long>> ReadRoomAsync(ClusterLink link, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await link.RetryAsync(new TargetSurvey(link, cancellation).DisksAsync, cancellation))
+                .Where(disk => disk.Value.UsableBytes >= 0).ToDictionary(
+                    disk => $"{disk.Key.Path} of broker {disk.Key.Broker}", disk => DiskRoom.FreeOf(disk.Value));
+        }
+        catch (KafkaException error) when (!ErrorCodes.IsRetriable(error.Code))
+        {
+            return []; // the plan has named this
+        }
     }
 }

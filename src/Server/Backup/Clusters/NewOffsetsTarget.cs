@@ -32,7 +32,8 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
         string id, CancellationToken cancellation) =>
         [.. (await (_topicsByMark ??= ReadMarksAsync(cancellation)))[MarkOf(id)]];
 
-    public override async Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
+    protected override async Task CreateMissingAsync(
+        string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
     {
         _producer = await Link.RetryAsync(
             async () =>
@@ -58,7 +59,7 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
                 [partition], OffsetSpec.Latest, cancellation: cancellation))[partition].Value.Offset,
             cancellation);
 
-    public override Task<long> AppendAsync(
+    protected override Task<long> WriteAsync(
         TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation)
     {
         int sequence = (int)((end - _firstOffsets[partition]) & int.MaxValue);
@@ -94,7 +95,11 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
         Dictionary<ConfigResource, IReadOnlyCollection<ConfigChange>> changes = [];
         foreach (NewTopic topic in topics)
         {
-            changes[ConfigResource.Topic(topic.Name)] = new CopiedConfigs(topic.Configs, []).ChangesFor(_openConfigs);
+            changes[ConfigResource.Topic(topic.Name)] =
+            [
+                .. topic.Configs.Except(OpenConfigsOf(topic)).Select(one => ConfigChange.Set(one.Key, one.Value)),
+                .. _openConfigs.Keys.Except(topic.Configs.Keys).Select(ConfigChange.Delete),
+            ];
         }
 
         return Link.RetryAsync(
@@ -103,6 +108,12 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
     }
 
     private static string MarkOf(string id) => $"{MarkBase + Crc32C.Compute(Encoding.UTF8.GetBytes(id))}";
+
+    // A tiered topic must upload from its first record on.
+    private Dictionary<string, string> OpenConfigsOf(NewTopic topic) => topic.Configs.Keys.Any(CopiedConfigs.IsTiering)
+        ? topic.Configs.Where(one => CopiedConfigs.IsTiering(one.Key) || one.Key == "segment.bytes")
+            .Where(one => one.Value != "-1").Concat(_openConfigs).ToDictionary()
+        : _openConfigs;
 
     private async Task<ILookup<string?, string>> ReadMarksAsync(CancellationToken cancellation)
     {
@@ -141,7 +152,7 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
     private async Task CreateAsync(string id, List<NewTopic> topics, CancellationToken cancellation)
     {
         var results = await Link.Admin.Topics.CreateAsync(
-            topics.Select(topic => topic with { Configs = _openConfigs }), false, cancellation);
+            topics.Select(topic => topic with { Configs = OpenConfigsOf(topic) }), false, cancellation);
 
         // A topic that exists with the mark is from a request whose response was lost.
         HashSet<string> own = results.Values.Any(result => result.Error == ErrorCode.TopicAlreadyExists)

@@ -24,7 +24,8 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
         string id, CancellationToken cancellation) =>
         (await StepAsync(RestoreRequests.Describe(id), cancellation)).Topics.ConvertAll(topic => topic.Name);
 
-    public override async Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
+    protected override async Task CreateMissingAsync(
+        string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
     {
         (_id, _resumed) = (id, await ListUnfinishedAsync(id, cancellation));
         foreach (List<NewTopic> some in await MissingAsync(id, topics, cancellation))
@@ -50,7 +51,7 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
         }
     }
 
-    public override Task<long> AppendAsync(
+    protected override Task<long> WriteAsync(
         TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation)
     {
         RestoreData.Append append = new()

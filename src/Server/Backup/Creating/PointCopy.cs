@@ -60,12 +60,11 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
     // All values that are not built in, so that a later release can choose other configs to restore.
     private static SavedTopic Saved(SourceTopic topic, SavedPartition[] partitions)
     {
-        IReadOnlyDictionary<string, string> copied = CopiedConfigs.Of(topic.Configs).Values;
         SavedConfig[] configs =
         [
             .. from entry in topic.Configs
                where entry is { Value: not null, IsSensitive: false }
-               where !entry.IsDefault || copied.ContainsKey(entry.Name)
+               where !entry.IsDefault || CopiedConfigs.Decides(entry.Name)
                select new SavedConfig(entry.Name, entry.Value!, entry.Source),
         ];
         return new SavedTopic(topic.Name, topic.Id.ToString(), topic.Replicas, configs, partitions);

@@ -31,7 +31,8 @@ internal static class BackupFiles
             && point.Topics.DistinctBy(topic => topic.Name).Count() == point.Topics.Length,
             key, "a topic is not valid");
         ThrowUnless(
-            All(point.Groups, group => All(group.Offsets, offset => offset.Offset >= 0))
+            All(point.Groups, group => All(group.Offsets, offset => offset.Offset >= 0)
+                && All(group.Configs ?? [], config => config.Name.Length > 0))
             && All(point.Acls ?? [], _ => true) && All(point.Quotas ?? [], _ => true),
             key, "a group, an ACL or a quota is not valid");
         return point;

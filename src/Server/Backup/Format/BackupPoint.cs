@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Server.Backup.Format;
 
@@ -47,14 +48,26 @@ internal sealed record SavedConfig(string Name, string Value, int Source);
 internal sealed record SavedPartition(
     int Series, long Start, long End, int Epoch, long Bytes, string? Index, TransactionPart[] Transactions);
 
-internal sealed record SavedGroup(string Id, SavedOffset[] Offsets);
+/// <param name="IsShare">True if the offsets are the start offsets of a share group.</param>
+/// <param name="Configs">Null if they were not read.</param>
+internal sealed record SavedGroup(
+    string Id, SavedOffset[] Offsets, bool IsShare = false, SavedConfig[]? Configs = null);
 
 internal sealed record SavedOffset(string Topic, int Partition, long Offset, string Metadata);
 
 /// <summary>An ACL, with the numbers of the protocol for its kinds.</summary>
 internal sealed record SavedAcl(
     int ResourceType, string ResourceName, int PatternType, string Principal, string Host, int Operation,
-    int Permission);
+    int Permission)
+{
+    public AclBinding ToBinding() =>
+        new((AclResourceType)ResourceType, ResourceName, Principal, (AclOperation)Operation)
+        {
+            PatternType = (AclPatternType)PatternType,
+            Host = Host,
+            Permission = (AclPermission)Permission,
+        };
+}
 
 /// <param name="Entity">The names by entity type. Null is the default entity.</param>
 internal sealed record SavedQuota(Dictionary<string, string?> Entity, string Key, double Value);

@@ -11,6 +11,15 @@ namespace KRaftSharp.Server.Backup.Restoring;
 /// <param name="Next">The index with these batches.</param>
 internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule, IndexView? Next)
 {
+    /// <summary>The restored topics with a log that the next point does not continue.</summary>
+    public string[] Broken { get; private init; } = [];
+
+    /// <summary>The restored topics from which compaction removed records between the point and the cut.</summary>
+    public string[] Compacted { get; private init; } = [];
+
+    /// <summary>The chosen topics with records before the time, in a partition that the point lacks.</summary>
+    public string[] Newer { get; private init; } = [];
+
     /// <summary>Returns the cut at the ends of a point.</summary>
     public static Cut At(BackupPoint point) => new(
         [],
@@ -32,17 +41,6 @@ internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule
             .FirstOrDefault(index => index is not null && BackupKeys.RunOf(index) == next.Run);
         IndexView? view = key is null ? null : new(key, await archive.ReadIndexAsync(key, cancellation));
         Dictionary<TopicPartition, CutSearch> searches = CutSearch.Of(point, next, view?.Index, until);
-        string[] broken =
-        [
-            .. searches.Where(one => one.Value.IsBroken && isRestored(one.Key.Topic)).Select(one => one.Key.Topic)
-                .Distinct(),
-        ];
-        if (broken.Length > 0)
-        {
-            archive.Services.Warn($"the records of {string.Join(", ", broken)} end at the point, since the next point "
-                + "does not continue them. A transaction after the point can lack its part there");
-        }
-
         HashSet<TopicPartition> transactional =
             [.. view?.Pieces.Where(piece => piece.Contents.HasTransactions).Select(view.PartitionOf) ?? []];
         await ScanAsync((source, piece) => searches.GetValueOrDefault(source) is { } search
@@ -63,7 +61,15 @@ internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule
 
         return new Cut(
             searches.Where(one => one.Value.Continues).ToDictionary(one => one.Key, one => one.Value.End),
-            new AbortRule(parts), view);
+            new AbortRule(parts), view)
+        {
+            Broken = TopicsWith(search => search.IsBroken),
+            Compacted = TopicsWith(search => search.LacksRecords),
+            Newer = TopicsWith(search => search.IsNewWithRecords),
+        };
+
+        string[] TopicsWith(Func<CutSearch, bool> finding) =>
+            [.. searches.Where(one => finding(one.Value)).Select(one => one.Key.Topic).Distinct().Where(isRestored)];
 
         Task ScanAsync(Func<TopicPartition, Piece, bool> reads) => view is null
             ? Task.CompletedTask

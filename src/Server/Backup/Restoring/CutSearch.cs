@@ -16,6 +16,7 @@ internal sealed class CutSearch
     private OpenTransactions _open = new();
     private TransactionWindow _window;
     private bool _hasLatePiece;
+    private long _firstGap = long.MaxValue;
 
     /// <param name="saved">The partition in the earlier point, or null.</param>
     /// <param name="next">The partition of that name in the later point, or null.</param>
@@ -36,6 +37,15 @@ internal sealed class CutSearch
     public bool Continues { get; }
 
     public bool IsBroken => _saved is not null && !Continues;
+
+    /// <summary>True if compaction has removed a record that may be from before the time, while the record that has
+    /// replaced it may lie after the end.</summary>
+    public bool LacksRecords => Continues && End < _next!.End && _firstGap <= End;
+
+    /// <summary>True if only the later point has the partition, with records from before the time.</summary>
+    public bool IsNewWithRecords { get; private set; }
+
+    private bool IsCompacted { get; init; }
 
     /// <summary>The offset after the last batch before the first one with a timestamp after the time.</summary>
     public long End { get; private set; }
@@ -64,6 +74,13 @@ internal sealed class CutSearch
         var added = (index?.Partitions ?? []).ToDictionary(one => new TopicPartition(one.Topic, one.Partition));
         var earlier = point.Topics.ToDictionary(topic => topic.Name, topic => topic.Partitions);
         var later = next.Topics.ToDictionary(topic => topic.Name, topic => topic.Partitions);
+        HashSet<string> compacted =
+        [
+            .. from topic in point.Topics.Concat(next.Topics)
+               from config in topic.Configs
+               where config.Name == "cleanup.policy" && config.Value.Contains("compact", StringComparison.Ordinal)
+               select topic.Name,
+        ];
         Dictionary<TopicPartition, CutSearch> searches = [];
         foreach (string topic in earlier.Keys.Union(later.Keys))
         {
@@ -74,7 +91,10 @@ internal sealed class CutSearch
                 TopicPartition partition = new(topic, i);
                 searches[partition] = new CutSearch(
                     partition, saved.ElementAtOrDefault(i), following.ElementAtOrDefault(i),
-                    added.GetValueOrDefault(partition)?.From, point.Time, until);
+                    added.GetValueOrDefault(partition)?.From, point.Time, until)
+                {
+                    IsCompacted = compacted.Contains(topic),
+                };
             }
         }
 
@@ -92,12 +112,14 @@ internal sealed class CutSearch
         PieceContents contents = piece.Contents;
         if (!Continues)
         {
+            IsNewWithRecords |= _saved is null && contents.MinTimestamp <= _until;
             return contents.HasTransactions && contents.MaxTimestamp >= _pointTime;
         }
 
+        bool mayHaveGap = IsCompacted && !_hasLatePiece;
         bool isFirstLate = !_hasLatePiece && contents.MaxTimestamp > _until;
         _hasLatePiece |= isFirstLate && contents.From >= _saved!.End;
-        return contents.To > _saved!.End && (isFirstLate || contents.HasTransactions);
+        return contents.To > _saved!.End && (isFirstLate || mayHaveGap || contents.HasTransactions);
     }
 
     public void Add(Piece piece, ReadOnlySpan<byte> bytes)
@@ -111,6 +133,12 @@ internal sealed class CutSearch
             }
 
             End = batch.MaxTimestamp > _until ? Math.Min(End, position) : End;
+            if (batch.BaseOffset > position
+                || (position < End && batch.RecordCount < batch.NextOffset - batch.BaseOffset))
+            {
+                _firstGap = Math.Min(_firstGap, position);
+            }
+
             position = batch.NextOffset;
 
             // A topic that the later point has for the first time can have a long history.

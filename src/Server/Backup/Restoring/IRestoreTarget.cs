@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Server.Backup.Restoring;
 
@@ -16,9 +17,11 @@ internal interface IRestoreTarget
     /// <summary>Returns the topics that a restore has created and not finished.</summary>
     Task<IReadOnlyCollection<string>> ListUnfinishedAsync(string id, CancellationToken cancellation);
 
+    /// <param name="others">The topics of the cluster that do not belong to the restore.</param>
+    Task<Destination> DescribeAsync(Original original, IReadOnlySet<string> others, CancellationToken cancellation);
+
     /// <summary>Throws if the cluster would not create the topics, or not take ACLs.</summary>
-    /// <returns>The number of replicas that the topics get, or -1 if it is unknown.</returns>
-    Task<int> CheckAsync(string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation);
+    Task CheckAsync(string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation);
 
     /// <summary>Creates the topics that the restore does not have yet.</summary>
     Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
@@ -36,9 +39,12 @@ internal interface IRestoreTarget
 
     /// <summary>Returns false if the group is in use.</summary>
     Task<bool> TryCommitAsync(
-        string group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation);
+        SavedGroup group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation);
 
-    Task AddRightsAsync(SavedAcl[] acls, SavedQuota[] quotas, CancellationToken cancellation);
+    /// <summary>Returns the cluster's reason if it refuses the configs.</summary>
+    Task<string?> TrySetAsync(string group, Dictionary<string, string> configs, CancellationToken cancellation);
+
+    Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation);
 
     /// <summary>Aborts the open transactions, and then makes all topics ordinary ones in one step.</summary>
     Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Backup.Restoring;
@@ -15,6 +16,12 @@ internal sealed record RestoreOptions(TopicPattern Topics)
     public IReadOnlyDictionary<string, string> Renames { get; init; } = new Dictionary<string, string>();
 
     public bool RestoresAcls { get; init; }
+
+    /// <summary>True to continue although the plan names a loss.</summary>
+    public bool AcceptsLoss { get; init; }
+
+    /// <summary>What the archive is known to lack, with the saved names of the topics.</summary>
+    public IReadOnlyList<PlanItem> Gaps { get; init; } = [];
 
     public string NameOf(string topic) => Renames.GetValueOrDefault(topic, topic);
 

@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Server.Backup.Restoring;
 
@@ -10,15 +11,34 @@ namespace KRaftSharp.Server.Backup.Restoring;
 internal sealed record RestorePlan(
     string Id, BackupPoint Point, RestoredTopic[] Topics, RestoredRecords Records, bool IsResumed)
 {
+    public required CopyPlan Copy { get; init; }
+
+    /// <inheritdoc cref="RestoreOptions.AcceptsLoss"/>
+    public bool AcceptsLoss { get; init; }
+
     /// <summary>True if the records continue with those of the next point.</summary>
     public bool UsesNext { get; init; }
 
     /// <summary>The groups, with only their offsets in the restored partitions, under the old names.</summary>
     public SavedGroup[] Groups { get; init; } = [];
 
-    public SavedAcl[] Acls { get; init; } = [];
-
     public SavedQuota[] Quotas { get; init; } = [];
+
+    /// <exception cref="BackupException">The copy does not fit, or has a loss that is not accepted.</exception>
+    public void ThrowIfRefused()
+    {
+        if (Copy.With(PlanResults.NoRoom).Any())
+        {
+            throw new BackupException(
+                "the topics do not fit on the disks; nothing was changed", "add disk space, or choose fewer topics");
+        }
+
+        if (!AcceptsLoss && Copy.With(PlanResults.Lost).Any())
+        {
+            throw new BackupException(
+                "the plan names a loss; nothing was changed", "follow its remedy, or add --accept-loss");
+        }
+    }
 }
 
 /// <param name="LiftedRetentionMs">The saved <c>retention.ms</c>, if the topic gets -1 in its place.</param>

@@ -4,7 +4,9 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Server.Backup.Archive;
 using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
+using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Server.Backup.Restoring;
 
@@ -24,25 +26,50 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         RestoredPartition[][] partitions = Array.ConvertAll(saved, PartitionsOf);
         RestoredRecords records =
             await RestoredRecords.FindAsync(archive, [.. partitions.SelectMany(all => all)], cut, cancellation);
-        IEnumerable<SavedGroup> groups = point.Groups.Select(
-            group => group with { Offsets = Array.FindAll(group.Offsets, offset => records.Find(offset) is not null) });
-        RestorePlan plan = new(choice.Id, point, [.. saved.Zip(partitions, Plan)], records, choice.IsResumed)
+        SavedGroup[] groups =
+        [
+            .. point.Groups.Select(group => group with
+            {
+                Offsets = Array.FindAll(group.Offsets, offset => records.Find(offset) is not null),
+            }).Where(group => group.Offsets.Length > 0),
+        ];
+        Original original =
+            await new RestoreFacts(archive, choice, options).ReadAsync(saved, partitions, groups, cancellation);
+        long?[] lifted = [.. original.Topics.Zip(partitions, RetentionToLift)];
+        CopyPlan copy = CopyPlan.Of(
+            original with { Topics = [.. original.Topics.Zip(lifted, Lift)] },
+            await target.DescribeAsync(original, choice.Foreign, cancellation));
+        NewTopic[] creations =
+        [
+            .. original.Topics.Select(topic => new NewTopic(topic.NewName)
+            {
+                Partitions = topic.Partitions,
+                Configs = copy.Configs[ConfigResource.Topic(topic.NewName)],
+            }),
+        ];
+        await target.CheckAsync(choice.Id, creations, copy.Acls.Count > 0, cancellation);
+        RestoredTopic[] topics =
+            [.. saved.Select((topic, i) => new RestoredTopic(topic.Name, creations[i], partitions[i], lifted[i]))];
+        return new RestorePlan(choice.Id, point, topics, records, choice.IsResumed)
         {
+            Copy = copy,
+            AcceptsLoss = options.AcceptsLoss,
             UsesNext = choice.Between is not null,
-            Groups = [.. groups.Where(group => group.Offsets.Length > 0)],
-            Acls = options.RestoresAcls ? [.. Readable(point.Acls, "ACLs").Where(IsChosen).Select(Renamed)] : [],
-            Quotas = options.RestoresAcls ? Readable(point.Quotas, "quotas") : [],
+            Groups = groups,
+            Quotas = options.RestoresAcls ? point.Quotas ?? [] : [],
         };
-        int replicas = await target.CheckAsync(
-            plan.Id, Array.ConvertAll(plan.Topics, topic => topic.Creation), plan.Acls.Length > 0, cancellation);
-        if (replicas > 0 && saved.Max(topic => topic.Replicas) is var most && most > replicas)
-        {
-            archive.Services.Warn($"the topics get this cluster's default of {Amounts.Of(replicas, "replica")}, and "
-                + $"had up to {most}; 'kraftsharp partitions reassign --replication-factor' adds more");
-        }
-
-        return plan;
     }
+
+    private static OriginalTopic Lift(OriginalTopic topic, long? retentionMs) => retentionMs is null
+        ? topic
+        : topic with
+        {
+            Configs =
+            [
+                new(RetentionKey, "-1", (sbyte)ConfigSource.DynamicTopic, false, false),
+                .. topic.Configs.Where(entry => entry.Name != RetentionKey),
+            ],
+        };
 
     private RestoredPartition[] PartitionsOf(SavedTopic topic) =>
     [
@@ -89,45 +116,15 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         }
     }
 
-    private RestoredTopic Plan(SavedTopic topic, RestoredPartition[] partitions)
+    /// <summary>Returns the topic's <c>retention.ms</c> if it would delete restored records.</summary>
+    private long? RetentionToLift(OriginalTopic topic, RestoredPartition[] partitions)
     {
-        CopiedConfigs copied = CopiedConfigs.Of(
-            topic.Configs.Select(one => new ConfigEntry(one.Name, one.Value, (sbyte)one.Source, false, false)));
-        foreach (string config in copied.Skipped)
-        {
-            archive.Services.Warn($"topic {topic.Name}: the config {config} is not known here, and is left out");
-        }
-
-        Dictionary<string, string> configs = new(copied.Values);
-        long? lifted = null;
-        if (configs["cleanup.policy"].Contains("delete", StringComparison.Ordinal)
+        SortedDictionary<string, string> configs = CopiedConfigs.Of(topic.Configs, ClusterDefaults.BuiltIn).Values;
+        return configs["cleanup.policy"].Contains("delete", StringComparison.Ordinal)
             && long.TryParse(configs[RetentionKey], CultureInfo.InvariantCulture, out long retentionMs)
             && retentionMs >= 0
-            && partitions.Min(partition => partition.MinTimestamp) < archive.Services.Time.WallClockMs() - retentionMs)
-        {
-            (lifted, configs[RetentionKey]) = (retentionMs, "-1");
-        }
-
-        NewTopic creation = new(options.NameOf(topic.Name)) { Partitions = partitions.Length, Configs = configs };
-        return new RestoredTopic(topic.Name, creation, partitions, lifted);
+            && partitions.Min(partition => partition.MinTimestamp) < archive.Services.Time.WallClockMs() - retentionMs
+                ? retentionMs
+                : null;
     }
-
-    private T[] Readable<T>(T[]? saved, string kind)
-    {
-        if (saved is null)
-        {
-            archive.Services.Warn($"the point has no {kind}: the login of 'backup create' could not read them");
-        }
-
-        return saved ?? [];
-    }
-
-    private static bool NamesOneTopic(SavedAcl acl) => acl is
-    { ResourceType: (int)AclResourceType.Topic, PatternType: (int)AclPatternType.Literal, ResourceName: not "*" };
-
-    private bool IsChosen(SavedAcl acl) =>
-        !NamesOneTopic(acl) || options.Topics.Text is null || options.Topics.Matches(acl.ResourceName);
-
-    private SavedAcl Renamed(SavedAcl acl) =>
-        NamesOneTopic(acl) ? acl with { ResourceName = options.NameOf(acl.ResourceName) } : acl;
 }

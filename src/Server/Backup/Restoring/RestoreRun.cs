@@ -41,17 +41,31 @@ internal static class RestoreRun
                     offsets[partition.Target] = translate(partition, new(saved.Offset, saved.Metadata));
                 }
 
-                if (await target.TryCommitAsync(group.Id, offsets, token))
+                if (plan.Copy.Configs[ConfigResource.Group(group.Id)] is { Count: > 0 } configs
+                    && await target.TrySetAsync(group.Id, configs, token) is { } reason)
+                {
+                    string values = string.Join(", ", configs.Select(one => $"{one.Key}={one.Value}"));
+                    services.Warn($"group {group.Id} does not get {values}: {reason}");
+                }
+
+                if (await target.TryCommitAsync(group, offsets, token))
                 {
                     Interlocked.Increment(ref restored);
                 }
                 else
                 {
-                    services.Warn($"group {group.Id} has members or is a share group, so its offsets are not restored");
+                    services.Warn($"group {group.Id} has members, or its type does not fit here: it gets no offsets");
                 }
             },
             cancellation);
-        await target.AddRightsAsync(plan.Acls, plan.Quotas, cancellation);
+        if (restored < plan.Groups.Length && !plan.AcceptsLoss)
+        {
+            throw new BackupException(
+                $"the offsets of {Amounts.Of(plan.Groups.Length - restored, "group")} are not restored",
+                "stop the members and run the command again, or add --accept-loss");
+        }
+
+        await target.AddRightsAsync([.. plan.Copy.Acls], plan.Quotas, cancellation);
         await target.FinishAsync(plan.Id, topics, cancellation);
         return restored;
     }

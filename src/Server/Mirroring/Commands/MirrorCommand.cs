@@ -28,6 +28,9 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
 
     public int TimeoutMs { get; init; } = DefaultTimeoutMs;
 
+    /// <summary>True to promote although the plan names a loss.</summary>
+    public bool AcceptsLoss { get; init; }
+
     public bool IsDryRun { get; init; }
 
     internal OwnMessage<byte[], byte[]> Message =>

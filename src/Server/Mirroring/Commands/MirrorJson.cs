@@ -52,4 +52,5 @@ internal sealed record AlterMirrorBody(
     string? Topics = null, bool? Acls = null);
 
 /// <param name="Topics">A regular expression. Null selects all topics.</param>
-internal sealed record SwitchMirrorBody(string? Topics = null);
+/// <param name="AcceptLoss">True to promote although the plan names a loss.</param>
+internal sealed record SwitchMirrorBody(string? Topics = null, bool AcceptLoss = false);

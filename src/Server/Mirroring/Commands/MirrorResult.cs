@@ -2,8 +2,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Server.Mirroring.Commands;
 
-/// <summary>The result of a command: an error, a status or a change. A failover can have an error and a change.
-/// </summary>
+/// <summary>The result of a command: an error, a status or a change. An unfinished failover has an error and a
+/// change, and so has a promotion that its plan refuses.</summary>
 internal sealed record MirrorResult(ErrorCode Error = ErrorCode.None, string? Message = null)
 {
     public List<MirrorStatus>? Mirrors { get; init; }

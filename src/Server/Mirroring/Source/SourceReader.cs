@@ -3,7 +3,8 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Registry;
+using KRaftSharp.Server.Copying;
 using GroupOffsets = System.Collections.Generic.Dictionary<
     KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
@@ -58,11 +59,11 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
         bool Allows(AclOperation operation) => (topic.TopicAuthorizedOperations & (1 << (int)operation)) != 0;
     }
 
-    /// <summary>Returns the configs to copy, or the error, for each topic.</summary>
-    public async Task<Dictionary<string, Outcome<CopiedConfigs>>> ConfigsAsync(
+    /// <summary>Returns the configs, or the error, for each topic.</summary>
+    public async Task<Dictionary<string, Outcome<IReadOnlyList<ConfigEntry>>>> ConfigsAsync(
         IEnumerable<string> topics, CancellationToken cancellation)
     {
-        Dictionary<string, Outcome<CopiedConfigs>> configs = [];
+        Dictionary<string, Outcome<IReadOnlyList<ConfigEntry>>> configs = [];
         foreach (ConfigResource[] some in topics.Select(ConfigResource.Topic).Chunk(TopicsPerRequest))
         {
             foreach ((ConfigResource topic, Outcome<IReadOnlyList<ConfigEntry>> result) in
@@ -75,8 +76,8 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
                 }
 
                 configs[topic.Name] = result.IsOk
-                    ? Outcome.Of(CopiedConfigs.Of(result.Value))
-                    : Outcome.Failed<CopiedConfigs>(result.Error, options.Hide(result.Text));
+                    ? result
+                    : Outcome.Failed<IReadOnlyList<ConfigEntry>>(result.Error, options.Hide(result.Text));
             }
         }
 
@@ -85,23 +86,42 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
 
     /// <summary>Returns the offsets in the selected topics, or the error, for each group.</summary>
     /// <param name="isStable">True to wait for the offsets of open transactions (KIP-447).</param>
-    public async Task<Dictionary<string, Outcome<GroupOffsets>>> OffsetsAsync(
+    public async Task<Dictionary<GroupListing, Outcome<GroupOffsets>>> OffsetsAsync(
         Func<string, bool> selects, bool isStable, CancellationToken cancellation)
     {
         // Only listed groups are looked up: the search for a coordinator would create the source's offsets topic.
         IReadOnlyList<GroupListing> groups =
             await CallAsync("list the source's groups", _admin.Groups.ListAsync(cancellation: cancellation));
-        Dictionary<string, Outcome<GroupOffsets>> offsets = [];
-        foreach (string[] ids in groups.Where(CopiedOffsets.IsCopied).Select(one => one.Id).Chunk(ParallelGroups))
+        Dictionary<GroupListing, Outcome<GroupOffsets>> offsets = [];
+        foreach (GroupListing[] some in groups.DistinctBy(group => group.Id).Chunk(ParallelGroups))
         {
-            var results = await Task.WhenAll(ids.Select(id => OffsetsAsync(id, selects, isStable, cancellation)));
-            foreach ((string id, var result) in ids.Zip(results))
+            var results = await Task.WhenAll(some.Select(one => OffsetsAsync(one, selects, isStable, cancellation)));
+            foreach ((GroupListing group, var result) in some.Zip(results))
             {
-                offsets[id] = result;
+                offsets[group] = result;
             }
         }
 
         return offsets;
+    }
+
+    /// <inheritdoc cref="GroupReads.DescribeAsync"/>
+    public Task<List<OriginalGroup>> GroupsAsync(IEnumerable<GroupListing> groups, CancellationToken cancellation) =>
+        CallAsync("read the configs of the source's groups", GroupReads.DescribeAsync(_admin, groups, cancellation));
+
+    public Task<SchemaIds> SchemasAsync(CancellationToken cancellation) =>
+        CallAsync("read the topic _schemas", SchemaReads.ReadAsync(_admin, options.Client, cancellation));
+
+    /// <summary>Returns the bytes of the partitions on the disks of their brokers.</summary>
+    public async Task<Dictionary<TopicPartition, long>> SizesAsync(
+        IEnumerable<SourceTopic> topics, CancellationToken cancellation)
+    {
+        IEnumerable<int> leaders =
+            topics.SelectMany(topic => topic.Partitions).Select(one => one.LeaderId).Where(id => id >= 0).Distinct();
+        return (await _admin.Logs.DescribeDirsAsync(leaders, cancellation)).Values
+            .SelectMany(dirs => dirs.IsOk ? dirs.Value : throw ErrorOf("ask the brokers", dirs.Error, dirs.Text))
+            .SelectMany(dir => dir.Replicas).GroupBy(replica => replica.Partition)
+            .ToDictionary(same => same.Key, same => same.Max(replica => replica.SizeBytes));
     }
 
     public Task<IReadOnlyList<AclBinding>> AclsAsync(AclFilter filter, CancellationToken cancellation) =>
@@ -114,15 +134,16 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
     }
 
     private async Task<Outcome<GroupOffsets>> OffsetsAsync(
-        string group, Func<string, bool> selects, bool isStable, CancellationToken cancellation)
+        GroupListing group, Func<string, bool> selects, bool isStable, CancellationToken cancellation)
     {
         try
         {
             // The open transactions of other topics must not delay this.
-            var offsets = (await _admin.Groups.ListOffsetsAsync(group, cancellation: cancellation))
+            var offsets = (await GroupReads.OffsetsAsync(_admin, group, cancellation))
                 .Where(one => selects(one.Key.Topic)).ToDictionary();
-            return Outcome.Of(
-                isStable && offsets.Count > 0 ? await StableAsync(group, offsets, cancellation) : offsets);
+            return Outcome.Of(isStable && offsets.Count > 0 && group.Type != GroupType.Share
+                ? await StableAsync(group.Id, offsets, cancellation)
+                : offsets);
         }
         catch (KafkaException error)
         {

@@ -1,6 +1,5 @@
-using System.Security.Cryptography;
-using System.Text;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Server.Mirroring.Sync;
 
@@ -9,51 +8,32 @@ namespace KRaftSharp.Server.Mirroring.Sync;
 internal sealed record AclPlan(List<AclBinding> Add, List<AclBinding> Remove, HashSet<string> Made)
 {
     /// <param name="made">The keys of the ACLs that the mirror has created. It removes no others.</param>
+    /// <param name="detached">The mirror's topics that are stopped or writable. Clients may use them here, so their
+    /// ACLs stay.</param>
     public static AclPlan Of(
         IReadOnlyCollection<AclBinding> source, IReadOnlyCollection<AclBinding> here, ICollection<string> made,
-        AclScope scope)
+        AclScope scope, IReadOnlyCollection<string> detached)
     {
-        List<AclBinding> add = [.. source.Except(here).Where(scope.Copies)];
+        List<AclBinding> wanted = CopiedAcls.Of(source, here, scope).Wanted;
         AclBinding[] own = [.. here.Where(acl => made.Contains(KeyOf(acl)))];
-        return new AclPlan(add, [.. own.Except(source).Where(scope.Removes)], [.. own.Concat(add).Select(KeyOf)]);
+        List<AclBinding> remove = [.. own.Except(wanted).Where(
+            acl => !CoversAny(acl, detached) || CoversAny(acl, scope.Topics.Keys))];
+        IEnumerable<AclBinding> narrowed =
+            from acl in remove.Intersect(source)
+            from topic in detached
+            where CopiedAcls.Covers(acl, topic)
+            select CopiedAcls.For(acl, topic);
+        List<AclBinding> add = [.. wanted.Concat(narrowed).Except(here)];
+        return new AclPlan(add, remove, [.. own.Concat(add).Select(KeyOf)]);
     }
 
     public static string KeyOf(AclBinding acl)
     {
         string text = $"{(int)acl.ResourceType} {(int)acl.PatternType} {(int)acl.Operation} {(int)acl.Permission} "
             + $"{acl.ResourceName.Length} {acl.Principal.Length} {acl.ResourceName}{acl.Principal}{acl.Host}";
-        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 16);
+        return MirrorNotes.Hash(text, 16);
     }
-}
 
-/// <summary>The ACLs that belong to a mirror's topics. Those of groups and transactional ids always do, and those of
-/// the cluster never.</summary>
-/// <param name="Selects">True for a name that the mirror's pattern matches.</param>
-/// <param name="Followed">The topics that follow the source.</param>
-/// <param name="Detached">The topics that are stopped or writable, or were here before. Their ACLs stay as they are.
-/// </param>
-/// <param name="IsForAll">True if the mirror has no pattern.</param>
-internal sealed record AclScope(
-    Func<string, bool> Selects, HashSet<string> Followed, HashSet<string> Detached, bool IsForAll)
-{
-    public bool Copies(AclBinding acl) => acl switch
-    {
-        { ResourceType: AclResourceType.Cluster } => false,
-        { ResourceType: not AclResourceType.Topic } => true,
-        { PatternType: AclPatternType.Literal, ResourceName: not "*" } =>
-            Selects(acl.ResourceName) && !Detached.Contains(acl.ResourceName),
-        _ => Covers(acl, Followed) || (IsForAll && !Covers(acl, Detached)),
-    };
-
-    /// <summary>False for the ACL of a topic that clients may be using here, and of no topic that follows.</summary>
-    public bool Removes(AclBinding acl) =>
-        acl.ResourceType != AclResourceType.Topic || Covers(acl, Followed) || !Covers(acl, Detached);
-
-    private static bool Covers(AclBinding acl, HashSet<string> topics) => acl switch
-    {
-        { PatternType: AclPatternType.Prefixed } =>
-            topics.Any(topic => topic.StartsWith(acl.ResourceName, StringComparison.Ordinal)),
-        { ResourceName: "*" } => topics.Count > 0,
-        _ => topics.Contains(acl.ResourceName),
-    };
+    private static bool CoversAny(AclBinding acl, IEnumerable<string> topics) =>
+        topics.Any(topic => CopiedAcls.Covers(acl, topic));
 }

@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Server.Mirroring.Sync;
 
@@ -9,11 +10,11 @@ internal static class AclSync
     {
         IReadOnlyList<AclBinding> source = await round.Source.AclsAsync(new AclFilter(), round.Cancellation);
         await round.ReadSourceAsync([]);
-        ILookup<bool, string> topics = round.Topics.Own.ToLookup(one => one.State.IsFollowing, one => one.Name);
-        AclScope scope = new(
-            round.Pattern.Matches, [.. topics[true]], [.. topics[false], .. round.Notes.Of(MirrorNotes.Foreign).Keys],
-            round.Pattern.Text is null);
-        AclPlan plan = AclPlan.Of(source, await round.Local.AclsAsync(), round.Notes.Of(MirrorNotes.Acl).Keys, scope);
+        MirroredTopics ours = round.Topics;
+        ILookup<bool, string> topics = ours.Own.ToLookup(one => one.State.IsFollowing, one => one.Name);
+        AclScope scope = new(round.Pattern, topics[true].ToDictionary(one => one), ours.Others(), TakesCluster: false);
+        AclPlan plan = AclPlan.Of(
+            source, await round.Local.AclsAsync(), round.Notes.Of(MirrorNotes.Acl).Keys, scope, [.. topics[false]]);
 
         // With the note first, a kill leaves no ACL that the mirror would never remove.
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Acl, plan.Made.ToDictionary(key => key, _ => "made"));

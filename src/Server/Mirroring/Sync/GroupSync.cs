@@ -1,20 +1,23 @@
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 using GroupOffsets = System.Collections.Generic.Dictionary<
     KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
 
 namespace KRaftSharp.Server.Mirroring.Sync;
 
-/// <summary>Brings the committed offsets of a source's groups here, once. The coordinator rejects them for a group that
-/// has members here or has committed here, so no check can come too late.</summary>
+/// <summary>Brings the offsets and configs of a source's groups here, once. The coordinator rejects the offsets of a
+/// group that has members here or has committed on the topic here, so no check can come too late.</summary>
 internal sealed class GroupSync(SyncRound round)
 {
     private const int ParallelGroups = 32;
-    private const int MaxNamedGroups = 10;
+    private const int MaxNamedGroups = 50;
 
     private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, GroupListing> _listed = [];
     private MirrorException? _firstError;
 
     /// <summary>Returns a warning about the groups that are left alone, or null.</summary>
@@ -23,7 +26,8 @@ internal sealed class GroupSync(SyncRound round)
     {
         Dictionary<string, GroupOffsets> source = await ReadSourceAsync();
         Dictionary<string, int> coordinators = await round.Local.FindCoordinatorsAsync(source.Keys);
-        Dictionary<string, GroupOffsets> here = await round.Local.CommittedAsync(coordinators);
+        Dictionary<string, GroupOffsets> here =
+            await round.Local.CommittedAsync(coordinators.Where(one => !IsShare(one.Key)).ToDictionary());
         TopicPartition[] changed =
         [
             .. (from one in source
@@ -42,21 +46,24 @@ internal sealed class GroupSync(SyncRound round)
         foreach (KeyValuePair<string, GroupOffsets>[] some in source.Chunk(ParallelGroups))
         {
             round.Cancellation.ThrowIfCancellationRequested();
-            ErrorCode[] errors = await Task.WhenAll(some.Select(one => round.Local.CommitAsync(
-                one.Key, coordinators[one.Key],
-                [
-                    .. from offset in one.Value
-                       where ends.ContainsKey(offset.Key)
-                       let copy = CopiedOffsets.Of(offset.Value, ends[offset.Key])
-                       where !Has(here, one.Key, offset.Key, copy)
-                       select KeyValuePair.Create(offset.Key, copy),
-                ])));
+            ErrorCode[] errors = await Task.WhenAll(some.Select(one => IsShare(one.Key)
+                ? ShareSync.RunAsync(round.Local, one.Key, coordinators[one.Key], one.Value, ends)
+                : CommitAsync(
+                    one.Key, coordinators[one.Key],
+                    [
+                        .. from offset in one.Value
+                           where ends.ContainsKey(offset.Key)
+                           let copy = CopiedOffsets.Of(offset.Value, ends[offset.Key])
+                           where !Has(here, one.Key, offset.Key, copy)
+                           select KeyValuePair.Create(offset.Key, copy),
+                    ])));
             foreach ((KeyValuePair<string, GroupOffsets> group, ErrorCode error) in some.Zip(errors))
             {
                 Count(group.Key, error);
             }
         }
 
+        await CopyConfigsAsync();
         return _firstError is null ? DescribeMoved() : throw _firstError;
     }
 
@@ -64,6 +71,44 @@ internal sealed class GroupSync(SyncRound round)
         Dictionary<string, GroupOffsets> groups, string id, TopicPartition partition, OffsetAndMetadata offset) =>
         groups.TryGetValue(id, out GroupOffsets? offsets) && offsets.TryGetValue(partition, out OffsetAndMetadata found)
         && (found.Offset, found.Metadata) == (offset.Offset, offset.Metadata);
+
+    private bool IsShare(string id) => _listed[id].Type == GroupType.Share;
+
+    private async Task<ErrorCode> CommitAsync(
+        string id, int coordinator, KeyValuePair<TopicPartition, OffsetAndMetadata>[] offsets)
+    {
+        ErrorCode error = await round.Local.CommitAsync(id, coordinator, offsets);
+        if (error != ErrorCode.PolicyViolation || offsets.ToLookup(one => one.Key.Topic) is not { Count: > 1 } topics)
+        {
+            return error;
+        }
+
+        // The group has moved for some of these topics, and the others still follow.
+        ErrorCode[] errors =
+            await Task.WhenAll(topics.Select(topic => round.Local.CommitAsync(id, coordinator, [.. topic])));
+        return errors.FirstOrDefault(one => one != ErrorCode.None && one != error, error);
+    }
+
+    private async Task CopyConfigsAsync()
+    {
+        List<OriginalGroup> groups = await round.Source.GroupsAsync(_listed.Values, round.Cancellation);
+        (FollowedConfigs followed, ClusterDefaults defaults) = (round.Configs(), round.Local.Defaults());
+        (ConfigResource, List<ConfigChange>)[] changed =
+        [
+            .. from one in groups
+               where one.Configs is not null
+               let resource = ConfigResource.Group(one.Id)
+               let changes = followed.Follow(resource, CopiedConfigs.OfGroup(one.Configs!, defaults).Values)
+               where changes.Count > 0
+               select (resource, changes),
+        ];
+        await (changed.Length > 0 ? round.ReadSourceAsync([]) : Task.CompletedTask);
+        await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Set, followed.Notes);
+        foreach ((string id, string error) in await round.Local.AlterConfigsAsync(changed))
+        {
+            Fail(ErrorCode.InvalidConfig, $"Cannot set the configs of group {id} here: {error.TrimEnd('.')}");
+        }
+    }
 
     private async Task<Dictionary<string, GroupOffsets>> ReadSourceAsync()
     {
@@ -78,9 +123,15 @@ internal sealed class GroupSync(SyncRound round)
             return groups;
         }
 
-        foreach ((string id, var result) in
+        foreach ((GroupListing group, var result) in
             await round.Source.OffsetsAsync(topics.Contains, round.Promoted is not null, round.Cancellation))
         {
+            string id = group.Id;
+            if (result.Error == ErrorCode.UnsupportedVersion && group.Type == GroupType.Share)
+            {
+                continue; // Kafka 4.0 does not tell its start offsets, and the plan says so
+            }
+
             if (result.Error == ErrorCode.GroupAuthorizationFailed)
             {
                 Fail(result.Error, $"The login is not authorized: it needs DESCRIBE on the source's group {id}");
@@ -91,7 +142,7 @@ internal sealed class GroupSync(SyncRound round)
             }
             else if (result is { IsOk: true, Value.Count: > 0 })
             {
-                groups[id] = result.Value;
+                (groups[id], _listed[id]) = (result.Value, group);
             }
         }
 
@@ -100,9 +151,14 @@ internal sealed class GroupSync(SyncRound round)
 
     private void Count(string id, ErrorCode error)
     {
-        if (error is ErrorCode.UnknownMemberId or ErrorCode.PolicyViolation or ErrorCode.GroupIdNotFound)
+        if (error is ErrorCode.UnknownMemberId or ErrorCode.PolicyViolation or ErrorCode.GroupIdNotFound
+            or ErrorCode.NonEmptyGroup)
         {
             _moved.Add(id);
+        }
+        else if (error == ErrorCode.UnsupportedVersion && IsShare(id))
+        {
+            _moved.Add($"{id} (share groups are turned off here)");
         }
         else if (error != ErrorCode.None)
         {

@@ -6,6 +6,13 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Registry;
+using KRaftSharp.Registry.State;
+using KRaftSharp.Registry.Storage;
+using KRaftSharp.Server.Operations;
+using KRaftSharp.Server.SchemaRegistry;
+using EffectiveConfigs = KRaftSharp.Quorum.Configs.EffectiveConfigs;
+using TieringKeys = KRaftSharp.Quorum.Configs.TieringKeys;
 
 namespace KRaftSharp.Server.Mirroring.Sync;
 
@@ -15,17 +22,69 @@ namespace KRaftSharp.Server.Mirroring.Sync;
 internal sealed class LocalCluster(KafkaNode node)
 {
     private const int ItemsPerRequest = 1000;
+    private const int ResourcesPerRequest = 100;
 
     private readonly BrokerRequests _brokers = new(node.Peers, "mirror-sync", TimeSpan.FromSeconds(10));
 
-    /// <summary>Returns the error of each topic whose changes were rejected.</summary>
-    public async Task<IEnumerable<(string Topic, string Error)>> AlterConfigsAsync(
-        IEnumerable<(string Topic, List<ConfigChange> Changes)> topics)
+    public ClusterDefaults Defaults()
     {
-        var response = await CallAsync<IncrementalAlterConfigsResponse>(node.Config.NodeId, ConfigAdmin.AlterRequest(
-            topics.Select(one => (ConfigResource.Topic(one.Topic), one.Changes.AsEnumerable())), validateOnly: false));
-        return response.Responses.Where(result => result.ErrorCode != ErrorCode.None)
-            .Select(result => (result.ResourceName, new Outcome(result.ErrorCode, result.ErrorMessage).Text));
+        Dictionary<string, string> broker = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId)
+            .Broker(node.Image.Configs).Where(entry => entry.Value is not null)
+            .ToDictionary(entry => entry.Name, entry => entry.Value!);
+        return new ClusterDefaults(broker, broker[TieringKeys.Enable] == "true");
+    }
+
+    /// <summary>Returns the error of each topic or group whose changes were rejected.</summary>
+    public async Task<List<(string Name, string Error)>> AlterConfigsAsync(
+        IEnumerable<(ConfigResource Resource, List<ConfigChange> Changes)> resources)
+    {
+        List<(string, string)> errors = [];
+        foreach (var some in resources.Select(one => (one.Resource, one.Changes.AsEnumerable()))
+            .Chunk(ResourcesPerRequest))
+        {
+            var response = await CallAsync<IncrementalAlterConfigsResponse>(
+                node.Config.NodeId, ConfigAdmin.AlterRequest(some, validateOnly: false));
+            errors.AddRange(response.Responses.Where(result => result.ErrorCode != ErrorCode.None)
+                .Select(result => (result.ResourceName, new Outcome(result.ErrorCode, result.ErrorMessage).Text)));
+        }
+
+        return errors;
+    }
+
+    public async Task<List<GroupListing>> GroupsAsync()
+    {
+        ListGroupsResponse[] responses = await CallAllAsync<ListGroupsResponse>(new ListGroupsRequest());
+        Array.ForEach(responses, response => Check("list the groups", new Outcome(response.ErrorCode, null)));
+        return [.. responses.SelectMany(response => GroupRequests.Listings(response, brokerId: -1))];
+    }
+
+    public async Task<List<LogDirDescription>> DisksAsync()
+    {
+        var responses = await CallAllAsync<DescribeLogDirsResponse>(new DescribeLogDirsRequest { Topics = null });
+        Array.ForEach(responses, response => Check("read the disks", new Outcome(response.ErrorCode, null)));
+        return [.. responses.SelectMany(response => response.Results).Select(LogAdmin.Dir)];
+    }
+
+    public async Task<SchemaIds> SchemasAsync()
+    {
+        (SchemaTopicLog log, SchemaIds ids, SchemaPage? page) = (new(node, () => true), new(), null);
+        try
+        {
+            do
+            {
+                page = await log.ReadAsync(page?.TopicId ?? "", page?.NextOffset ?? 0);
+                ids = page.IsRestart ? new() : ids;
+                ids.Add(page.Records);
+            }
+            while (page.NextOffset < page.HighWatermark);
+            return ids;
+        }
+        catch (Exception error) when (error is IOException or RegistryException)
+        {
+            throw new MirrorException(
+                error is IOException ? ErrorCode.LeaderNotAvailable : ErrorCode.InvalidRecord,
+                $"Cannot read the topic _schemas in this cluster: {error.Message}");
+        }
     }
 
     public async Task<Dictionary<string, int>> FindCoordinatorsAsync(IEnumerable<string> groups)
@@ -133,7 +192,11 @@ internal sealed class LocalCluster(KafkaNode node)
         }
     }
 
-    private async Task<T> CallAsync<T>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
+    private Task<T[]> CallAllAsync<T>(IApiMessage request)
+        where T : class, IApiMessage => Task.WhenAll(node.Image.Cluster.Brokers.Values.Where(broker => broker.IsActive)
+        .Select(broker => CallAsync<T>(broker.Id, request)));
+
+    public async Task<T> CallAsync<T>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
         where T : class, IApiMessage => await _brokers.SendAsync<T>(broker, request, maxVersion)
         ?? throw new MirrorException(ErrorCode.NetworkException, $"Broker {broker} of this cluster does not respond");
 }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Quorum.Metadata;
 
@@ -25,6 +27,12 @@ internal sealed class MirrorNotes(MirrorsImage image, string mirror)
     /// <summary>By hash: an ACL that the mirror has created.</summary>
     public const string Acl = "acl/";
 
+    /// <summary>By hash of a topic or a group: the configs that the mirror has set.</summary>
+    public const string Set = "set/";
+
+    /// <summary>By hash: an item that the last plan has named.</summary>
+    public const string Plan = "plan/";
+
     /// <summary>Set when all topics were promoted or failed over. The source then has no more influence.</summary>
     public const string Ended = "ended";
 
@@ -38,6 +46,9 @@ internal sealed class MirrorNotes(MirrorsImage image, string mirror)
     /// <summary>The notes that need an operator.</summary>
     public IEnumerable<string> Errors => Of(Warning).Where(note => note.Key != MovedGroups).Select(note => note.Value)
         .Concat(Of(Foreign).Concat(Of(Blocked)).Select(note => $"Topic {note.Key}: {note.Value}"));
+
+    public static string Hash(string text, int bytes) =>
+        Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, bytes);
 
     /// <summary>Returns the notes of one kind by their names.</summary>
     public Dictionary<string, string> Of(string kind) => _notes

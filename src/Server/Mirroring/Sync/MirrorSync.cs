@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Server.Operations;
 using Microsoft.Extensions.Logging;
@@ -17,6 +18,7 @@ internal sealed partial class MirrorSync(
     : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PlanInterval = TimeSpan.FromMinutes(5);
 
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new();
@@ -35,11 +37,18 @@ internal sealed partial class MirrorSync(
     public async Task RunAsync()
     {
         await Task.Yield();
+        long planned = time.GetTimestamp();
         try
         {
             while ((await RoundAsync(null, _stopping.Token)).HasRun)
             {
                 _firstRound.TrySetResult();
+                if (time.GetElapsedTime(planned) >= PlanInterval && _lastError is null)
+                {
+                    planned = time.GetTimestamp();
+                    await TryAsync(StorePlanAsync);
+                }
+
                 await Task.Delay(Pause, time, _stopping.Token);
             }
         }
@@ -70,8 +79,25 @@ internal sealed partial class MirrorSync(
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested)
         {
-            throw _lastError ?? new MirrorException(
-                ErrorCode.RequestTimedOut, $"The source ({mirror.Servers}) did not respond in time");
+            throw TimedOut();
+        }
+    }
+
+    /// <summary>Reads both clusters for a plan. It does not wait for a round.</summary>
+    /// <param name="promoted">Null for all topics.</param>
+    /// <exception cref="MirrorException">A cluster does not respond.</exception>
+    public async Task<(Original Original, Destination Here)> SurveyAsync(
+        Func<string, bool>? promoted, CancellationToken cancellation)
+    {
+        await using SourceReader source = new(readLogin());
+        try
+        {
+            SyncRound round = SyncRound.Of(node, mirror, source, cancellation) with { Promoted = promoted };
+            return await new MirrorSurvey(round).ReadAsync(isNew: false);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            throw TimedOut();
         }
     }
 
@@ -83,6 +109,15 @@ internal sealed partial class MirrorSync(
 
     [LoggerMessage(5151, LogLevel.Error, "mirror {Mirror}: a round failed")]
     private static partial void LogFailed(ILogger logger, string mirror, Exception error);
+
+    private MirrorException TimedOut() => _lastError
+        ?? new MirrorException(ErrorCode.RequestTimedOut, $"The source ({mirror.Servers}) did not respond in time");
+
+    private async Task StorePlanAsync()
+    {
+        (Original original, Destination here) = await SurveyAsync(null, _stopping.Token);
+        await MirrorGaps.StoreAsync(CopyPlan.Of(original, here), node, mirror.Name);
+    }
 
     /// <summary>Runs no round if the mirror has ended.</summary>
     private async Task<(bool HasRun, MirrorException? Error)> RoundAsync(

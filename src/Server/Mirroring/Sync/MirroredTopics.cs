@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Mirroring.Sync;
 
@@ -13,6 +14,13 @@ internal sealed class MirroredTopics(MetadataImage image, string mirror)
         from state in image.Mirrors.Topics.Values
         where state.Owner == _owner && image.Topics.ById.ContainsKey(state.TopicId)
         select (image.Topics.ById[state.TopicId].Name, state);
+
+    /// <summary>Returns the users' topics that do not follow the mirror's source.</summary>
+    public HashSet<string> Others() =>
+    [
+        .. image.Topics.ByName.Keys.Where(new TopicPattern(null).Matches)
+            .Where(name => Find(name) is not { IsFollowing: true }),
+    ];
 
     /// <summary>Returns null for a topic that does not exist or is not the mirror's.</summary>
     public CopiedTopic? Find(string name) => image.Topics.ByName.TryGetValue(name, out Uuid id)

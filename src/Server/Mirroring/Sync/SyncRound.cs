@@ -5,6 +5,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Server.Operations;
+using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KRaftSharp.Server.Mirroring.Sync;
 
@@ -20,11 +21,40 @@ internal sealed record SyncRound(
 
     public MirroredTopics Topics => new(Node.Image, Mirror.Name);
 
+    public static SyncRound Of(
+        KafkaNode node, MirrorDefinition mirror, SourceReader source, CancellationToken cancellation) => new(
+        node, mirror, new(mirror.TopicPattern), source, new(node), new(node.Image.Mirrors, mirror.Name), cancellation);
+
+    public FollowedConfigs Configs() => new(
+        Notes.Of(MirrorNotes.Set), one => Node.Image.Configs.For(new((ConfigResourceType)one.Type, one.Name)));
+
+    /// <summary>Returns the topics that are new or follow the source.</summary>
+    /// <param name="foreign">Receives the reason for each topic whose name is taken here.</param>
+    public List<SourceTopic> Choose(List<SourceTopic> source, Dictionary<string, string> foreign)
+    {
+        MirroredTopics ours = Topics;
+        List<SourceTopic> chosen = [];
+        foreach (SourceTopic topic in source.Where(topic => Pattern.Matches(topic.Name!)))
+        {
+            if (ours.FindForeign(topic.Name!) is { } name)
+            {
+                foreign[topic.Name!] = $"This cluster already has a topic {name}, which the mirror leaves alone. "
+                    + "Until the switch, the copy starts if that topic is deleted";
+            }
+            else if (ours.Find(topic.Name!) is null || ours.Follows(topic.Name!, topic.TopicId))
+            {
+                chosen.Add(topic);
+            }
+        }
+
+        return chosen;
+    }
+
     /// <summary>Returns topics of the source, if it is still the same cluster. Other responses do not name their
     /// cluster or their topic's id, so a step calls this between reading and changing.</summary>
     /// <param name="names">Null for all topics.</param>
     /// <exception cref="MirrorException">The source does not respond, or is another cluster.</exception>
-    public async Task<List<MetadataResponse.MetadataResponseTopic>> ReadSourceAsync(IEnumerable<string>? names)
+    public async Task<List<SourceTopic>> ReadSourceAsync(IEnumerable<string>? names)
     {
         MetadataResponse source = await Source.DescribeAsync(names, Cancellation);
         return (source.ClusterId ?? "") == Mirror.SourceClusterId
@@ -37,7 +67,7 @@ internal sealed record SyncRound(
     /// <summary>Returns those of the topics that are still copies of the source's.</summary>
     public async Task<HashSet<string>> ConfirmAsync(IReadOnlyCollection<string> names)
     {
-        List<MetadataResponse.MetadataResponseTopic> source = names.Count > 0 ? await ReadSourceAsync(names) : [];
+        List<SourceTopic> source = names.Count > 0 ? await ReadSourceAsync(names) : [];
         MirroredTopics ours = Topics;
         return [.. source.Where(topic => ours.Follows(topic.Name!, topic.TopicId)).Select(topic => topic.Name!)];
     }

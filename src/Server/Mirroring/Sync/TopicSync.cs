@@ -7,7 +7,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Operations;
 using KRaftSharp.Server.SchemaRegistry;
-using ConfigResource = KRaftSharp.Quorum.Metadata.ConfigResource;
+using ConfigResource = KRaftSharp.Client.Admin.ConfigResource;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KRaftSharp.Server.Mirroring.Sync;
@@ -23,22 +23,21 @@ internal sealed class TopicSync(SyncRound round)
     private readonly Dictionary<string, string> _blocked = [];
     private readonly Dictionary<string, string> _configNotes = [];
 
-    /// <exception cref="MirrorException">The source or the controller does not respond, or a topic of a promotion is
-    /// missing here.</exception>
+    /// <exception cref="MirrorException">The source or the controller does not respond.</exception>
     public async Task RunAsync()
     {
-        List<SourceTopic> topics = Choose(await round.ReadSourceAsync(null));
+        List<SourceTopic> topics = round.Choose(await round.ReadSourceAsync(null), _foreign);
         Dictionary<string, CopiedConfigs> configs = await ReadConfigsAsync(topics);
+        FollowedConfigs followed = round.Configs();
+        Dictionary<string, List<ConfigChange>> changes = configs.ToDictionary(
+            one => one.Key, one => followed.Follow(ConfigResource.Topic(one.Key), one.Value.Values));
+        await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Set, followed.Notes);
+        await AlterAsync(changes);
         await CreateAsync(topics.FindAll(topic => configs.ContainsKey(topic.Name!) && CountHere(topic) == 0), configs);
         await GrowAsync(topics);
-        await AlterAsync(configs);
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Foreign, _foreign);
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Blocked, _blocked);
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Configs, _configNotes);
-        if (_blocked.Keys.FirstOrDefault(name => round.Promoted?.Invoke(name) == true) is { } missing)
-        {
-            throw new MirrorException(ErrorCode.PolicyViolation, $"Topic {missing} is not copied: {_blocked[missing]}");
-        }
     }
 
     private static IEnumerable<List<SourceTopic>> InRequests(List<SourceTopic> topics, Func<SourceTopic, int> weight)
@@ -69,38 +68,18 @@ internal sealed class TopicSync(SyncRound round)
     private int NextStep(SourceTopic topic) =>
         Math.Min(topic.Partitions.Count - CountHere(topic), MaxPartitionsPerRequest);
 
-    /// <summary>Returns the topics that are new or follow the source.</summary>
-    private List<SourceTopic> Choose(List<SourceTopic> source)
-    {
-        MirroredTopics ours = round.Topics;
-        List<SourceTopic> chosen = [];
-        foreach (SourceTopic topic in source.Where(topic => round.Pattern.Matches(topic.Name!)))
-        {
-            if (ours.FindForeign(topic.Name!) is { } foreign)
-            {
-                _foreign[topic.Name!] = $"This cluster already has a topic {foreign}, which the mirror leaves alone. "
-                    + "The copy starts if that topic is deleted";
-            }
-            else if (ours.Find(topic.Name!) is null || ours.Follows(topic.Name!, topic.TopicId))
-            {
-                chosen.Add(topic);
-            }
-        }
-
-        return chosen;
-    }
-
     private async Task<Dictionary<string, CopiedConfigs>> ReadConfigsAsync(List<SourceTopic> topics)
     {
         Dictionary<string, CopiedConfigs> configs = [];
         MirroredTopics ours = round.Topics;
-        foreach ((string name, Outcome<CopiedConfigs> result) in
+        ClusterDefaults defaults = round.Local.Defaults();
+        foreach ((string name, Outcome<IReadOnlyList<ConfigEntry>> result) in
             await round.Source.ConfigsAsync(topics.Select(topic => topic.Name!), round.Cancellation))
         {
             if (result.IsOk)
             {
-                configs[name] = result.Value;
-                if (result.Value.Skipped is [_, ..] skipped)
+                configs[name] = CopiedConfigs.Of(result.Value, defaults);
+                if (configs[name].Skipped is [_, ..] skipped)
                 {
                     _configNotes[name] = $"Skipped unknown or invalid configs: {string.Join(", ", skipped)}";
                 }
@@ -170,20 +149,14 @@ internal sealed class TopicSync(SyncRound round)
             && round.Topics.Find(topic.Name!) is { Phase: CopyPhase.Copying };
     }
 
-    private async Task AlterAsync(Dictionary<string, CopiedConfigs> configs)
+    private async Task AlterAsync(Dictionary<string, List<ConfigChange>> changes)
     {
         MirroredTopics ours = round.Topics;
-        ConfigsImage current = round.Node.Image.Configs;
-        Dictionary<string, List<ConfigChange>> changes = configs.Where(one => ours.Find(one.Key) is not null)
-            .Select(one => (one.Key, one.Value.ChangesFor(current.For(ConfigResource.Topic(one.Key)))))
-            .Where(one => one.Item2.Count > 0).ToDictionary();
-        foreach (string[] some in (await round.ConfirmAsync(changes.Keys)).Chunk(MaxTopicsPerRequest))
+        string[] changed = [.. changes.Keys.Where(name => changes[name].Count > 0 && ours.Find(name) is not null)];
+        foreach ((string name, string error) in await round.Local.AlterConfigsAsync(
+            (await round.ConfirmAsync(changed)).Select(name => (ConfigResource.Topic(name), changes[name]))))
         {
-            foreach ((string name, string error) in
-                await round.Local.AlterConfigsAsync(some.Select(name => (name, changes[name]))))
-            {
-                _configNotes[name] = $"Cannot copy the configs: {error}";
-            }
+            _configNotes[name] = $"Cannot copy the configs: {error}";
         }
     }
 }

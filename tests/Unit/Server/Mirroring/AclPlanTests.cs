@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Tests.Unit.Server.Mirroring;
@@ -7,15 +8,16 @@ namespace KRaftSharp.Tests.Unit.Server.Mirroring;
 public sealed class AclPlanTests
 {
     private static readonly AclScope Scope = new(
-        name => name.StartsWith("shop-", StringComparison.Ordinal), ["shop-orders"], ["shop-done"], IsForAll: false);
+        new("shop-.*"), new Dictionary<string, string> { ["shop-orders"] = "shop-orders" },
+        new HashSet<string> { "shop-done" }, TakesCluster: false);
 
     [Theory]
     [InlineData(AclResourceType.Topic, "shop-orders", false, true, true)]
     [InlineData(AclResourceType.Topic, "shop-future", false, true, true)]
     [InlineData(AclResourceType.Topic, "shop-done", false, false, false)]
     [InlineData(AclResourceType.Topic, "other", false, false, true)]
-    [InlineData(AclResourceType.Topic, "*", false, true, true)]
-    [InlineData(AclResourceType.Topic, "shop", true, true, true)]
+    [InlineData(AclResourceType.Topic, "*", false, false, true)]
+    [InlineData(AclResourceType.Topic, "shop", true, false, true)]
     [InlineData(AclResourceType.Topic, "shop-d", true, false, false)]
     [InlineData(AclResourceType.Group, "any", false, true, true)]
     [InlineData(AclResourceType.Cluster, AclBinding.ClusterName, false, false, true)]
@@ -27,12 +29,27 @@ public sealed class AclPlanTests
             PatternType = isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal,
         };
 
-        AclPlan first = AclPlan.Of([acl], [], [], Scope);
+        AclPlan first = Plan([acl], [], []);
 
         Assert.Equal((isCopied, isCopied), (first.Add.Contains(acl), first.Made.Contains(AclPlan.KeyOf(acl))));
-        Assert.Equal(isRemoved, AclPlan.Of([], [acl], [AclPlan.KeyOf(acl)], Scope).Remove.Contains(acl));
-        Assert.Empty(AclPlan.Of([acl], [acl], [], Scope).Made);
-        Assert.Empty(AclPlan.Of([], [acl], [], Scope).Remove);
-        Assert.Empty(AclPlan.Of([], [], [AclPlan.KeyOf(acl)], Scope).Made);
+        Assert.Equal(isRemoved, Plan([], [acl], [AclPlan.KeyOf(acl)]).Remove.Contains(acl));
+        Assert.Empty(Plan([acl], [acl], []).Made);
+        Assert.Empty(Plan([], [acl], []).Remove);
+        Assert.Empty(Plan([], [], [AclPlan.KeyOf(acl)]).Made);
     }
+
+    [Fact]
+    public void Wildcard_ThatAnOlderReleaseCopied_IsNarrowedAlsoToThePromotedTopic()
+    {
+        AclBinding all = new(AclResourceType.Topic, "*", "User:a", AclOperation.Read);
+
+        AclPlan plan = Plan([all], [all], [AclPlan.KeyOf(all)]);
+
+        Assert.Equal([all], plan.Remove);
+        Assert.Equal(["shop-orders", "shop-done"], plan.Add.Select(acl => acl.ResourceName));
+        Assert.True(Plan([all], [.. plan.Add], [.. plan.Made]) is { Add: [], Remove: [] });
+    }
+
+    private static AclPlan Plan(AclBinding[] source, AclBinding[] here, string[] made) =>
+        AclPlan.Of(source, here, made, Scope, ["shop-done"]);
 }

@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Server.Mirroring.Sync;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Unit.Server.Operations;
@@ -68,7 +69,7 @@ public sealed class CopyRulesTests
             Entry("min.insync.replicas", "3", OnTopic), Entry("remote.storage.enable", "true", OnTopic),
             Entry("leader.replication.throttled.replicas", "*", OnTopic), Entry("local.retention.ms", "1", OnTopic),
             Entry("message.format.version", "2.1", OnTopic), Entry("segment.bytes", "100", OnTopic),
-        ]);
+        ], ClusterDefaults.BuiltIn);
 
         Assert.Equal(
             [
@@ -77,22 +78,34 @@ public sealed class CopyRulesTests
             ],
             copy.Values.Select(one => $"{one.Key}={one.Value}"));
         Assert.Equal(["message.format.version=2.1", "segment.bytes=100"], copy.Skipped);
+        Assert.Equal(["min.insync.replicas", "segment.ms"], copy.Differing.Keys);
+        Assert.True(copy.LacksStore);
     }
 
     [Fact]
-    public void Configs_ChangedAndRemovedAtTheOriginal_FollowExceptOurOwn()
-    {
-        CopiedConfigs copy = CopiedConfigs.Of([Entry("retention.ms", "5", OnTopic)]);
-        Dictionary<string, string> current = new(copy.Values)
-        {
-            ["retention.ms"] = "6",
-            ["segment.ms"] = "9",
-            ["min.insync.replicas"] = "2",
-        };
+    public void Configs_OfKafkaWithOneTimestampLimit_AcceptTheSameRecords() => Assert.Equal(
+        $"{long.MaxValue}",
+        CopiedConfigs.Of(
+            [Entry("message.timestamp.difference.max.ms", $"{long.MaxValue}", BuiltIn)], ClusterDefaults.BuiltIn)
+            .Values["message.timestamp.after.max.ms"]);
 
-        Assert.Equal(
-            [ConfigChange.Set("retention.ms", "5"), ConfigChange.Delete("segment.ms")], copy.ChangesFor(current));
-        Assert.Empty(copy.ChangesFor(copy.Values));
+    [Fact]
+    public void Configs_ChangedAndRemovedAtTheOriginal_FollowExceptThoseOfTheOperator()
+    {
+        ConfigResource topic = ConfigResource.Topic("orders");
+        Dictionary<string, string> source = new() { ["retention.ms"] = "5" };
+        Dictionary<string, string> here =
+            new() { ["retention.ms"] = "6", ["segment.ms"] = "9", ["min.insync.replicas"] = "2" };
+        FollowedConfigs configs = new([], _ => here);
+        ConfigChange[] expected = [ConfigChange.Set("retention.ms", "5"), ConfigChange.Delete("segment.ms")];
+
+        Assert.Equal(expected, configs.Follow(topic, source));
+        Assert.Equal(expected, configs.Follow(topic, source)); // after a kill between the note and the change
+        here = new() { ["retention.ms"] = "7", ["max.message.bytes"] = "8" };
+        Assert.Empty(configs.Follow(topic, source));
+        Assert.Empty(configs.Follow(topic, source));
+        here.Remove("retention.ms");
+        Assert.Equal(expected[..1], configs.Follow(topic, source));
     }
 
     [Theory]

@@ -120,7 +120,8 @@ internal sealed class MirrorRoutes(AdminServices services)
         SwitchMirrorBody body = json.Length == 0
             ? new()
             : await call.ParseAsync(json, MirrorJson.Default.SwitchMirrorBody, call.Budget.Memory);
-        return await ChangeAsync(call, new MirrorCommand(action, call.Route("mirror")) { Topics = body.Topics });
+        return await ChangeAsync(
+            call, new(action, call.Route("mirror")) { Topics = body.Topics, AcceptsLoss = body.AcceptLoss });
     }
 
     private async ValueTask<AdminResponse> ChangeAsync(AdminCall call, MirrorCommand command)
@@ -137,8 +138,9 @@ internal sealed class MirrorRoutes(AdminServices services)
         string aborted = string.Concat(
             from one in result.Change?.Aborted ?? []
             select $" Aborted: {one.Topic}-{one.Partition} from offset {one.FirstOffset}.");
+        string warnings = string.Concat(result.Change?.Warnings.Select(warning => $"\n{warning}.") ?? []);
         return result.Error == ErrorCode.None
             ? result
-            : throw ErrorOf(command.Action, result.Error, result.Message + aborted);
+            : throw ErrorOf(command.Action, result.Error, result.Message + aborted + warnings);
     }
 }

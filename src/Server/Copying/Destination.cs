@@ -1,0 +1,41 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Registry;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Copying;
+
+/// <summary>The cluster that gets a copy.</summary>
+internal sealed record Destination
+{
+    public ClusterDefaults Defaults { get; init; } = ClusterDefaults.BuiltIn;
+
+    /// <summary>The replication factor of a new topic; below 1 if it is unknown.</summary>
+    public int Replicas { get; init; }
+
+    /// <summary>The replication factors of the topics that have another one.</summary>
+    public Dictionary<string, int> TopicReplicas { get; init; } = [];
+
+    /// <summary>The configs of copies and groups that were decided here. They stay.</summary>
+    public Dictionary<ConfigResource, Dictionary<string, string>> OwnConfigs { get; init; } = [];
+
+    /// <summary>The topics that do not belong to the copy.</summary>
+    public IReadOnlySet<string> OtherTopics { get; init; } = new HashSet<string>();
+
+    public IReadOnlyList<GroupListing> Groups { get; init; } = [];
+
+    /// <summary>True if a group with members here has moved on purpose, as it can under a mirror.</summary>
+    public bool GroupsMayMoveFirst { get; init; }
+
+    public IReadOnlyList<AclBinding> Acls { get; init; } = [];
+
+    /// <summary>Null if the registry was not read.</summary>
+    public SchemaIds? Schemas { get; init; }
+
+    /// <summary>For each disk, the bytes that are free or that the copy has already. Empty if one is unknown.</summary>
+    public IReadOnlyList<long> Room { get; init; } = [];
+
+    /// <summary>The parts that could not be read.</summary>
+    public IReadOnlyList<PlanItem> Gaps { get; init; } = [];
+
+    public int ReplicasOf(string topic) => TopicReplicas.GetValueOrDefault(topic, Replicas);
+}

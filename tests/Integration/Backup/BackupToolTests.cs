@@ -263,7 +263,7 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
     }
 
     [Fact]
-    public async Task Restore_GroupWithAMember_IsSkippedWithAWarning()
+    public async Task Restore_GroupWithAMember_IsRefusedUntilTheLossIsAccepted()
     {
         await Source.CreateTopicAsync("busy", 2);
         await CommitAsync("busy", new(0), new(0));
@@ -275,7 +275,11 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         member.Subscribe(["elsewhere"]);
         (await member.PollAsync(Wait.Timeout)).Dispose();
 
-        Assert.Contains("group busy has members", Succeeded(await clusters.RestoreAsync("busy")).Error);
+        ToolRun refused = await clusters.RestoreAsync("busy");
+
+        Assert.True(refused.Code == 1 && refused.Error.Contains("lost: group busy: it has members"), refused.Error);
+        Assert.DoesNotContain("not finished", refused.Error);
+        Assert.Contains("of 0 groups", Succeeded(await clusters.RestoreAsync("busy", "--accept-loss")).Output);
     }
 
     [Fact]

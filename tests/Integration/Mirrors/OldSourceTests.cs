@@ -20,6 +20,7 @@ public sealed class OldSourceTests
         [ApiKey.ListOffsets] = 4,
         [ApiKey.OffsetForLeaderEpoch] = 2,
         [ApiKey.DescribeConfigs] = 2,
+        [ApiKey.DescribeLogDirs] = 1,
         [ApiKey.DescribeAcls] = 1,
         [ApiKey.ListGroups] = 2,
         [ApiKey.FindCoordinator] = 2,

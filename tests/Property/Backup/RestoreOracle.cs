@@ -82,6 +82,11 @@ internal sealed class RestoreOracle(SourceLoad load, SeenPoint point, SeenPoint?
             Require(log.End >= saved.End && all.Intersect(found).SequenceEqual(found), SameRecords);
             Require(found.All(one => one.Offset < saved.End || one.Timestamp <= until), SameRecords);
             IEnumerable<SourceRecord> live = source.Live.SelectMany(batch => batch.Records);
+            bool isCut = later is not null && until > point.Point.Time && log.End < next![partition]!.End;
+            Require(
+                !isCut || target.Gaps.Any(gap => gap.Name == partition.Topic)
+                    || !all.Where(one => one.Offset >= saved.End).Except(found).Any(),
+                "the plan names a topic that lacks records from between the point and the time");
             Require(!live.Where(one => one.Offset < log.End).Except(found).Any(), SameRecords);
         }
         else

@@ -78,6 +78,9 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
 
     public (AclBinding[] Acls, SavedQuota[] Quotas) Rights { get; private set; } = ([], []);
 
+    /// <summary>What the last plan has found missing in the backup.</summary>
+    public IReadOnlyList<PlanItem> Gaps { get; private set; } = [];
+
     public bool IsFinished => _owners.Count > 0 && _owners.Values.All(owner => owner is null);
 
     public Task<IReadOnlyCollection<string>> ListTopicsAsync(CancellationToken cancellation) =>
@@ -87,8 +90,11 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
         Task.FromResult<IReadOnlyCollection<string>>([.. _owners.Keys.Where(topic => _owners[topic] == id)]);
 
     public Task<Destination> DescribeAsync(
-        Original original, IReadOnlySet<string> others, CancellationToken cancellation) =>
-        Task.FromResult(new Destination { Replicas = 1, OtherTopics = others });
+        Original original, IReadOnlySet<string> others, CancellationToken cancellation)
+    {
+        Gaps = original.Gaps;
+        return Task.FromResult(new Destination { Replicas = 1, OtherTopics = others });
+    }
 
     public Task<string?> TrySetAsync(
         string group, Dictionary<string, string> configs, CancellationToken cancellation) =>

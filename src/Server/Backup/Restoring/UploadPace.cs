@@ -12,12 +12,13 @@ internal sealed class UploadPace(
     private const long MaxStepBytes = 256 << 20;
 
     // By default, a broker removes uploaded segments every five minutes, and deletes their files a minute later.
-    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, long> _floors = [];
-    private Task<long> _step = Task.FromResult(0L);
+    private Task _step = Task.CompletedTask;
+    private long _stepBytes;
     private long _written;
     private bool _hasWaited;
 
@@ -26,7 +27,7 @@ internal sealed class UploadPace(
     {
         lock (_lock)
         {
-            if (_step.IsCanceled || (_step.IsCompletedSuccessfully && _written >= _step.Result))
+            if (_step.IsCanceled || (_step.IsCompletedSuccessfully && _written >= _stepBytes))
             {
                 (_step, _written) = (NextStepAsync(cancellation), 0);
             }
@@ -36,8 +37,8 @@ internal sealed class UploadPace(
         }
     }
 
-    /// <summary>Waits for room, and returns the bytes that may be written before the next look.</summary>
-    private async Task<long> NextStepAsync(CancellationToken cancellation)
+    /// <summary>Waits for room, and sets the bytes that may be written before the next look.</summary>
+    private async Task NextStepAsync(CancellationToken cancellation)
     {
         for (TimeSpan waited = default; ; waited += Pause)
         {
@@ -45,7 +46,8 @@ internal sealed class UploadPace(
             room.ToList().ForEach(disk => _floors.TryAdd(disk.Key, disk.Value / 4));
             if (room.Keys.FirstOrDefault(disk => room[disk] < _floors[disk]) is not { } low)
             {
-                return room.Values.Select(free => free / 8).Append(MaxStepBytes).Min();
+                _stepBytes = room.Values.Select(free => free / 8).Append(MaxStepBytes).Min();
+                return;
             }
 
             if (waited >= MaxWait)

@@ -5,8 +5,6 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Copying;
-using KRaftSharp.Server.Mirroring.Source;
-using KRaftSharp.Server.Operations;
 using KRaftSharp.Server.SchemaRegistry;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;

@@ -1,18 +1,21 @@
 // The mirrors of the cluster, and the topics of one. This module loads when its page is opened.
 import { allows, call, get, url } from '../lib/api.js';
+import { fill, h } from '../lib/dom.js';
 import { duration, exact, firstOf, plural, sum } from '../lib/format.js';
 import { actionButton } from '../ui/dialogs.js';
 import { field } from '../ui/forms.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
-import { facts, hint, link, note, pill, toolbar, topicLink } from '../ui/widgets.js';
+import { button, facts, hint, link, note, pill, toolbar, topicLink } from '../ui/widgets.js';
 
 /** @typedef {import('../ui/view.js').View} View */
 /** @typedef {{ topic: string, state: string, lag: number, lost: number, reason: ?string, lag_age_ms: number }} Topic */
 /** @typedef {{ mirror: string, source: string, source_cluster_id: string, pattern: ?string, acls: boolean,
  *   topics: Topic[], warnings: string[] }} Mirror */
 /** @typedef {{ topic: string, partition: number, first_offset: number }} Aborted */
-/** @typedef {{ mirror: string, topics: string[], aborted: Aborted[], warnings: string[] }} Change */
-/** @typedef {{ name: string, source: string, source_config: string, topics?: string, acls: boolean }} Values */
+/** @typedef {{ kind: string, name: string, result: string, detail: string }} Item */
+/** @typedef {{ mirror: string, topics: string[], aborted: Aborted[], warnings: string[], plan: ?Item[] }} Change */
+/** @typedef {{ name: string, source: string, source_config: string, topics?: string, acls: boolean,
+ *   accept_loss?: boolean }} Values */
 /** @template Row @typedef {[string, (row: Row) => unknown, string?][]} Columns */
 
 /** @type {Record<string, string>} */
@@ -20,14 +23,39 @@ const TONES = { mirroring: 'good', unreachable: 'warn', stopped: 'bad', writable
 /** @type {object} */
 const RELOAD = { every: 2000, watch: LIST_QUERY };
 const TOPICS = field('topics', 'Topics, as a regular expression', { optional: true, placeholder: 'All' });
+const ACCEPT_LOSS = field('accept_loss', 'Accept what the plan names as lost', { type: 'checkbox' });
+const MAX_ITEMS = 500;
 
 /** @param {Values} values */
 const topicsOption = ({ topics }) => topics && ['--topics', topics];
 /** @param {Change} change */
-const warningsOf = change => change.warnings.map(warning => ` Warning: ${warning}.`).join('');
+const warningsOf = ({ warnings }) => warnings.length ? ` Warning: ${firstOf(warnings, 2)}.` : '';
 /** @param {Change} change */
 const abortedOf = ({ aborted }) =>
   firstOf(aborted.map(one => `${one.topic}-${one.partition} from offset ${one.first_offset}`), 5);
+
+/** @param {Change} change */
+function planOf({ warnings, plan }) {
+  const copied = (plan ?? []).filter(item => item.result === 'copied');
+  return [
+    warnings.map(warning => note(/^(lost|no room):/.test(warning) ? 'bad' : 'warn', warning)),
+    copied.length > 0 && h('details', h('summary', `Copied: ${plural(copied.length, 'item')}`), h('ul',
+      copied.slice(0, MAX_ITEMS).map(item => h('li', `${item.kind} ${item.name}`, item.detail && `: ${item.detail}`)),
+      copied.length > MAX_ITEMS && h('li', 'The command line shows the others.'))),
+  ];
+}
+
+/** Asks only on a click, so that the login never goes to an address that is half typed.
+ * @param {Values} values */
+function planButton(values) {
+  const plan = h('div');
+  const show = async () => {
+    fill(plan, note('', 'Reading the source…'));
+    fill(plan, await call('POST', '/v1/mirrors?dry_run=true', values, undefined)
+      .then(planOf, (/** @type {Error} */ error) => note('bad', error.message)));
+  };
+  return [button('Show the plan', show, 'small'), plan];
+}
 
 // It has no `request`, because the dialog would show the login in its command line.
 const create = {
@@ -39,6 +67,8 @@ const create = {
     field('source_config', 'Client properties, with certificates as PEM text', { rows: 5, optional: true }),
     TOPICS, field('acls', 'Copy ACLs too', { type: 'checkbox' }),
   ],
+  check: (/** @type {Values} */ values) => values,
+  preview: planButton,
   run: (/** @type {Values} */ values) => call('POST', '/v1/mirrors', values, undefined),
   done(/** @type {Change} */ change) {
     location.hash = url`#/mirrors/${change.mirror}`;
@@ -48,12 +78,13 @@ const create = {
 
 /** @param {string} name @param {'promote' | 'failover'} verb */
 const makeWritable = (name, verb) => ({
-  fields: [TOPICS],
-  request: (/** @type {Values} */ { topics }) => ['POST', url`/v1/mirrors/${name}:${verb}`, { topics }],
-  command: (/** @type {Values} */ values) => ['mirror', verb, name, topicsOption(values)],
-  preview: (/** @type {Change} */ change) => note('warn',
+  fields: [TOPICS, verb === 'promote' && ACCEPT_LOSS],
+  request: (/** @type {Values} */ values) => ['POST', url`/v1/mirrors/${name}:${verb}`, values],
+  command: (/** @type {Values} */ values) =>
+    ['mirror', verb, name, topicsOption(values), values.accept_loss ? '--accept-loss' : undefined],
+  preview: (/** @type {Change} */ change) => [note('warn',
     `This makes ${plural(change.topics.length, 'topic')} writable, and copies nothing more to them.`,
-    verb === 'failover' && ' It aborts their open transactions.', warningsOf(change)),
+    verb === 'failover' && ' It aborts their open transactions.'), planOf(change)],
   done: (/** @type {Change} */ change) => `Made ${plural(change.topics.length, 'topic')} writable.`
     + `${change.aborted.length ? ` Aborted the transactions in ${abortedOf(change)}.` : ''}${warningsOf(change)}`,
 });

@@ -84,6 +84,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.logdirectory }} of {{ $labels.instance }} is over 85 % full. Add space or shorten the retention."
+      - alert: KafkaDiskFull
+        expr: kraftsharp_log_directory_full > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.logdirectory }} of {{ $labels.instance }} is full and refuses new records. Add space, delete a topic or shorten the retention."
       - alert: KafkaRemoteStoreFailing
         expr: >-
           kraftsharp_remote_store_disk_full_seconds

@@ -163,6 +163,15 @@ internal static partial class BrokerLogMessages
         "group {Group}: deleting {Count} committed offsets because of offsets.retention.minutes")]
     public static partial void OffsetsExpired(ILogger logger, string group, int count);
 
+    [LoggerMessage(4096, LogLevel.Warning,
+        "the disk of {Directory} is full: it has less room than the reserve of {Bytes} bytes "
+        + "(kraftsharp.disk.reserve.bytes), so new records are refused. Delete a topic, lower a retention, or "
+        + "enlarge the disk")]
+    public static partial void DiskIsFull(ILogger logger, string directory, long bytes);
+
+    [LoggerMessage(4097, LogLevel.Information, "the disk of {Directory} has room again, and writes resume")]
+    public static partial void DiskHasRoom(ILogger logger, string directory);
+
     [LoggerMessage(4063, LogLevel.Information, "node {Node}: shut down")]
     public static partial void ServerStopped(ILogger logger, int node);
 

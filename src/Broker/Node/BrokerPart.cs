@@ -11,6 +11,7 @@ using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Repair;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Log.Directories;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
@@ -71,6 +72,7 @@ internal sealed class BrokerPart
             Logger = environment.Loggers.CreateLogger("kraftsharp.replication"),
             BrokerEpoch = () => _lifecycle.Epoch,
             TopicReplicaOptions = TopicOptionsOf,
+            SpaceOf = path => (environment.Storage as GuardedStorage)?.Find(path),
             IsCordoned = _directories.IsCordoned,
             Offload = environment.Offload,
             Tier = Tiering?.Followers,

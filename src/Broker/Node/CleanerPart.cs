@@ -1,6 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
@@ -20,7 +21,10 @@ internal sealed class CleanerPart : IMetadataSubscriber
         {
             Time = core.Environment.Time,
             Targets = () => replicas.Partitions.Select(
-                static partition => new CleanerTarget(partition.Log, partition.Post)),
+                static partition => new CleanerTarget(partition.Log, partition.Post)
+                {
+                    HasRoom = () => partition.Space.HasRoom(SpaceUse.Upkeep),
+                }),
             WriteCheckpoint = directories.Logs.WriteCleanerCheckpoint,
             Options = OptionsOf(ConfigsImage.Empty),
             HashSecret = core.Environment.HashSecret,

@@ -1,5 +1,6 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Broker.Node;
@@ -13,6 +14,9 @@ internal sealed record DiskState(
     string Path, bool IsOnline, long TotalBytes, long FreeBytes, bool IsFull = false,
     IReadOnlyList<DamagedLog>? Damaged = null)
 {
+    /// <summary>True while the directory is online, but refuses new records for lack of space.</summary>
+    public bool IsBelowReserve { get; init; }
+
     public static DiskState Of(LogDirectory directory, LogManager logs, IStorage storage)
     {
         if (directory.IsOnline)
@@ -20,7 +24,10 @@ internal sealed record DiskState(
             try
             {
                 (long total, long free) = storage.SpaceOf(directory.Path);
-                return new DiskState(directory.Path, true, total, free, Damaged: DamagedIn(directory, logs));
+                return new DiskState(directory.Path, true, total, free, Damaged: DamagedIn(directory, logs))
+                {
+                    IsBelowReserve = (storage as GuardedStorage)?.Find(directory.Path)?.IsLow == true,
+                };
             }
             catch (StorageException)
             {

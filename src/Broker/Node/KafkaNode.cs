@@ -39,6 +39,7 @@ public sealed class KafkaNode
     private readonly ControllerPart? _controller;
     private readonly BrokerPart? _broker;
     private readonly NodeStorage _storage;
+    private readonly SpacePart _space;
     private readonly ControllerChannel _userChannel;
     private readonly SilenceDetector? _silence;
     private readonly ClockWatch? _clocks;
@@ -49,6 +50,8 @@ public sealed class KafkaNode
     public KafkaNode(NodeEnvironment environment, NodeConfig config)
     {
         ILogger logger = environment.Loggers.CreateLogger("kraftsharp.node");
+        _space = new SpacePart(environment, config, logger);
+        environment = environment with { Storage = _space.Storage };
         _storage = NodeStorage.Open(environment.Storage, config, environment.Random);
         MetaProperties properties = _storage.Properties;
         RaftTraffic = new CountingTransport(environment.ControllerTransport);
@@ -193,6 +196,7 @@ public sealed class KafkaNode
     /// <summary>Completes when the quorum has a leader and this node's broker (if it is one) is unfenced.</summary>
     public async Task StartAsync()
     {
+        _space.Start(_storage.Failures.Keys);
         TaskCompletionSource hasLeader = new();
         _core.Quorum.Register(_core.Loader);
         _core.Quorum.Register(new LeaderWatcher(leader =>
@@ -238,6 +242,7 @@ public sealed class KafkaNode
         _clocks?.Dispose();
         _controller?.Shutdown();
         await _core.Quorum.ShutdownAsync();
+        _space.Dispose();
         _storage.Close();
     }
 

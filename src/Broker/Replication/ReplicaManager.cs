@@ -70,6 +70,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Fetchers = _fetchers,
             IsClosed = topicId => _image.Mirrors.Closed(topicId) is not null,
             LogStarts = new LogStartSaver(settings.Logs, settings.OnStorageError),
+            SpaceOf = settings.SpaceOf,
             Throttle = _throttles.Leader,
             Offload = settings.Offload,
             OnStorageError = settings.OnStorageError,

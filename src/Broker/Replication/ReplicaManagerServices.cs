@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Directories;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
@@ -36,6 +37,9 @@ public sealed record ReplicaManagerServices
 
     /// <summary>Returns true for a log directory that accepts no new replicas (KIP-1066).</summary>
     public Func<LogDirectory, bool> IsCordoned { get; init; } = static _ => false;
+
+    /// <summary>Returns the space of the log directory that holds a path, or null without a reserve.</summary>
+    public Func<string, DirectorySpace?> SpaceOf { get; init; } = static _ => null;
 
     /// <summary>Returns the current replica.alter.log.dirs.io.max.bytes.per.second.</summary>
     public Func<double> MoveBytesPerSecond { get; init; } = static () => double.MaxValue;

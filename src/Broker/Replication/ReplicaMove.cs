@@ -73,10 +73,21 @@ internal sealed class ReplicaMove(
 
     private async Task CatchUpAsync(PartitionLog future)
     {
-        while (!pacer.IsStopped && await CopyAsync(future) is var bytes and > 0)
+        while (await WaitForRoomAsync() && await CopyAsync(future) is var bytes and > 0)
         {
             await pacer.NextSliceAsync(bytes);
         }
+    }
+
+    /// <summary>Returns false if the move is cancelled.</summary>
+    private async Task<bool> WaitForRoomAsync()
+    {
+        while (!pacer.IsStopped && moves.IsFull(target))
+        {
+            await pacer.WaitAsync(TimeSpan.FromSeconds(1));
+        }
+
+        return !pacer.IsStopped;
     }
 
     /// <summary>Copies the remaining records of the detached replica and swaps the logs.</summary>

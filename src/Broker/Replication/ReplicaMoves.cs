@@ -72,6 +72,8 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
 
     public void Ended(ReplicaMove move) => _moves.TryRemove(KeyValuePair.Create(move.Name, move));
 
+    public bool IsFull(LogDirectory directory) => options.SpaceOf(directory.Path)?.IsLow == true;
+
     public void Failed(Exception error) => options.OnStorageError(error);
 
     private bool CanMove(Partition partition, LogDirectory target)

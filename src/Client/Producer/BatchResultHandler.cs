@@ -148,6 +148,7 @@ internal sealed class BatchResultHandler(
             if (error is not (ErrorCode.RequestTimedOut or ErrorCode.OutOfOrderSequenceNumber))
             {
                 batch.Queue.LastError = error;
+                batch.Queue.LastMessage = message;
             }
 
             ClientMetrics.BatchRetried(options.ClientId, batch.Queue.Partition.Topic, batch.Count);

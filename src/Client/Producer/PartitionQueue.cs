@@ -40,9 +40,12 @@ internal sealed class PartitionQueue(TopicPartition partition)
     /// <summary>The cause of the last retry since a batch was acknowledged. Any thread may read it.</summary>
     public ErrorCode LastError { get; set; }
 
+    /// <summary>The broker's text for <see cref="LastError"/>, or null.</summary>
+    public string? LastMessage { get; set; }
+
     /// <summary>Adds the cause of the retries to the message of a timeout.</summary>
     public string WithLastError(string timeout) => LastError is not ErrorCode.None and var error
-        ? $"{timeout}; the last error was {ErrorCodes.KafkaName(error)}: {ErrorCodes.Message(error)}"
+        ? $"{timeout}; the last error was {ErrorCodes.KafkaName(error)}: {LastMessage ?? ErrorCodes.Message(error)}"
         : timeout;
 
     // ---- guarded by Gate ----

@@ -124,7 +124,7 @@ public sealed class LogCleaner
             {
                 PartitionLog log = target.Log;
                 if (!log.Options.IsCompacted || log.IsOffline || log.IsClosed
-                    || _inProgress.Contains(log) || _uncleanable.Contains(log))
+                    || _inProgress.Contains(log) || _uncleanable.Contains(log) || !target.HasRoom())
                 {
                     continue;
                 }

@@ -109,7 +109,7 @@ internal sealed class LogCleaning(
             using var writer = new GroupWriter(Plan, group, round, filter, buffers.IoBytes);
             for (bool hasMore = true; hasMore;)
             {
-                if (IsAborted)
+                if (IsAborted || !target.HasRoom())
                 {
                     return false;
                 }

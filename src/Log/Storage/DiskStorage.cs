@@ -25,6 +25,8 @@ public sealed class DiskStorage : IStorage
     internal DiskStorage(int maxOpenFiles, int maxWithSockets = int.MaxValue) =>
         _files = new OpenFiles(maxOpenFiles, maxWithSockets);
 
+    public bool IsRealDisk => true;
+
     internal int OpenFileCount => _files.Count;
 
     /// <summary>Makes room for a socket. Returns false if too few descriptors would be left for the logs.</summary>
@@ -159,6 +161,22 @@ public sealed class DiskStorage : IStorage
 
     public (long TotalBytes, long UsableBytes) SpaceOf(string directory) =>
         Guard(directory, () => DiskSpace.Of(directory));
+
+    public bool TryAllocate(string path, long bytes)
+    {
+        try
+        {
+            using SafeFileHandle handle =
+                File.OpenHandle(path, FileMode.Create, FileAccess.Write, preallocationSize: bytes);
+            RandomAccess.SetLength(handle, bytes);
+            return true;
+        }
+        catch (Exception error) when (DiskErrors.IsStorageError(error))
+        {
+            Delete(path);
+            return false;
+        }
+    }
 
     public byte[] ReadAllBytes(string path) => Guard(path, () => HeldFiles.ReadAllBytes(path));
 

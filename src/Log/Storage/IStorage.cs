@@ -6,6 +6,9 @@ namespace KRaftSharp.Log.Storage;
 /// after it is renamed or deleted.</remarks>
 public interface IStorage
 {
+    /// <summary>True if the paths are those of the operating system.</summary>
+    bool IsRealDisk => false;
+
     IStorageFile Open(string path, StorageOpenMode mode);
 
     bool FileExists(string path);
@@ -66,6 +69,10 @@ public interface IStorage
 
     /// <summary>Returns the total and usable space of a directory's file system.</summary>
     (long TotalBytes, long UsableBytes) SpaceOf(string directory);
+
+    /// <summary>Creates a file that occupies space. Returns false, and leaves no file, if that is not possible.
+    /// </summary>
+    bool TryAllocate(string path, long bytes) => false;
 
     byte[] ReadAllBytes(string path);
 

@@ -15,7 +15,7 @@ public sealed class InUseLink : IDisposable
     /// <summary>Returns null if the storage cannot have such a link.</summary>
     public static InUseLink? TryCreate(IStorage storage, string directory)
     {
-        if (storage is not DiskStorage || !OperatingSystem.IsLinux())
+        if (!storage.IsRealDisk || !OperatingSystem.IsLinux())
         {
             return null;
         }

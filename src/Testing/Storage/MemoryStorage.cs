@@ -13,6 +13,10 @@ internal sealed class MemoryStorage : IStorage
     /// <summary>Delays or fails the asynchronous flush of a path.</summary>
     public Func<string, Task>? OnFlush { get; set; }
 
+    /// <summary>Returns the space to report, from the default size and the bytes in use.</summary>
+    public Func<long, long, (long Total, long Usable)> OnSpace { get; set; } =
+        static (size, used) => (size, size - used);
+
     public IStorageFile Open(string path, StorageOpenMode mode)
     {
         string name = Normalize(path);
@@ -143,7 +147,7 @@ internal sealed class MemoryStorage : IStorage
         lock (_gate)
         {
             Existing(directory);
-            return (size, size - _files.Values.Sum(static file => file.Length));
+            return OnSpace(size, _files.Values.Sum(static file => file.Length));
         }
     }
 

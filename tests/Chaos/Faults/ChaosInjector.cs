@@ -133,7 +133,7 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
         await Task.Run(node.Disk.Fill, cancellation);
         await PauseAsync(3000, 8000, cancellation);
         node.Disk.Free();
-        // As in Kafka, a node stops when its only disk fails. Restart it as a supervisor would.
+        // A node stops if the filler has taken its ballast too. Restart it as a supervisor would.
         node.Kill();
         node.Start();
     }

@@ -10,14 +10,14 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Disks;
 
-/// <summary>The disk of one of two log directories fills up, and the node continues without it (KIP-112).</summary>
+/// <summary>A real disk fills up. Without a reserve, the node continues without its directory (KIP-112).</summary>
 public sealed class FullDiskTests
 {
     private const string Topic = "filling";
     private const int ValueBytes = 20_000;
 
     [FactNeeding(typeof(SmallDisk), nameof(SmallDisk.Error))]
-    public async Task FullDisk_GoesOffline_LosesNothingAcknowledged_AndIsBackWithRoom()
+    public async Task FullDiskWithoutAReserve_GoesOffline_LosesNothingAcknowledged_AndIsBackWithRoom()
     {
         using SmallDisk disk = new(16);
         DirectoryInfo home = Directory.CreateTempSubdirectory("kraftsharp-home-");
@@ -57,9 +57,34 @@ public sealed class FullDiskTests
         home.Delete(recursive: true);
     }
 
+    [FactNeeding(typeof(SmallDisk), nameof(SmallDisk.Error))]
+    public async Task Start_AnotherProgramFilledTheDisk_ServesReadsAndResumesWrites()
+    {
+        using SmallDisk disk = new(64);
+        await using (TestServer server = await TestServer.StartAsync(("log.dirs", disk.Path)))
+        {
+            await using KafkaAdmin admin = KafkaAdmin.Create(OptionsFor(server));
+            await UntilTakenAsync(admin, Topic);
+            await SendAsync(server, Topic, 0);
+        }
+
+        disk.Fill(freeBytes: 0);
+        await using (TestServer server = await TestServer.StartAsync(("log.dirs", disk.Path)))
+        {
+            Assert.Equal([0], await ReadAsync(server, 1));
+            Assert.False(File.Exists($"{disk.Path}/.ballast-7"));
+            Assert.Contains("The disk of broker 1 is full", (await FillAsync(server, [])).Message);
+
+            disk.MakeRoom();
+            await Wait.UntilAsync(() => Task.FromResult(File.Exists($"{disk.Path}/.ballast-7")));
+            await SendAsync(server, Topic, 1);
+        }
+    }
+
     private static Task<TestServer> StartAsync(DirectoryInfo home, SmallDisk disk) => TestServer.StartAsync(
         ("log.dirs", $"{home.FullName},{disk.Path}"),
         ("cordoned.log.dirs", home.FullName),
+        ("kraftsharp.disk.reserve.bytes", "0"),
         ("log.segment.bytes", "1048576"));
 
     private static ClientOptions OptionsFor(TestServer server) =>

@@ -232,6 +232,11 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
         bool isBeforeTheLog = append.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge
             or ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError or ErrorCode.NotLeaderOrFollower;
         response.LogStartOffset = isBeforeTheLog ? -1 : result.LogStartOffset;
+        if (append is { Error: ErrorCode.KafkaStorageError, IsAppended: false })
+        {
+            response.ErrorMessage = append.Partition.Space.Reason;
+        }
+
         if (result.RecordErrors is { Count: > 0 } errors)
         {
             response.ErrorMessage = result.ErrorMessage;

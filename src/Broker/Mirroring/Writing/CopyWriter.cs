@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -177,6 +178,8 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
                 (ErrorCode.OffsetOutOfRange, $"ends at offset {end}, before these records"),
             _ when state.IsUnderMinIsr && (!append.Batches.IsEmpty || append.LogStartOffset > end) =>
                 (ErrorCode.NotEnoughReplicas, "has fewer in-sync replicas here than min.insync.replicas"),
+            _ when !append.Batches.IsEmpty && !partition.Space.Admit(SpaceUse.NewData, append.Batches.Length) =>
+                (ErrorCode.KafkaStorageError, "waits for room, because the disk of its leader is full"),
             _ => (ErrorCode.None, (string?)null),
         };
         return cause is null ? null : new CopyResult(error, $"Partition {partition.TopicPartition} {cause}.", end);

@@ -4,6 +4,7 @@ namespace KRaftSharp.Broker.Replication.Core;
 internal sealed class ReplicaProgress(int id)
 {
     private const long Unknown = -1;
+    private const int StuckMs = 2000;
 
     private long _leaderEndAtLastFetch = Unknown;
     private long? _lastFetchMs;
@@ -18,6 +19,10 @@ internal sealed class ReplicaProgress(int id)
 
     /// <summary>The broker epoch of the last fetch, or null if none came since this node became leader.</summary>
     public long? BrokerEpoch { get; private set; }
+
+    /// <summary>True if the replica asks again, after a pause, for the same records, as it does on a full disk.
+    /// Outside the ISR it is then not about to join, however recently it was caught up.</summary>
+    public bool IsStuck { get; private set; }
 
     /// <summary>The time at which the leader epoch began on this node.</summary>
     public long EpochStartMs { get; private set; }
@@ -53,6 +58,9 @@ internal sealed class ReplicaProgress(int id)
         {
             return false;
         }
+
+        IsStuck = fetch.FetchOffset == LogEndOffset && LogEndOffset < leaderEndOffset
+            && (IsStuck || fetch.TimeMs - _lastFetchMs >= StuckMs);
 
         // Under constant writes a follower never reaches the log end. It counts as caught up if it reaches the log end
         // as of its previous fetch.

@@ -147,7 +147,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
             return false;
         }
 
-        highWatermarkMoved = before != replica.LogEndOffset && AdvanceHighWatermark(fetch.TimeMs);
+        highWatermarkMoved = (before != replica.LogEndOffset || replica.IsStuck) && AdvanceHighWatermark(fetch.TimeMs);
         return true;
     }
 
@@ -293,7 +293,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
     private bool LimitsHighWatermark(ReplicaProgress replica, long nowMs) =>
         Array.IndexOf(_maximalIsr, replica.Id) >= 0
-        || (replica.IsCaughtUp(LogEndOffset, nowMs, lagTimeMaxMs)
+        || (replica.IsCaughtUp(LogEndOffset, nowMs, lagTimeMaxMs) && !replica.IsStuck
             && eligibility.MayJoinIsr(replica.Id, replica.BrokerEpoch));
 
     private void Adopt(PartitionAssignment assignment, PartitionRole role)

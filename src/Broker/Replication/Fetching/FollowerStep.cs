@@ -18,6 +18,10 @@ internal sealed class FollowerStep(
     /// <summary>The error of the append or truncation. Set before the round is notified.</summary>
     public ErrorCode Error { get; private set; }
 
+    /// <summary>True if the disk had no room for the records. The offsets of the response still apply, so that
+    /// retention and deletions go on.</summary>
+    public bool LacksRoom { get; private set; }
+
     /// <summary>True if the step cuts or restarts the log, which waits for the disk.</summary>
     public bool Truncates => HasDiverged || StartsInBatch;
 
@@ -92,7 +96,9 @@ internal sealed class FollowerStep(
 
     private void Append(PartitionLog log, int leaderId)
     {
-        if (data.Records is { Length: > 0 } records)
+        LacksRoom = data.Records is { Length: > 0 } offered
+            && !fetched.Partition.Space.AdmitAsFollower(offered.Span, fetched.Partition.View);
+        if (!LacksRoom && data.Records is { Length: > 0 } records)
         {
             if (StartsInBatch && log.LogStartOffset < log.LogEndOffset)
             {

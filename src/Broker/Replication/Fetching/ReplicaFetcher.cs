@@ -12,6 +12,7 @@ internal sealed class ReplicaFetcher : IDisposable
 {
     private const short MaxFetchVersion = 18;
     private const int ThrottlePauseMs = 200;
+    private const int FullDiskPauseMs = 3000;
     private const int ReportIntervalMs = 30_000;
     private const int RetriesPerMs = 20; // each retry costs a timer and a part of a request
 
@@ -348,7 +349,12 @@ internal sealed class ReplicaFetcher : IDisposable
         round.Dispose();
         foreach (FollowerStep step in round.Steps)
         {
-            if (step.Error == ErrorCode.None)
+            if (step.LacksRoom)
+            {
+                Pause(step.Fetched);
+                ResumeLater(step.Fetched, FullDiskPauseMs);
+            }
+            else if (step.Error == ErrorCode.None)
             {
                 List(step.Fetched);
             }

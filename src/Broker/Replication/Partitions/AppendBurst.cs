@@ -29,6 +29,7 @@ internal sealed class AppendBurst
     /// <summary>Dequeues appends and rejects those that cannot be written. Returns false if none remain.</summary>
     public bool Collect(ReplicationState state, long logEndOffset, PartitionServices services)
     {
+        long bytes = 0;
         long nowMs = services.NowMs;
         bool mayBeReplaced = services.Lease.MayBeReplaced(state, nowMs);
         while (_queued!.TryDequeue(out Entry entry))
@@ -41,6 +42,12 @@ internal sealed class AppendBurst
                 && (append.ExpectedOffset != logEndOffset || _appends.Count > 0))
             {
                 error = ErrorCode.OffsetOutOfRange;
+            }
+
+            if (error == ErrorCode.None && !append.IsCompleted)
+            {
+                error = append.Partition.Space.AdmitAsLeader(append.ToLeaderAppend(), bytes);
+                bytes += append.ToLeaderAppend().Records.Length;
             }
 
             error = append.CheckOrder(error, nowMs);
@@ -117,6 +124,14 @@ internal sealed class AppendBurst
 
         Array.Clear(_results, 0, _appends.Count);
         _appends.Clear();
+    }
+
+    /// <summary>Returns the error that prevents a coordinator's append, or None.</summary>
+    public static ErrorCode CheckOwnAppend(
+        Partition partition, ReplicationState state, in LeaderAppend append, int leaderEpoch)
+    {
+        ErrorCode error = CheckAppend(partition, state, requiredAcks: -1, leaderEpoch);
+        return error == ErrorCode.None ? partition.Space.AdmitAsLeader(append) : error;
     }
 
     /// <summary>Returns the error that prevents an append, or None.</summary>

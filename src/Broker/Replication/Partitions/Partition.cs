@@ -57,6 +57,8 @@ public sealed partial class Partition
     /// <summary>The gate at which consumer fetches wait for the high watermark.</summary>
     internal WaitGate HighWatermarkGate { get; } = new();
 
+    internal ReplicaSpace Space => field ??= _services.NewSpace(Log);
+
     internal PartitionServices Services => _services;
 
     /// <summary>True while an in-sync replica has records that this one cannot read. Any thread.</summary>
@@ -234,7 +236,7 @@ public sealed partial class Partition
 
     private void OnAppend(LeaderAppend append, int leaderEpoch, Action<LogAppendResult> appended)
     {
-        ErrorCode error = AppendBurst.CheckAppend(this, _state, requiredAcks: -1, leaderEpoch);
+        ErrorCode error = AppendBurst.CheckOwnAppend(this, _state, append, leaderEpoch);
         if (error != ErrorCode.None)
         {
             appended(new LogAppendResult { Error = error, BaseOffset = -1, LastOffset = -1 });

@@ -3,6 +3,8 @@ using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Throttling;
 using KRaftSharp.Broker.Replication.Waiting;
+using KRaftSharp.Log;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -31,6 +33,9 @@ internal sealed class PartitionServices
 
     /// <summary>Returns true for a topic that only a mirror or a restore may write.</summary>
     public required Func<Uuid, bool> IsClosed { get; init; }
+
+    /// <summary>Returns the space of the log directory that holds a path, or null without a reserve.</summary>
+    public Func<string, DirectorySpace?> SpaceOf { get; init; } = static _ => null;
 
     /// <summary>The leader-side replication throttle.</summary>
     public required ReplicationThrottle Throttle { get; init; }
@@ -61,6 +66,9 @@ internal sealed class PartitionServices
 
     /// <summary>The counters of a topic, which its partitions on this node share.</summary>
     public TopicTraffic TrafficOf(string topic) => _traffic.GetOrAdd(topic, static name => new TopicTraffic(name));
+
+    public ReplicaSpace NewSpace(PartitionLog log) =>
+        new(SpaceOf(log.Directory), log.TopicPartition.Topic, Options.BrokerId);
 
     /// <summary>Removes the counters of a deleted topic.</summary>
     public void ForgetTraffic(string topic) => _traffic.TryRemove(topic, out _);

@@ -85,8 +85,8 @@ internal static partial class ReplicationLogMessages
     public static partial void DiskIsBack(ILogger logger, long seconds);
 
     [LoggerMessage(4382, LogLevel.Warning,
-        "{Partition}: left the ISR because its writes hang; broker {Leader} leads in epoch {Epoch}")]
-    public static partial void Withdrew(ILogger logger, TopicPartition partition, int leader, int epoch);
+        "{Partition}: left the ISR because {Cause}; broker {Leader} leads in epoch {Epoch}")]
+    public static partial void Withdrew(ILogger logger, TopicPartition partition, string cause, int leader, int epoch);
 
     [LoggerMessage(4383, LogLevel.Information, "{Partition}: took back the leadership, because the disk works again")]
     public static partial void Reclaimed(ILogger logger, TopicPartition partition);

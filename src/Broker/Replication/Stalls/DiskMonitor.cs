@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
@@ -50,7 +51,8 @@ internal sealed class DiskMonitor : IDisposable
         {
             List<Partition> asked =
                 [.. question.Replicas.Select(one => _services.Find(one.TopicId, one.Index)).OfType<Partition>()];
-            asked.RemoveAll(partition => _isDisposed || !_table.IsTrusted(partition));
+            asked.RemoveAll(partition => _isDisposed || !partition.Space.HasRoom(SpaceUse.NewData)
+                || !_table.IsTrusted(partition));
             asked.ForEach(partition => _probes.StartInDirectory(partition, _table.Tick));
             asked.Take(MaxTestedFolders).ToList().ForEach(partition => _probes.StartInFolder(partition, _table.Tick));
             _answers += () =>

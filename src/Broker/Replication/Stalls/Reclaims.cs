@@ -49,7 +49,8 @@ internal sealed class Reclaims(StallServices services, HandoverSender sender)
         [
             .. _handedOver
                 .Select(static one => new Handover(one.Partition, one.Partition.View, new() { IsReclaim = true }))
-                .Where(one => one.View.Isr.Contains(services.BrokerId)).Take(MaxPartitions),
+                .Where(one => one.View.Isr.Contains(services.BrokerId) && !one.Partition.Space.IsLow)
+                .Take(MaxPartitions),
         ];
         if (ready.Count > 0)
         {

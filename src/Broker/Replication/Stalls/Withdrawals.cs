@@ -6,8 +6,8 @@ using static KRaftSharp.Broker.Replication.Stalls.HandoverSender;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>Takes replicas that hang out of their ISR, if other replicas show that they can write. Belongs to the
-/// monitor's strand.</summary>
+/// <summary>Takes replicas that hang or have no room out of their ISR, if other replicas show that they can write.
+/// Belongs to the monitor's strand.</summary>
 /// <param name="withdrawn">Receives the replica, whether it led, and the current leader with its epoch.</param>
 internal sealed class Withdrawals(
     StallServices services, Strand strand, StallTable table, HandoverSender sender,
@@ -24,13 +24,14 @@ internal sealed class Withdrawals(
     public void OnTick()
     {
         _withdrawn.RemoveWhere(static partition => !partition.IsStalled);
-        if (services.TimeoutMs == 0 || table.Stalls.Count == 0)
+        List<Stall> stalls = services.TimeoutMs == 0 ? [] : [.. table.Stalls, .. WithoutRoom()];
+        if (stalls.Count == 0)
         {
             _answers.Clear();
             return;
         }
 
-        List<Stall> due = table.Stalls.FindAll(
+        List<Stall> due = stalls.FindAll(
             stall => stall.Ticks >= _timeoutTicks - ResponseTicks && !_withdrawn.Contains(stall.Partition));
         foreach (IGrouping<int, Partition> peer in
             from stall in due
@@ -44,7 +45,7 @@ internal sealed class Withdrawals(
         List<Handover> handovers =
         [
             .. due.Where(stall => stall.Ticks >= _timeoutTicks).Select(stall => HandoverOf(stall.Partition))
-                .Where(static handover => handover.Data.Writable.Count > 0)
+                .Where(Helps)
                 .OrderByDescending(static handover => handover.View.IsLeader).Take(MaxPartitions),
         ];
         if (handovers.Count > 0 && sender.IsReady)
@@ -57,6 +58,17 @@ internal sealed class Withdrawals(
     }
 
     private static (Uuid, int) KeyOf(Partition partition) => (partition.TopicId, partition.TopicPartition.Partition);
+
+    /// <summary>Returns true if others can take over. A full replica still serves reads and counts towards
+    /// min.insync.replicas, so it leaves only if acks=all is possible without it.</summary>
+    private bool Helps(Handover handover) => handover.Partition is { IsStalled: false, Space.IsLow: true }
+        ? handover.Data.Writable.Count(handover.View.Isr.Contains) >= services.MinIsrOf(handover.Partition)
+        : handover.Data.Writable.Count > 0;
+
+    // They are due at once, because waiting makes no room.
+    private IEnumerable<Stall> WithoutRoom() => services.Partitions()
+        .Where(one => one.Space.IsBlocking && !one.IsStalled && one.View.Isr.Contains(services.BrokerId))
+        .Select(one => new Stall(one, _timeoutTicks, OwnTicks: 0));
 
     private void Ask(int broker, IEnumerable<Partition> partitions)
     {
@@ -92,9 +104,11 @@ internal sealed class Withdrawals(
         if (result is { ErrorCode: ErrorCode.None, LeaderId: var leaderId, LeaderEpoch: var epoch })
         {
             _withdrawn.Add(partition);
+            partition.Space.ForgetRefusal();
             withdrawn(partition, handover.View.IsLeader, leaderId, epoch);
+            string cause = partition.Space.IsLow ? "its disk is full" : "its writes hang";
             services.Spawn(() =>
-                ReplicationLogMessages.Withdrew(services.Logger, partition.TopicPartition, leaderId, epoch));
+                ReplicationLogMessages.Withdrew(services.Logger, partition.TopicPartition, cause, leaderId, epoch));
         }
         else if (partition.View is { IsLeader: true, LeaderEpoch: var current } && current == partition.ResignedEpoch)
         {

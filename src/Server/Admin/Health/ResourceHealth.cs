@@ -1,4 +1,3 @@
-using System.Globalization;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log;
 using KRaftSharp.Server.Admin.Json;
@@ -8,7 +7,6 @@ namespace KRaftSharp.Server.Admin.Health;
 /// <summary>Health checks for disks, damaged logs, insecure listeners and lagging voters.</summary>
 internal static class ResourceHealth
 {
-    private const double MinFreeRatio = 0.05;
     private const long MaxLagMs = 10_000;
     private const int MaxNamedLogs = 10;
 
@@ -39,23 +37,9 @@ internal static class ResourceHealth
             yield return damaged;
         }
 
-        List<string> full =
-        [
-            .. from sample in samples
-               from disk in sample.Disks
-               where disk.IsOnline && disk.FreeBytes < MinFreeRatio * disk.TotalBytes
-               select string.Create(
-                   CultureInfo.InvariantCulture,
-                   $"{sample.Node}:{disk.Path} {100.0 * disk.FreeBytes / disk.TotalBytes:0.0}% free"),
-        ];
-        if (full.Count > 0)
+        foreach (HealthReason reason in SpaceHealth.Reasons(samples))
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "disk-nearly-full",
-                Pluralize(full.Count, "disk is", "disks are") + " nearly full", full)
-            {
-                Details = [.. full, "Enlarge the disk, or lower the retention of large topics, before it is full."],
-            };
+            yield return reason;
         }
 
         List<string> insecure = [.. samples.Where(one => one.AcceptsUnsignedTokens).Select(one => $"{one.Node}")];

@@ -84,6 +84,8 @@ internal sealed class PartitionMetrics : IMetricsSource, IMetadataSubscriber
             disk => disk.IsOnline ? 0 : 1);
         disks.RemoveAll(disk => !disk.IsOnline);
         PerDisk("kraftsharp_log_directory_capacity_bytes", "The size of the volume.", disk => disk.TotalBytes);
+        PerDisk("kraftsharp_log_directory_full", "1 while new records are refused for lack of space.",
+            disk => disk.IsBelowReserve ? 1 : 0);
         PerDisk("kraftsharp_log_directory_free_bytes", "The usable space on the volume.", disk => disk.FreeBytes);
         PerDisk("kraftsharp_log_directory_damaged_logs", "Replicas with known damaged or lost records.",
             disk => disk.Damaged?.Count ?? 0);

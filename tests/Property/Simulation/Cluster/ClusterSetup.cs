@@ -168,6 +168,7 @@ internal sealed class ClusterSetup
             ["broker.session.timeout.ms"] = "4000",
             ["broker.heartbeat.interval.ms"] = "1000",
             ["replica.high.watermark.checkpoint.interval.ms"] = "1000",
+            ["kraftsharp.disk.reserve.bytes"] = "0", // only the disks of SpaceSimulation have a size
             ["kraftsharp.clock.max.skew.ms"] = _doClocksJump || ComparesClocks(id) ? "300000" : "0",
         };
         if (HasDefaultTimeouts(id))

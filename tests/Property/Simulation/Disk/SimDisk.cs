@@ -15,6 +15,20 @@ internal sealed class SimDisk
     /// <summary>True while writes and creations fail with "no space left". Deletions and reads still work.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>The capacity, or null for a disk that never runs out.</summary>
+    public long? Size { get; set; }
+
+    /// <summary>The space that another program takes.</summary>
+    public long ForeignBytes { get; set; }
+
+    /// <summary>The numbers that the file system reports in place of the true ones.</summary>
+    public (long Total, long Usable)? Reported { get; set; }
+
+    public long TotalBytes => Size ?? 1L << 40;
+
+    public long FreeBytes =>
+        IsFull ? 0 : Math.Max(0, TotalBytes - ForeignBytes - Now.Files.Values.Sum(static file => file.Length));
+
     /// <summary>A directory whose disk is detached. All access fails, but the content is kept.</summary>
     public string? Missing { get; set; }
 

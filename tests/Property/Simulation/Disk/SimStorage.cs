@@ -106,9 +106,20 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
     public (long TotalBytes, long UsableBytes) SpaceOf(string directory)
     {
-        const long Size = 1L << 40;
         Existing(directory);
-        return (Size, disk.IsFull || disk.ReportsNoSpace ? 0 : Size - disk.Now.Files.Values.Sum(file => file.Length));
+        return disk.Reported ?? (disk.TotalBytes, disk.ReportsNoSpace ? 0 : disk.FreeBytes);
+    }
+
+    public bool TryAllocate(string path, long bytes)
+    {
+        if (disk.Size is null || disk.FreeBytes < bytes)
+        {
+            return false;
+        }
+
+        using IStorageFile file = Open(path, StorageOpenMode.CreateOrTruncate);
+        file.Truncate(bytes);
+        return true;
     }
 
     public byte[] ReadAllBytes(string path)
@@ -188,8 +199,14 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         }
     }
 
-    private void RequireSpace(string path)
+    private void RequireSpace(string path, long bytes = 1)
     {
+        if (disk.Size is not null && !IsGone && disk.FreeBytes < bytes)
+        {
+            // Not marked as failed: the node must survive this.
+            throw new StorageException(StorageErrorKind.NoSpace, path);
+        }
+
         if (disk.IsFull && !IsGone)
         {
             disk.HasFailed = true;
@@ -228,7 +245,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         {
             storage.WaitIfHanging(path, isFlush: false);
             RequireWritable();
-            storage.RequireSpace(path);
+            storage.RequireSpace(path, position + bytes.Length - file.Length);
             if (!storage.IsGone)
             {
                 file.Write(bytes, position);

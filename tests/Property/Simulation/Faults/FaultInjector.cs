@@ -72,7 +72,8 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
         }
 
         world.Say("fault", $"{fault.Kind} of node {target.Id} for {fault.DurationMs} ms");
-        if (HangingDisks.TryStrike(world, fault, target, cluster.Machines))
+        if (HangingDisks.TryStrike(world, fault, target, cluster.Machines)
+            || FillingDisks.TryStrike(world, fault, target, cluster.Machines))
         {
             return;
         }

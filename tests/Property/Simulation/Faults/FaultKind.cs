@@ -149,4 +149,19 @@ internal enum FaultKind
 
     /// <summary>Any file of one node's logs is deleted, cut, partly zeroed, or changed in one bit.</summary>
     DamageFile,
+
+    /// <summary>Another program takes all free space of the target's disk.</summary>
+    FillDisk,
+
+    /// <summary>Other programs take all free space of all disks.</summary>
+    FillAllDisks,
+
+    /// <summary>The target's disk takes nothing more, but reports that it is empty.</summary>
+    ExceedQuota,
+
+    /// <summary>The target's disk has room, but reports that it is full.</summary>
+    ReportNoRoom,
+
+    /// <summary>The target's disk reports a size of zero.</summary>
+    ReportNoNumbers,
 }

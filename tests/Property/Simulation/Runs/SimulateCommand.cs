@@ -15,6 +15,7 @@ using KRaftSharp.Tests.Property.Simulation.Registries;
 using KRaftSharp.Tests.Property.Simulation.Setups;
 using KRaftSharp.Tests.Property.Simulation.Shares;
 using KRaftSharp.Tests.Property.Simulation.Silence;
+using KRaftSharp.Tests.Property.Simulation.Space;
 using KRaftSharp.Tests.Property.Simulation.Stalls;
 using KRaftSharp.Tests.Property.Simulation.Tiering;
 using KRaftSharp.Tests.Property.Simulation.Trims;
@@ -57,6 +58,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new SilenceSimulation(),
         new OutageSimulation(),
         new StallSimulation(),
+        new SpaceSimulation(),
         new TieringSimulation(),
         new MirrorSimulation(),
         new BalanceSimulation(),

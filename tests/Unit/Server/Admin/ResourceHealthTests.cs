@@ -51,6 +51,19 @@ public sealed class ResourceHealthTests
     public void Reasons_NodeWithUnsignedTokens_IsReported() => Assert.Equal(
         "unsigned-tokens", ResourceHealth.Reasons([Sample() with { AcceptsUnsignedTokens = true }], null).First().Code);
 
+    [Theory]
+    [InlineData(false, "Yellow")]
+    [InlineData(true, "Red")]
+    public void Reasons_DiskBelowTheReserve_IsRedIfNoneHasRoom(bool areBothFull, string status)
+    {
+        DiskState full = new("/a", true, 1000, 60) { IsBelowReserve = true };
+
+        HealthReason reason = Assert.Single(
+            ResourceHealth.Reasons([Sample(full, full with { IsBelowReserve = areBothFull })], null));
+
+        Assert.Equal(("disk-full", status), (reason.Code, reason.Status.ToString()));
+    }
+
     private static NodeSample Sample(params DiskState[] disks) =>
         new(3, 0, 0, 0, 0, 0, default, default, 0, 0, 0, 0, false, false, 0, null, disks);
 

@@ -1,0 +1,89 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Log.Space;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Quorum.Configs;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Broker.Node;
+
+/// <summary>Keeps the reserve in each directory of a node, and notices what deletions and other programs do to the
+/// free space.</summary>
+internal sealed class SpacePart : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly List<Watch> _watches = [];
+
+    public SpacePart(NodeEnvironment environment, NodeConfig config, ILogger logger)
+    {
+        Storage = environment.Storage;
+        if (config.GetLong(OwnConfigs.DiskReserve) is not 0 and long reserveBytes)
+        {
+            List<DirectorySpace> spaces =
+            [
+                .. config.LogDirectories.Append(config.MetadataDirectory).DistinctBy(StorageDirectory.Normalize).Select(
+                    path => new DirectorySpace(environment.Storage, StorageDirectory.Absolute(path), reserveBytes)),
+            ];
+            Storage = new GuardedStorage(environment.Storage, spaces);
+            _watches = spaces.ConvertAll(space => new Watch(space, environment.Time, logger));
+        }
+    }
+
+    /// <summary>The file system that all parts of the node must use.</summary>
+    public IStorage Storage { get; }
+
+    /// <summary>Creates the ballast. The node must hold the locks of its directories.</summary>
+    /// <param name="failed">The directories that the node does not use.</param>
+    public void Start(IEnumerable<string> failed) =>
+        _watches.FindAll(watch => !failed.Contains(watch.Path)).ForEach(static watch => watch.Look());
+
+    public void Dispose() => _watches.ForEach(static watch => watch.Dispose());
+
+    // Each directory has its own timer, because one disk can hang.
+    private sealed class Watch(DirectorySpace space, TimeProvider time, ILogger logger) : IDisposable
+    {
+        private readonly Lock _lock = new();
+        private ITimer? _timer;
+        private bool _wasLow;
+        private bool _isDisposed;
+
+        public string Path => space.Path;
+
+        public void Look()
+        {
+            lock (_lock)
+            {
+                if (!_isDisposed)
+                {
+                    space.Refresh();
+                    Report(space.IsLow);
+                    _timer ??= time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+                    _timer.Change(Interval, Timeout.InfiniteTimeSpan);
+                }
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (_lock)
+            {
+                _isDisposed = true;
+                _timer?.Dispose();
+            }
+        }
+
+        private void Report(bool isLow)
+        {
+            if (isLow && !_wasLow)
+            {
+                BrokerLogMessages.DiskIsFull(logger, space.Path, space.ReserveBytes);
+            }
+            else if (_wasLow && !isLow)
+            {
+                BrokerLogMessages.DiskHasRoom(logger, space.Path);
+            }
+
+            _wasLow = isLow;
+        }
+    }
+}

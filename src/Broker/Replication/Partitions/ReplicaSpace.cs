@@ -1,0 +1,73 @@
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Log.Producers;
+using KRaftSharp.Log.Space;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+
+namespace KRaftSharp.Broker.Replication.Partitions;
+
+/// <summary>Decides which writes of one replica its disk has room for. Any thread.</summary>
+/// <param name="directory">Null on a node without a reserve.</param>
+internal sealed class ReplicaSpace(DirectorySpace? directory, string topic, int brokerId)
+{
+    private readonly bool _isOwnTopic =
+        TopicNames.IsInternal(topic) || topic is TopicNames.RemoteLogMetadata or SchemasTopic.Name;
+
+    private volatile bool _hasRefused;
+
+    public bool IsLow => directory?.IsLow == true;
+
+    /// <summary>True if the last write found no room. An idle replica holds up nobody, also on a full disk.</summary>
+    public bool IsBlocking => _hasRefused && IsLow;
+
+    /// <summary>The reason for a refusal. It names no path, because any producer can read it.</summary>
+    public string Reason =>
+        $"The disk of broker {brokerId} is full. Writes resume when it has room: delete a topic, lower a retention, "
+        + "or enlarge the disk.";
+
+    public bool HasRoom(SpaceUse use, long bytes = 0) =>
+        directory?.HasRoom(_isOwnTopic ? SpaceUse.Coordination : use, bytes) != false;
+
+    /// <summary>Like <see cref="HasRoom"/>, for a write that somebody waits for.</summary>
+    public bool Admit(SpaceUse use, long bytes)
+    {
+        bool hasRoom = HasRoom(use, bytes);
+        _hasRefused = !hasRoom;
+        return hasRoom;
+    }
+
+    public void ForgetRefusal() => _hasRefused = false;
+
+    /// <summary>Returns None, or an error after which the sender of the batch tries again.</summary>
+    /// <param name="bytesAhead">The size of the admitted batches that are not written yet.</param>
+    public ErrorCode AdmitAsLeader(in LeaderAppend append, long bytesAhead = 0)
+    {
+        bool isClient = append.Origin == AppendOrigin.Client && !_isOwnTopic;
+        if (Admit(isClient ? SpaceUse.NewData : SpaceUse.Coordination, bytesAhead + append.Records.Length))
+        {
+            return ErrorCode.None;
+        }
+
+        // A coordinator takes a storage error for the loss of its partition.
+        return isClient ? ErrorCode.KafkaStorageError : ErrorCode.NotEnoughReplicas;
+    }
+
+    public bool AdmitAsFollower(ReadOnlySpan<byte> records, ReplicaView view)
+    {
+        SpaceUse use = IsLow && view.Isr.Contains(brokerId) ? SpaceUse.Upkeep : SpaceUse.NewData;
+        return Admit(IsLow && AreMarkers(records) ? SpaceUse.Coordination : use, records.Length);
+    }
+
+    private static bool AreMarkers(ReadOnlySpan<byte> records)
+    {
+        foreach (RecordBatchView batch in new RecordBatchEnumerator(records))
+        {
+            if (!batch.IsControl)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

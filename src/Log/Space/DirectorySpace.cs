@@ -1,0 +1,135 @@
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log.Space;
+
+/// <summary>Decides which writes the disk of one directory still has room for. Thread-safe.</summary>
+/// <remarks>A question makes no system call. The space is measured by <see cref="Refresh"/>, and whenever the node has
+/// written a part of what was left, so that no producer is fast enough to pass the reserve unseen.</remarks>
+/// <param name="reserveBytes">The configured reserve, or -1 for <see cref="DefaultReserve"/>.</param>
+public sealed class DirectorySpace(IStorage storage, string path, long reserveBytes)
+{
+    private const long MaxDefaultReserve = 1L << 30;
+    private const long Unknown = long.MaxValue / 2;
+    private const int MeasurementsPerRoom = 16;
+
+    private readonly Lock _lock = new();
+    private readonly Ballast _ballast = new(storage, path);
+    private volatile Reading _reading = new(Unknown, 0, 0, IsLow: false);
+    private volatile int _releases;
+    private long _bytesUntilMeasuring;
+
+    // A quota or a thin volume refuses writes while the file system reports free space.
+    private bool _wasRefused;
+
+    public string Path => path;
+
+    /// <summary>True from the moment that the free space is below the reserve, until it is a quarter above.</summary>
+    public bool IsLow => _reading.IsLow;
+
+    public long ReserveBytes => _reading.Reserve;
+
+    /// <summary>The number of ballast files that were deleted to let a write pass.</summary>
+    internal int Releases => _releases;
+
+    /// <summary>Returns 5 % of a disk, but at most 1 GiB: a large disk that is 97 % full still has room.</summary>
+    public static long DefaultReserve(long totalBytes) => Math.Min(totalBytes / 20, MaxDefaultReserve);
+
+    public bool HasRoom(SpaceUse use, long bytes = 0)
+    {
+        Reading now = _reading;
+        return use switch
+        {
+            SpaceUse.NewData when now.IsLow => false,
+            SpaceUse.Coordination =>
+                now.Free + now.Held - bytes >= Ballast.FileBytes(now.Reserve) * Ballast.Files / 2,
+            _ => now.Free - bytes >= now.Reserve / 2,
+        };
+    }
+
+    /// <summary>Measures the space, and restores the ballast if there is room for it.</summary>
+    public void Refresh()
+    {
+        lock (_lock)
+        {
+            (long free, long reserve) = Ask();
+            int before = _ballast.Count;
+            try
+            {
+                long fileBytes = Ballast.FileBytes(reserve);
+                _ballast.Refill(fileBytes, free - reserve);
+
+                // If the file system itself reports the shortage, its numbers can be trusted.
+                _wasRefused = _wasRefused && free >= reserve && !_ballast.ProvesRoom(fileBytes);
+            }
+            catch (StorageException)
+            {
+                // The next write of a log takes a failed disk offline.
+            }
+
+            Publish(_ballast.Count == before ? (free, reserve) : Ask());
+        }
+    }
+
+    internal void Wrote(long bytes)
+    {
+        if (Interlocked.Add(ref _bytesUntilMeasuring, -bytes) < 0 && _lock.TryEnter())
+        {
+            try
+            {
+                Publish(Ask());
+            }
+            finally
+            {
+                _lock.Exit();
+            }
+        }
+    }
+
+    /// <summary>Frees ballast after a write has found no space. Returns false if a retry is of no use.</summary>
+    /// <param name="releases"><see cref="Releases"/> before that write. Writes that fail together share a file.</param>
+    internal bool TryMakeRoom(int releases)
+    {
+        lock (_lock)
+        {
+            if (releases == _releases && _ballast.TryRelease())
+            {
+                _releases++;
+                _wasRefused = true;
+                Publish(Ask());
+            }
+
+            return releases != _releases;
+        }
+    }
+
+    private (long Free, long Reserve) Ask()
+    {
+        try
+        {
+            (long total, long free) = storage.SpaceOf(path);
+            if (total > 0 && free >= 0 && free <= total)
+            {
+                return (Math.Min(free, Unknown), ReserveOf(total));
+            }
+        }
+        catch (StorageException)
+        {
+            // Some file systems have no numbers. That is no reason to refuse a write.
+        }
+
+        return (Unknown, ReserveOf(Unknown));
+    }
+
+    private long ReserveOf(long total) => reserveBytes < 0 ? DefaultReserve(total) : Math.Min(reserveBytes, total / 2);
+
+    private void Publish((long Free, long Reserve) space)
+    {
+        (long free, long reserve) = (_wasRefused ? 0 : space.Free, space.Reserve);
+        bool isLow = free < reserve + (IsLow ? reserve / 4 : 0);
+        _reading = new Reading(free, reserve, _ballast.Count * Ballast.FileBytes(reserve), isLow);
+        Volatile.Write(ref _bytesUntilMeasuring, Math.Max(free, Ballast.FileBytes(reserve)) / MeasurementsPerRoom);
+    }
+
+    /// <param name="Held">The size of the ballast.</param>
+    private sealed record Reading(long Free, long Reserve, long Held, bool IsLow);
+}

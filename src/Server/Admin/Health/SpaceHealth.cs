@@ -1,0 +1,46 @@
+using System.Globalization;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Health checks for disks that are full or nearly full.</summary>
+internal static class SpaceHealth
+{
+    private const double MinFreeRatio = 0.05;
+
+    public static IEnumerable<HealthReason> Reasons(IReadOnlyList<NodeSample> samples)
+    {
+        if (Describe(samples, static disk => disk.IsBelowReserve) is [_, ..] full)
+        {
+            bool hasRoom = samples.Any(one => one.Disks.Any(disk => disk is { IsOnline: true, IsBelowReserve: false }));
+            yield return new HealthReason(
+                hasRoom ? HealthStatus.Yellow : HealthStatus.Red, "disk-full",
+                $"{Subject(full)} full, so new records are refused there", full)
+            {
+                Details = [.. full, "Delete a topic, lower a retention, or enlarge the disk. Writes then resume."],
+            };
+        }
+
+        if (Describe(samples, static disk => !disk.IsBelowReserve && disk.FreeBytes < MinFreeRatio * disk.TotalBytes)
+            is [_, ..] near)
+        {
+            yield return new HealthReason(HealthStatus.Yellow, "disk-nearly-full", $"{Subject(near)} nearly full", near)
+            {
+                Details = [.. near, "Enlarge the disk, or lower the retention of large topics, before it is full."],
+            };
+        }
+    }
+
+    private static List<string> Describe(IReadOnlyList<NodeSample> samples, Func<DiskState, bool> isWanted) =>
+    [
+        .. from sample in samples
+           from disk in sample.Disks
+           where disk.IsOnline && isWanted(disk)
+           select string.Create(
+               CultureInfo.InvariantCulture,
+               $"{sample.Node}:{disk.Path} {100.0 * disk.FreeBytes / Math.Max(1, disk.TotalBytes):0.0}% free"),
+    ];
+
+    private static string Subject(List<string> disks) => disks.Count == 1 ? "1 disk is" : $"{disks.Count} disks are";
+}

@@ -37,6 +37,19 @@ internal sealed class AckQueue
 
     public void FailAll(ErrorCode error, WakeScope wakes) => Release(long.MaxValue, error, wakes);
 
+    /// <summary>Times out an append, which need not be in the queue.</summary>
+    public void Expire(PartitionAppend append)
+    {
+        if (append is { Operation.RequiredAcks: 1, RequiredOffset: > 0 })
+        {
+            return; // As in Kafka, the timeout does not limit the leader's flush.
+        }
+
+        using WakeScope wakes = WakeList.Open();
+        append.Operation.CompleteAppend(append, ErrorCode.RequestTimedOut, wakes);
+        RemoveCompleted();
+    }
+
     /// <summary>Removes the appends that have timed out.</summary>
     public void RemoveCompleted()
     {

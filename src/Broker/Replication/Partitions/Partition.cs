@@ -111,7 +111,7 @@ public sealed partial class Partition
 
     /// <summary>Times out an append, which may be queued, written or already complete.</summary>
     internal void Expire(PartitionAppend append) => _strand.Post(
-        static (partition, append) => ((Partition)partition!).OnExpired((PartitionAppend)append!), this, append);
+        static (acks, append) => ((AckQueue)acks!).Expire((PartitionAppend)append!), _acks, append);
 
     /// <summary>Moves the log start; see <see cref="RecordDeletion"/>.</summary>
     internal void Delete(RecordDeletion deletion) => _strand.Post(() =>
@@ -265,18 +265,6 @@ public sealed partial class Partition
 
         _followerGates.AddChange(Log);
         _followerGates.Signal(wakes);
-    }
-
-    private void OnExpired(PartitionAppend append)
-    {
-        if (append is { Operation.RequiredAcks: 1, RequiredOffset: > 0 })
-        {
-            return; // As in Kafka, the timeout does not limit the leader's flush.
-        }
-
-        using WakeScope wakes = WakeList.Open();
-        append.Operation.CompleteAppend(append, ErrorCode.RequestTimedOut, wakes);
-        _acks.RemoveCompleted();
     }
 
     private void OnFetched(FollowerUpdate update)

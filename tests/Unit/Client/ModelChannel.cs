@@ -24,6 +24,11 @@ internal sealed class ModelChannel(ModelCluster cluster, BrokerAddress address) 
             return Task.FromResult(BrokerResponse.Failed(ResponseStatus.Unreachable, "refused"));
         }
 
+        if (request.Key == ApiKey.CreateTopics && versions.Lowest > cluster.CreateTopicsVersion)
+        {
+            return Task.FromResult(BrokerResponse.Failed(ResponseStatus.UnsupportedVersion, "too new"));
+        }
+
         Call call = new(
             request, new TaskCompletionSource<BrokerResponse>(TaskCreationOptions.RunContinuationsAsynchronously));
         lock (_gate)

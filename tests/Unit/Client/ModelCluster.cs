@@ -42,6 +42,12 @@ internal sealed class ModelCluster : IConnector
     /// <summary>Runs before each request is handled.</summary>
     public Action<IApiMessage>? OnRequest { get; set; }
 
+    /// <summary>Returns the response of a broker in place of the model's, or null.</summary>
+    public Func<int, IApiMessage, IApiMessage?>? Respond { get; set; }
+
+    /// <summary>The highest version of CreateTopics.</summary>
+    public short CreateTopicsVersion { get; set; } = short.MaxValue;
+
     /// <summary>Returns true for a request that finds no connection.</summary>
     public Func<IApiMessage, bool>? IsUnreachable { get; set; }
 
@@ -71,7 +77,7 @@ internal sealed class ModelCluster : IConnector
                 return null;
             }
 
-            return request switch
+            return Respond?.Invoke(brokerId, request) ?? request switch
             {
                 MetadataRequest => Metadata(),
                 InitProducerIdRequest { TransactionalId: not null } init => Transactions.Init(init),

@@ -215,12 +215,17 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
 
         if (response.Message is not TResponse result)
         {
-            return [.. ItemCall<TKey, TValue, TResponse>.All(keys, response.TransportError, response.Reason)];
+            string? reason = response.Status == ResponseStatus.UnsupportedVersion && !usesControllers
+                ? KafkaReleases.Explain(request.Key, response.Reason)
+                : response.Reason;
+            return [.. ItemCall<TKey, TValue, TResponse>.All(keys, response.TransportError, reason)];
         }
 
         HashSet<TKey> missing = [.. keys];
-        List<(TKey Key, Outcome<TValue> Outcome)> results =
-            [.. call.Read(result, keys).Where(item => missing.Remove(item.Key))];
+        var items = IsFromOtherThanController(result)
+            ? ItemCall<TKey, TValue, TResponse>.All(keys, ErrorCode.NotController)
+            : call.Read(result, keys);
+        List<(TKey Key, Outcome<TValue> Outcome)> results = [.. items.Where(item => missing.Remove(item.Key))];
         results.AddRange(missing.Select(key => (key, Outcome.Failed<TValue>(
             ErrorCode.UnknownServerError, $"the {request.Key} response omits '{key}'"))));
         if (response.From is { } broker && ApiTable.Get(request.Key)!.IsForwardable)
@@ -228,7 +233,35 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
             _lastChange = results.Exists(item => item.Outcome.IsOk) ? new(broker, cluster.Runtime.NowMs) : null;
         }
 
+        if (address is null && results.Exists(item => item.Outcome.Error == ErrorCode.NotController))
+        {
+            await PreferControllerAsync();
+        }
+
         return results;
+    }
+
+    /// <summary>Finds NOT_CONTROLLER in the responses that callers take as a whole.</summary>
+    private static bool IsFromOtherThanController(IApiMessage response) => response switch
+    {
+        AlterPartitionReassignmentsResponse moves => moves.ErrorCode == ErrorCode.NotController,
+        ElectLeadersResponse elections => elections.ReplicaElectionResults.Exists(
+            topic => topic.PartitionResult.Exists(partition => partition.ErrorCode == ErrorCode.NotController)),
+        _ => false,
+    };
+
+    /// <summary>Lets the retry go to the controller. With ZooKeeper, that is a broker, and the others do not forward.
+    /// </summary>
+    private async Task PreferControllerAsync()
+    {
+        using BrokerResponse response = await cluster.SendToAnyAsync(
+            new MetadataRequest { Topics = [] }, VersionRange.All, cluster.Options.RequestTimeout);
+        if (response.Message is MetadataResponse metadata
+            && metadata.Brokers.Find(broker => broker.NodeId == metadata.ControllerId) is { } controller)
+        {
+            long retryMs = cluster.Runtime.NowMs + (long)cluster.Options.RetryBackoffMax.TotalMilliseconds;
+            _lastChange = new(new BrokerAddress(controller.Host, controller.Port), retryMs);
+        }
     }
 
     private BrokerAddress? PreferredBroker() =>

@@ -21,24 +21,8 @@ public sealed class TopicAdmin
     /// <summary>Creates topics and returns a result for each name. A rejected topic does not throw: check its result,
     /// or call <see cref="AdminResultExtensions.ThrowIfAnyFailed"/>.</summary>
     public Task<IReadOnlyDictionary<string, Outcome<CreatedTopic>>> CreateAsync(
-        IEnumerable<NewTopic> topics, bool validateOnly = false, CancellationToken cancellation = default)
-    {
-        Dictionary<string, NewTopic> wanted = topics.ToDictionary(topic => topic.Name);
-        return _calls.EachAsync(
-            wanted.Keys,
-            new ItemCall<string, CreatedTopic, CreateTopicsResponse>(
-                new AnyRoute<string>(),
-                names => new CreateTopicsRequest
-                {
-                    TimeoutMs = _calls.TimeoutMs,
-                    ValidateOnly = validateOnly,
-                    Topics = [.. names.Select(name => TopicRequests.Creatable(wanted[name]))],
-                },
-                (response, _) => response.Topics.Select(topic => (topic.Name, Outcome.Of(
-                    topic.ErrorCode, topic.ErrorMessage,
-                    new CreatedTopic(topic.Name, topic.TopicId, topic.NumPartitions, topic.ReplicationFactor))))),
-            cancellation);
-    }
+        IEnumerable<NewTopic> topics, bool validateOnly = false, CancellationToken cancellation = default) =>
+        new TopicCreationCall(_calls, validateOnly).RunAsync(topics.ToDictionary(topic => topic.Name), cancellation);
 
     /// <exception cref="KafkaException">The topic does not exist, or no broker responded.</exception>
     public Task DeleteAsync(string name, CancellationToken cancellation = default) =>

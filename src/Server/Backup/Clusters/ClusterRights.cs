@@ -32,16 +32,9 @@ internal static class ClusterRights
     public static async Task<SavedQuota[]> ReadQuotasAsync(KafkaAdmin admin, CancellationToken cancellation)
     {
         List<SavedQuota> saved = [];
-        try
+        foreach ((QuotaEntity entity, var values) in await admin.Quotas.DescribeAsync(cancellation: cancellation))
         {
-            foreach ((QuotaEntity entity, var values) in await admin.Quotas.DescribeAsync(cancellation: cancellation))
-            {
-                saved.AddRange(values.Keys.Select(key => new SavedQuota(new(entity.Parts), key, values[key])));
-            }
-        }
-        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
-        {
-            // Kafka tells its quotas since 2.6 (KIP-546).
+            saved.AddRange(values.Keys.Select(key => new SavedQuota(new(entity.Parts), key, values[key])));
         }
 
         return [.. saved];

@@ -27,10 +27,10 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     {
         SavedGroup[] groups = await ReadGroupsAsync(topics, cancellation);
         SavedAcl[]? acls = await IfAllowedAsync(
-            "the ACLs are not saved: the login lacks DESCRIBE on the cluster",
+            "the ACLs", "DESCRIBE on the cluster",
             () => ClusterRights.ReadAclsAsync(Admin, cancellation), cancellation);
         SavedQuota[]? quotas = await IfAllowedAsync(
-            "the quotas are not saved: the login lacks DESCRIBE_CONFIGS on the cluster",
+            "the quotas", "DESCRIBE_CONFIGS on the cluster",
             () => ClusterRights.ReadQuotasAsync(Admin, cancellation), cancellation);
         IReadOnlyList<TopicView> all = await link.ListTopicsAsync(cancellation);
         TopicView[] views = [.. all.Where(topic => topic.Partitions.Count > 0 && topics.Matches(topic.Name))];
@@ -155,7 +155,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         await TaskGroup.ForEachAsync(
             [.. Enumerable.Range(0, all.Length)], GroupWidth,
             async (i, token) => offsets[i] = await IfAllowedAsync(
-                $"the offsets of group {all[i].Id} are not saved: the login lacks DESCRIBE on it",
+                $"the offsets of group {all[i].Id}", "DESCRIBE on it",
                 () => ReadGroupAsync(all[i], topics, token), token),
             cancellation);
         int[] readers = [.. Enumerable.Range(0, all.Length).Where(i => offsets[i]?.Length > 0)];
@@ -202,7 +202,8 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         return [.. saved];
     }
 
-    private async Task<T?> IfAllowedAsync<T>(string warning, Func<Task<T>> read, CancellationToken cancellation)
+    private async Task<T?> IfAllowedAsync<T>(
+        string part, string right, Func<Task<T>> read, CancellationToken cancellation)
         where T : class
     {
         try
@@ -212,7 +213,12 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         catch (KafkaException error) when (
             error.Code is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed)
         {
-            WarnOnce(warning);
+            WarnOnce($"{part} are not saved: the login lacks {right}");
+            return null;
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
+        {
+            WarnOnce($"{part} are not saved: {error.Message}");
             return null;
         }
     }

@@ -103,7 +103,18 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
         }
 
         return Link.RetryAsync(
-            async () => (await Link.Admin.Configs.AlterAsync(changes, false, cancellation)).ThrowIfAnyFailed(),
+            async () =>
+            {
+                var results = await Link.Admin.Configs.AlterAsync(changes, false, cancellation);
+                if (results.Values.Any(result => result.Error == ErrorCode.UnsupportedVersion))
+                {
+                    // Before 2.3, Kafka can only replace all configs of a topic (KIP-339).
+                    var all = topics.ToDictionary(topic => ConfigResource.Topic(topic.Name), topic => topic.Configs);
+                    results = await Link.Admin.Configs.ReplaceAsync(all, false, cancellation);
+                }
+
+                results.ThrowIfAnyFailed();
+            },
             cancellation);
     }
 

@@ -1,10 +1,39 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Tests.Unit.Client.Admin;
 
 public sealed class AdminRoutingTests
 {
+    [Fact]
+    public async Task CreateTopic_OnKafka21WithZooKeeper_ReachesTheControllerWithTheDefaults()
+    {
+        List<int> asked = [];
+        ModelCluster cluster = new(1, 1, faulty: false) { CreateTopicsVersion = 3, Respond = Respond };
+        await using KafkaAdmin admin =
+            KafkaAdmin.Create(new ClientOptions { BootstrapServers = "broker:2" }, cluster.Runtime);
+
+        await admin.Topics.CreateAsync(new NewTopic("new") { Partitions = 1, ReplicationFactor = 1 });
+        Assert.Equal([2, 1], asked);
+        Assert.Equal(7, (await admin.Topics.CreateAsync(new NewTopic("new") { ReplicationFactor = 1 })).Partitions);
+
+        IApiMessage? Respond(int broker, IApiMessage request)
+        {
+            if (request is CreateTopicsRequest)
+            {
+                asked.Add(broker);
+                ErrorCode error = broker == 1 ? ErrorCode.None : ErrorCode.NotController;
+                return new CreateTopicsResponse { Topics = [new() { Name = "new", ErrorCode = error }] };
+            }
+
+            DescribeConfigsResponse configs = new() { Results = [new() { ResourceType = 4, ResourceName = "1" }] };
+            configs.Results[0].Configs.Add(new() { Name = "num.partitions", Value = "7" });
+            return request is DescribeConfigsRequest ? configs : null;
+        }
+    }
+
     [Fact]
     public async Task Calls_AfterAChange_StayWithItsBrokerForTwoSeconds()
     {

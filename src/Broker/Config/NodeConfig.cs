@@ -92,6 +92,7 @@ public sealed class NodeConfig
 
     private static NodeConfig Read(IEnumerable<KeyValuePair<string, string>> properties, Func<string>? hostName)
     {
+        ZooKeeperRules.Check(properties);
         Dictionary<string, string> known = new(StringComparer.Ordinal);
         List<KeyValuePair<string, string>> others = [];
         Dictionary<string, string> providers = new(StringComparer.Ordinal);

@@ -21,6 +21,10 @@ internal static class UnsupportedFeatures
         ("client.quota.callback.class", "Java plugins cannot be loaded, so its quotas would not be enforced"),
     ];
 
+    /// <summary>Tests for a key that <see cref="Check"/> can refuse, also with the prefix of a listener.</summary>
+    public static bool Covers(string key) =>
+        Array.Exists(Keys, row => key.EndsWith(row.Key, StringComparison.Ordinal));
+
     /// <exception cref="NodeConfigException">The config needs such a feature. The message lists every key.</exception>
     public static void Check(NodeConfig config)
     {

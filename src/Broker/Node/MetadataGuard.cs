@@ -24,7 +24,7 @@ internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber repli
 
         foreach (ConfigResource topic in delta.ChangedConfigs.Where(static one => one.Type == ConfigResourceType.Topic))
         {
-            if (CheckTopic(topic.Name, image.Configs.For(topic)) is { } found)
+            if (CheckTopic(config, topic.Name, image.Configs.For(topic)) is { } found)
             {
                 _topicErrors[topic.Name] = found;
             }
@@ -34,7 +34,7 @@ internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber repli
             }
         }
 
-        if ((_hasStarted ? CheckOwnReplicas(image) : CheckStart(image)) is { } error)
+        if ((_hasStarted ? CheckOwnReplicas(image) : StartErrors(config, image).FirstOrDefault()) is { } error)
         {
             _isAborted = true;
             abort(new NodeConfigException(error));
@@ -45,17 +45,28 @@ internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber repli
         replicas.OnMetadataUpdate(delta, image);
     }
 
-    private string? CheckTopic(string topic, IReadOnlyDictionary<string, string> values) =>
+    /// <summary>Lists all reasons why a broker cannot start on this metadata.</summary>
+    public static IEnumerable<string> StartErrors(NodeConfig config, MetadataImage image)
+    {
+        ConfigsImage configs = image.Configs;
+        string?[] errors =
+        [
+            image.Features.NeedsZooKeeper ? ZooKeeperRules.UnfinishedMigration : null,
+            .. image.Topics.InNameOrder.Select(
+                topic => CheckTopic(config, topic.Name, configs.For(ConfigResource.Topic(topic.Name)))),
+            UnsupportedFeatures.CheckDynamic(config, configs.For(ConfigResource.Broker(config.NodeId))),
+            CheckResolved(configs, ConfigResource.DefaultBroker),
+            CheckResolved(configs, ConfigResource.Broker(config.NodeId)),
+        ];
+        return errors.OfType<string>();
+    }
+
+    private static string? CheckTopic(NodeConfig config, string topic, IReadOnlyDictionary<string, string> values) =>
         TieredTopics.IsEnabled(values) && !TieringOptions.IsEnabled(config)
             ? $"Topic {topic} has {TieredTopics.EnableKey}=true, but this broker lacks {TieringKeys.Enable}=true. "
                 + "You have to delete all topics with the property remote.storage.enable=true before disabling tiered "
                 + "storage cluster-wide"
             : null;
-
-    private string? CheckStart(MetadataImage image) => _topicErrors.Values.FirstOrDefault()
-        ?? UnsupportedFeatures.CheckDynamic(config, image.Configs.For(ConfigResource.Broker(config.NodeId)))
-        ?? CheckResolved(image.Configs, ConfigResource.DefaultBroker)
-        ?? CheckResolved(image.Configs, ConfigResource.Broker(config.NodeId));
 
     private static string? CheckResolved(ConfigsImage configs, ConfigResource resource) =>
         DynamicVariables.KeysIn(configs.Written(resource)).Except(configs.For(resource).Keys).ToArray() is [var key, ..]

@@ -65,21 +65,30 @@ internal sealed class StorageLayout
             throw failure;
         }
 
-        IEnumerable<string> errors = ForeignDirectories()
-            .Concat(MisplacedMetadata())
-            .Concat(MisplacedLogs())
-            .Concat(MissingDirectories())
-            .Concat(DuplicateLogs());
-        if (errors.FirstOrDefault() is { } error)
+        if (Errors().FirstOrDefault() is { } error)
         {
             throw new NodeConfigException(error);
         }
     }
 
+    public IEnumerable<string> Errors() => NeverMigrated()
+        .Concat(ForeignDirectories())
+        .Concat(MisplacedMetadata())
+        .Concat(MisplacedLogs())
+        .Concat(MissingDirectories())
+        .Concat(DuplicateLogs());
+
     public string UnformattedError(StorageDirectory directory) => $"{directory.Path} is not formatted" + (
         Known.ContainsValue(directory.FullPath) && !directory.Logs.Any()
             ? $", but held data in the last run. Mount its disk. If the disk was replaced, run {FormatCommand}."
             : $": run {FormatCommand} first");
+
+    // A migration leaves meta.properties as it is. Only the metadata log shows that the broker has met a quorum.
+    private IEnumerable<string> NeverMigrated() =>
+        from each in Formatted
+        where each.Properties!.IsFromZooKeeper
+        where each.Properties!.ClusterId.Length == 0 || !Directories.Exists(static one => one.HasMetadataLog)
+        select $"{each.Path} is from a broker with ZooKeeper, and has not been migrated. {ZooKeeperRules.WaysIn}";
 
     private IEnumerable<string> ForeignDirectories()
     {

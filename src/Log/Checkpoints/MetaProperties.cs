@@ -5,10 +5,14 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Log.Checkpoints;
 
-/// <summary>The file meta.properties of a log directory, version 1 (KIP-858).</summary>
+/// <summary>The file meta.properties of a log directory (KIP-858).</summary>
 public sealed record MetaProperties(string ClusterId, int NodeId, Uuid DirectoryId)
 {
     public const string FileName = "meta.properties";
+
+    /// <summary>True for version 0, which a broker keeps after its migration to KRaft (KIP-866). Before Kafka 2.4,
+    /// its cluster id is empty.</summary>
+    public bool IsFromZooKeeper { get; init; }
 
     /// <summary>Reads the file. Returns null if it does not exist.</summary>
     /// <exception cref="FormatException">A required property is missing or invalid.</exception>
@@ -21,22 +25,23 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid Directory
         }
 
         Dictionary<string, string> values = PropertyFile.Read(storage, path);
-        if (values.GetValueOrDefault("version") != "1")
+        string version = values.GetValueOrDefault("version", "missing");
+        if (version is not ("0" or "1"))
         {
-            throw new FormatException(values.GetValueOrDefault("version") == "0"
-                ? $"{path} is from a cluster with ZooKeeper, which Apache Kafka 3.9 must migrate to KRaft first"
-                : $"{path}: version must be 1, it is {values.GetValueOrDefault("version", "missing")}");
+            throw new FormatException($"{path}: version must be 0 or 1, it is {version}");
         }
 
-        if (!values.TryGetValue("cluster.id", out string? clusterId))
+        bool isFromZooKeeper = version == "0";
+        if (!values.TryGetValue("cluster.id", out string? clusterId) && !isFromZooKeeper)
         {
             throw new FormatException($"{path}: cluster.id is missing");
         }
 
+        string idKey = isFromZooKeeper ? "broker.id" : "node.id";
         if (!int.TryParse(
-            values.GetValueOrDefault("node.id"), NumberStyles.None, CultureInfo.InvariantCulture, out int nodeId))
+            values.GetValueOrDefault(idKey), NumberStyles.None, CultureInfo.InvariantCulture, out int nodeId))
         {
-            throw new FormatException($"{path}: node.id must be a number");
+            throw new FormatException($"{path}: {idKey} must be a number");
         }
 
         Uuid directoryId = Uuid.Zero;
@@ -45,7 +50,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid Directory
             throw new FormatException($"{path}: directory.id is not a valid UUID: {text}");
         }
 
-        return new MetaProperties(clusterId, nodeId, directoryId);
+        return new MetaProperties(clusterId ?? "", nodeId, directoryId) { IsFromZooKeeper = isFromZooKeeper };
     }
 
     public void Write(IStorage storage, string directory)

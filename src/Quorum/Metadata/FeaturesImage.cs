@@ -11,6 +11,11 @@ public sealed record FeaturesImage
     public ImmutableSortedDictionary<string, short> FinalizedLevels { get; init; } =
         ImmutableSortedDictionary.Create<string, short>(StringComparer.Ordinal);
 
+    /// <summary>The step of a migration from ZooKeeper (KIP-866): 0 none, 1 running, 2 prepared, 3 finished.</summary>
+    public sbyte ZkMigrationState { get; init; }
+
+    public bool NeedsZooKeeper => ZkMigrationState is 1 or 2;
+
     /// <summary>False until the bootstrap records have been replayed.</summary>
     public bool HasMetadataVersion => FinalizedLevels.ContainsKey(MetadataVersion.FeatureName);
 
@@ -24,7 +29,7 @@ public sealed record FeaturesImage
     public short LevelOf(string feature) => FinalizedLevels.GetValueOrDefault(feature);
 
     public bool Equals(FeaturesImage? other) =>
-        other is not null && ImageMaps.Same(FinalizedLevels, other.FinalizedLevels);
+        ZkMigrationState == other?.ZkMigrationState && ImageMaps.Same(FinalizedLevels, other.FinalizedLevels);
 
     public override int GetHashCode() => FinalizedLevels.Count;
 }

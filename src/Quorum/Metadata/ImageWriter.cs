@@ -25,7 +25,10 @@ public static class ImageWriter
     // metadata.version comes first: a reader must know it before anything else.
     private static IEnumerable<VersionedRecord> Features(FeaturesImage features) => features.FinalizedLevels
         .OrderBy(level => level.Key == MetadataVersion.FeatureName ? 0 : 1)
-        .Select(level => Record(new FeatureLevelRecord { Name = level.Key, FeatureLevel = level.Value }));
+        .Select(level => Record(new FeatureLevelRecord { Name = level.Key, FeatureLevel = level.Value }))
+        .Concat(features.ZkMigrationState == 0
+            ? []
+            : [Record(new ZkMigrationStateRecord { ZkMigrationState = features.ZkMigrationState })]);
 
     private static IEnumerable<VersionedRecord> Cluster(ClusterImage cluster, MetadataVersion version)
     {

@@ -93,7 +93,10 @@ public sealed class MetadataDelta(MetadataImage before)
             case ProducerIdsRecord ids:
                 _producerIds = new ProducerIdsImage(ids.NextProducerId);
                 break;
-            case NoOpRecord or ZkMigrationStateRecord:
+            case ZkMigrationStateRecord migration:
+                _features = _features with { ZkMigrationState = migration.ZkMigrationState };
+                break;
+            case NoOpRecord:
                 break;
             default:
                 Invariant.Require(
@@ -152,7 +155,7 @@ public sealed class MetadataDelta(MetadataImage before)
         _changedConfigs.Add(resource);
     }
 
-    private void Replay(FeatureLevelRecord feature) => _features = new FeaturesImage
+    private void Replay(FeatureLevelRecord feature) => _features = _features with
     {
         FinalizedLevels = feature.FeatureLevel == 0
             ? _features.FinalizedLevels.Remove(feature.Name)

@@ -35,6 +35,11 @@ internal sealed class NodeInput(IConfigSources sources)
         }
     }
 
+    /// <summary>Removes the keys that ask for what this server lacks, so that the rest can be checked.</summary>
+    public void RemoveUnsupported() => _properties.Keys
+        .Where(static key => UnsupportedFeatures.Covers(key) || key == ZooKeeperRules.MigrationKey).ToList()
+        .ForEach(key => _properties.Remove(key));
+
     /// <param name="defaultData">The data directory for <see cref="ServerDefaults"/>; null for none of them.</param>
     /// <exception cref="NodeConfigException">The configuration is invalid.</exception>
     public NodeSetup Complete(string? defaultData)

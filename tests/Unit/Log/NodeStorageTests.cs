@@ -7,9 +7,12 @@ using KRaftSharp.Log;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Quorum.Raft.Driver;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
@@ -210,6 +213,46 @@ public sealed class NodeStorageTests : IDisposable
                 || text.StartsWith($"{found}.", StringComparison.Ordinal));
         }
     }
+
+    [Fact]
+    public void Start_FileOfAZooKeeperBroker_IsAcceptedOnlyAfterAMigration()
+    {
+        string text = $"version=0\nbroker.id=1\ncluster.id=cluster\ndirectory.id={new Uuid(7, 7)}\n";
+        Directory.CreateDirectory($"{Root}/a/t-0");
+        File.WriteAllText($"{Root}/a/meta.properties", text);
+        AssertRefused("mirror the cluster", () => Open("a"));
+        AssertRefused("mirror the cluster", () => Format("a", "new"));
+
+        Directory.CreateDirectory($"{Root}/a/{DirectoryNames.MetadataLog}");
+        Open("a").Close();
+
+        Assert.Equal(text, File.ReadAllText($"{Root}/a/meta.properties"));
+    }
+
+    [Fact]
+    public async Task Info_SeveralBlocksWhileTheNodeRuns_NamesAll()
+    {
+        Format("a");
+        using NodeStorage running = Open("a");
+        Assert.Contains("Nothing blocks", await ToolAsync(0, "info"));
+        VersionedRecord[] records =
+        [
+            new(new ZkMigrationStateRecord { ZkMigrationState = 1 }, 0),
+            new(new FeatureLevelRecord { Name = "metadata.version", FeatureLevel = 5 }, 0),
+        ];
+        await File.WriteAllBytesAsync(
+            $"{Root}/a/{DirectoryNames.MetadataLog}/{0:D20}.log", MetadataBatches.Encode(new(1, 0), 0, records, 0, 2));
+
+        string said = await ToolAsync(1, "info", "--override", "create.topic.policy.class.name=Own");
+
+        Assert.Matches("(?s)policy.class.name=Own.*metadata.version=5.*ZooKeeper to KRaft is not finished", said);
+    }
+
+    [Theory]
+    [InlineData("zookeeper.connect=zk:2181", "this broker uses ZooKeeper")]
+    [InlineData("zookeeper.metadata.migration.enable=true", "is not finished")]
+    public async Task Info_ConfigWithZooKeeper_NamesThatCause(string key, string cause) =>
+        Assert.Contains(cause, await ToolAsync(1, "info", "--override", "process.roles=", "--override", key));
 
     private void AssertRefused(string message, Action action)
     {

@@ -112,7 +112,7 @@ internal sealed class SnapshotStore
 
     public long SizeOf(LogPoint id) => Exists(id) ? _storage.InfoOf(PathOf(id)).Size : 0;
 
-    private static bool TryParse(string name, out LogPoint id)
+    public static bool TryParse(string name, out LogPoint id)
     {
         id = default;
         if (name.Length != OffsetDigits + 1 + EpochDigits + Suffix.Length || name[OffsetDigits] != '-'

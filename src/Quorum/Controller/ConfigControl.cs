@@ -215,7 +215,7 @@ internal sealed class ConfigControl(ControllerState state)
     {
         IReadOnlyDictionary<string, string> current = state.Image.Configs.For(resource);
         SortedDictionary<string, string> after = new(StringComparer.Ordinal);
-        foreach ((string name, string value) in current)
+        foreach ((string name, string value) in current.Where(stored => !ConfigRules.IsOutdated(resource, stored)))
         {
             after[name] = value;
         }

@@ -23,6 +23,12 @@ internal static class ConfigRules
             _ => new(ErrorCode.UnsupportedVersion, $"Unknown resource type {(sbyte)resource.Type}"),
         };
 
+    /// <summary>Tests for a stored topic config that only an older Kafka accepts: a removed key, or a value outside
+    /// today's range. It stays stored, and must not block changes of other keys.</summary>
+    public static bool IsOutdated(ConfigResource resource, KeyValuePair<string, string> stored) =>
+        resource.Type == ConfigResourceType.Topic
+        && (!TopicConfigs.All.TryGet(stored.Key, out ConfigKey? key) || key.Check(stored.Value) is not null);
+
     private static ApiError CheckTopic(
         string name, IReadOnlyDictionary<string, string> values, EffectiveConfigs configs, ConfigsImage image)
     {

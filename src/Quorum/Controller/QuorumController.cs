@@ -273,6 +273,10 @@ public sealed class QuorumController : IQuorumListener
             ControllerLogMessages.Bootstraps(_logger, _options.NodeId, records.Count);
             Append(records, isAtomic: true, "bootstrap", out _);
         }
+        else if (_quorum.MayHaveLostCommits)
+        {
+            Append([LossMark.Record(_time.GetUtcNow())], isAtomic: true, "loss of a majority", out _);
+        }
 
         _early.Probes.Check();
         Arm();

@@ -19,6 +19,9 @@ public interface IQuorum
     /// <summary>Null unless this replica knows of a voter whose vote does not count. Any thread.</summary>
     QuorumWait? Wait { get; }
 
+    /// <summary>True if a majority had lost metadata files when this replica was last elected. Any thread.</summary>
+    bool MayHaveLostCommits { get; }
+
     /// <summary>The end of the committed records. It can lag behind the leader's. Any thread.</summary>
     long HighWatermark { get; }
 

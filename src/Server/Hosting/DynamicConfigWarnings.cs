@@ -23,7 +23,7 @@ internal sealed class DynamicConfigWarnings(NodeConfig config, ILogger logger) :
             foreach ((string key, string value) in image.Configs.Written(resource))
             {
                 if (delta.Before.Configs.Written(resource).GetValueOrDefault(key) == value
-                    || BalanceConfigs.IsRunKey(key) || ConfigVariables.IsProviderKey(key))
+                    || BalanceConfigs.IsRunKey(key) || ConfigVariables.IsProviderKey(key) || key == LossMark.Key)
                 {
                     continue;
                 }

@@ -21,6 +21,8 @@ internal sealed class FakeQuorum(int nodeId) : IQuorum
 
     public QuorumWait? Wait => null;
 
+    public bool MayHaveLostCommits { get; set; }
+
     public long HighWatermark => _committedBatches == 0 ? 0 : _batches[_committedBatches - 1].LastOffset + 1;
 
     public long LogEndOffset => _batches.Count == 0 ? 0 : _batches[^1].LastOffset + 1;

@@ -17,4 +17,6 @@ internal sealed record QuorumView(
     public long ServedUntilMs { get; init; } = long.MinValue;
 
     public QuorumWait? Wait { get; init; }
+
+    public bool MayHaveLostCommits { get; init; }
 }

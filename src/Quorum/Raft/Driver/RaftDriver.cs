@@ -58,6 +58,8 @@ public sealed class RaftDriver : IQuorum
 
     public QuorumWait? Wait => View.Wait;
 
+    public bool MayHaveLostCommits => View.MayHaveLostCommits;
+
     public long HighWatermark => View.HighWatermark;
 
     public long LogStartOffset => View.LogStartOffset;

@@ -401,6 +401,7 @@ internal sealed class ReplicaLoop
         _log.Voters, _replica.LeaderEndpoint)
     {
         ServedUntilMs = _replica.ServedUntilMs,
+        MayHaveLostCommits = _replica.MayHaveLostCommits,
         Wait = _replica.FindWait(_context.Time.MonotonicMs()),
     };
 }

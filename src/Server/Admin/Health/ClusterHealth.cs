@@ -13,6 +13,9 @@ internal static class ClusterHealth
     private const string RecoveryAdvice =
         "If the data is lost, 'kraftsharp partitions recover' shows what an election would lose.";
 
+    private const string LossAdvice = "Check the topics, configs and ACLs that changed last. Then run "
+        + $"'kraftsharp configs alter broker default --delete {LossMark.Key}'.";
+
     /// <summary>Lists the unhealthy partitions and brokers, most severe first.</summary>
     /// <param name="offline">The active controller's view of the partitions without a leader, if it gave one.</param>
     public static IReadOnlyList<HealthReason> Reasons(
@@ -39,6 +42,12 @@ internal static class ClusterHealth
                 HealthStatus.Yellow, "fenced-brokers",
                 $"{fenced.Count} {(fenced.Count == 1 ? "broker is" : "brokers are")} fenced",
                 fenced));
+        }
+
+        if (LossMark.TimeIn(image) is { } time)
+        {
+            string message = $"Metadata changes before {time} may be lost: a majority of the voters had lost files";
+            reasons.Add(new HealthReason(HealthStatus.Yellow, "metadata-loss", message, []) { Details = [LossAdvice] });
         }
 
         return reasons;

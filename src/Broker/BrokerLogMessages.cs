@@ -70,6 +70,11 @@ internal static partial class BrokerLogMessages
     [LoggerMessage(4020, LogLevel.Debug, "{Purpose}: connected to {Host}:{Port}")]
     public static partial void Connected(ILogger logger, string purpose, string host, int port);
 
+    [LoggerMessage(4023, LogLevel.Information,
+        "{Purpose}: {Host}:{Port} cannot take the request {Api}, which is usual for an older Kafka. {Reason}")]
+    public static partial void RequestUnsupported(
+        ILogger logger, string purpose, string host, int port, ApiKey api, string reason);
+
     [LoggerMessage(4022, LogLevel.Debug, "{Purpose}: connection to {Host}:{Port} failed ({Status}): {Reason}")]
     public static partial void ChannelFailed(
         ILogger logger, string purpose, string host, int port, RpcStatus status, string reason);

@@ -24,9 +24,20 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
     /// closed.</exception>
     public async ValueTask<IApiMessage?> ForwardAsync(RequestContext context, IApiMessage request)
     {
+        (ErrorCode error, short version) = await ChooseVersionAsync(request.Key, context.Version);
+        if (error != ErrorCode.None)
+        {
+            return ErrorResponses.Create(request, error, version: context.Version);
+        }
+
+        if (TryEncode(context, request, version) is not { } encoded)
+        {
+            return ErrorResponses.Create(request, ErrorCode.UnsupportedVersion, version: context.Version);
+        }
+
         EnvelopeRequest envelope = new()
         {
-            RequestData = EncodeRequest(context, request),
+            RequestData = encoded,
             RequestPrincipal = PrincipalCodec.Encode(context.Principal, context.Connection.IsTokenAuthenticated),
             ClientHostAddress = context.Connection.ClientAddress.GetAddressBytes(),
         };
@@ -39,7 +50,7 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
         EnvelopeResponse response = (EnvelopeResponse)result.Response!;
         if (response.ErrorCode == ErrorCode.UnsupportedVersion)
         {
-            throw new IOException($"the controller does not serve {request.Key} version {context.Version}");
+            throw new IOException($"the controller does not serve {request.Key} version {version}");
         }
 
         if (response.ErrorCode != ErrorCode.None || response.ResponseData is not { } data)
@@ -54,9 +65,31 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
             await WaitForChangeAsync(endOffset);
         }
 
-        return ResponseFrame.TryDecode(copy, request.Key, context.Version, out _, out IApiMessage? body, out _)
-            ? body
+        return ResponseFrame.TryDecode(copy, request.Key, version, out _, out IApiMessage? body, out _)
+            ? ForClient(body, context.Version)
             : ErrorResponses.Create(request, ErrorCode.UnknownServerError, version: context.Version);
+    }
+
+    /// <summary>Lowers the client's version to the controller's. The client has negotiated only with this node.
+    /// </summary>
+    private async ValueTask<(ErrorCode Error, short Version)> ChooseVersionAsync(ApiKey key, short wanted)
+    {
+        // An older controller cannot run with the latest metadata.version.
+        FeaturesImage features = loader.Current.Features;
+        if (!features.HasMetadataVersion || features.MetadataVersion >= MetadataVersion.LatestProduction)
+        {
+            return (ErrorCode.None, wanted);
+        }
+
+        using RpcResult result = await channel.SendAsync(new ApiVersionsRequest(), 0, timeout);
+        if (result.Response is not ApiVersionsResponse versions)
+        {
+            return (ErrorCode.RequestTimedOut, wanted);
+        }
+
+        return versions.ApiKeys.Find(api => api.ApiKey == (short)key) is { } served
+            ? (ErrorCode.None, Math.Min(wanted, served.MaxVersion))
+            : (ErrorCode.UnsupportedVersion, wanted);
     }
 
     /// <summary>Does not wait while the metadata stands still, because each request would then take the whole
@@ -72,10 +105,29 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
 
     private static bool IsRead(ApiKey key) => key is ApiKey.DescribeQuorum or ApiKey.ListPartitionReassignments;
 
-    private static byte[] EncodeRequest(RequestContext context, IApiMessage request)
+    private static IApiMessage? ForClient(IApiMessage? response, short version)
     {
-        using EncodedFrame frame = RequestFrame.Encode(
-            request, context.Version, context.Header.CorrelationId, context.Header.ClientId);
-        return frame.ToArray()[sizeof(int)..];
+        // Version 2 has no result for each feature, so an older controller's refusal would look like a success.
+        if (response is UpdateFeaturesResponse update && version >= 2
+            && update.Results.Find(static result => result.ErrorCode != ErrorCode.None) is { } failed)
+        {
+            (update.ErrorCode, update.ErrorMessage) = (failed.ErrorCode, failed.ErrorMessage);
+        }
+
+        return response;
+    }
+
+    private static byte[]? TryEncode(RequestContext context, IApiMessage request, short version)
+    {
+        try
+        {
+            using EncodedFrame frame = RequestFrame.Encode(
+                request, version, context.Header.CorrelationId, context.Header.ClientId);
+            return frame.ToArray()[sizeof(int)..];
+        }
+        catch (UnsupportedFieldException)
+        {
+            return null;
+        }
     }
 }

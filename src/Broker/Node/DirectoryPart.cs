@@ -174,7 +174,10 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
     /// replicas.</summary>
     private void OnDeadline()
     {
-        if (Volatile.Read(ref _reported) < Offline.Count)
+        // With an older metadata.version, the controller acknowledges the report but cannot act on it.
+        if (Volatile.Read(ref _reported) < Offline.Count
+            || _core.Loader.Current.Features is
+            { HasMetadataVersion: true, MetadataVersion.IsDirectoryAssignmentSupported: false })
         {
             _core.Environment.OnFatalError(new StorageException(
                 "A failed log directory could not be reported to the controller within log.dir.failure.timeout.ms"));

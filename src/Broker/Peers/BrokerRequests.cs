@@ -56,6 +56,23 @@ internal sealed class BrokerRequests(BrokerConnections connections, string purpo
     public Task<TResponse?> SendAsync<TResponse>(int broker, IApiMessage request, short maxVersion = short.MaxValue)
         where TResponse : class, IApiMessage => SendAsync(broker, request, static (TResponse? it) => it, maxVersion);
 
+    /// <summary>Returns a response that has no byte fields, or the reason why there is none.</summary>
+    public async Task<(RpcStatus Status, TResponse? Response)> TrySendAsync<TResponse>(
+        int broker, IApiMessage request, short maxVersion)
+        where TResponse : class, IApiMessage
+    {
+        if (ChannelTo(broker) is not { } channel)
+        {
+            return (RpcStatus.Disconnected, null);
+        }
+
+        TaskCompletionSource<RpcResult> done = new();
+        channel.Send(request, maxVersion, timeout, done.SetResult);
+        using RpcResult result = await done.Task;
+        await (StaysInline ? default : connections.OtherThread);
+        return (result.Status, result.Response as TResponse);
+    }
+
     /// <summary>Returns a response with copies of its records, or null.</summary>
     public Task<FetchResponse?> FetchAsync(int broker, FetchRequest request) =>
         SendAsync(broker, request, static (FetchResponse? response) =>

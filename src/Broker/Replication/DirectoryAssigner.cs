@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -14,10 +15,20 @@ internal sealed class DirectoryAssigner(
 {
     private const int MaxAssignmentsPerRequest = 2250;
     private const int RetryMs = 100;
+    private const int MaxDoublings = 7;
 
     private readonly SortedDictionary<(Uuid TopicId, int Partition), Uuid> _queued = [];
+    private bool _isSupported;
+    private int _failures;
 
-    protected override bool HasQueued => _queued.Count > 0;
+    protected override bool HasQueued => _isSupported && _queued.Count > 0;
+
+    /// <summary>Keeps the assignments queued until the metadata can store them. Thread-safe.</summary>
+    public void SetVersion(MetadataVersion version) => Strand.Post(() =>
+    {
+        _isSupported = version.IsDirectoryAssignmentSupported;
+        SendQueued();
+    });
 
     /// <summary>Queues an assignment, replacing any queued one for the replica. Thread-safe.</summary>
     public void Assign(Uuid topicId, int partition, Uuid directory) => Strand.Post(() =>
@@ -61,10 +72,16 @@ internal sealed class DirectoryAssigner(
             string reason = result.Response is AssignReplicasToDirsResponse { ErrorCode: var error }
                 ? error.ToString()
                 : result.Status.ToString();
-            ReplicationLogMessages.DirectoriesNotAssigned(logger, reason, sent.Length);
-            Pause(RetryMs);
+            Pause(RetryMs << Math.Min(_failures, MaxDoublings));
+            if (int.IsPow2(++_failures))
+            {
+                ReplicationLogMessages.DirectoriesNotAssigned(logger, reason, sent.Length);
+            }
+
             return;
         }
+
+        _failures = 0;
 
         // Partition errors need no retry: they mean that this broker is no longer a replica.
         foreach ((var replica, Uuid directory) in sent)

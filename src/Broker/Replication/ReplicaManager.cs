@@ -262,6 +262,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 
         _brokers.Cluster = image.Cluster;
         _throttles.Update(delta, image);
+        _assigner.SetVersion(image.Features.MetadataVersion);
         try
         {
             foreach (TopicImage topic in delta.Topics.Deleted.Values)

@@ -4,6 +4,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Transactions;
 
@@ -117,10 +118,13 @@ internal sealed class PartitionVerifier(
                 },
             ],
         };
-        var response = await brokers.SendAsync<AddPartitionsToTxnResponse>(broker, request, RequestVersion);
+        (RpcStatus status, var response) =
+            await brokers.TrySendAsync<AddPartitionsToTxnResponse>(broker, request, RequestVersion);
         if (response is null)
         {
-            return PartitionErrors.All(partitions, ErrorCode.NetworkException);
+            // A coordinator before Kafka 3.6 cannot verify, so the write goes on without it, as in Kafka.
+            bool isSkipped = status == RpcStatus.UnsupportedVersion && !adds;
+            return PartitionErrors.All(partitions, isSkipped ? ErrorCode.None : ErrorCode.NetworkException);
         }
 
         Dictionary<TopicPartition, ErrorCode> errors = [];

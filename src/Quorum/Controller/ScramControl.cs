@@ -49,6 +49,11 @@ internal sealed class ScramControl(ControllerState state)
                 return;
             }
 
+            if (!state.MetadataVersion.IsScramSupported)
+            {
+                error = new(ErrorCode.UnsupportedVersion, "SCRAM needs metadata.version 3.5-IV2 or later.");
+            }
+
             if (changes.Remove(user))
             {
                 error = new(

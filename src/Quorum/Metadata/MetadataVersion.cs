@@ -25,6 +25,8 @@ public readonly record struct MetadataVersion(short Level) : IComparable<Metadat
 
     public bool IsMigrationSupported => Level >= 8;
 
+    public bool IsScramSupported => Level >= 11;
+
     /// <summary>True before 3.6-IV0.</summary>
     public bool IsLeaderEpochBumpRequiredOnIsrShrink => Level < 12;
 

@@ -14,6 +14,6 @@ public enum RpcStatus
     /// <summary>The request timed out and the connection was closed.</summary>
     TimedOut,
 
-    /// <summary>The peer supports no common version of this API.</summary>
+    /// <summary>The peer supports no version of this API that can express the request.</summary>
     UnsupportedVersion,
 }

@@ -42,6 +42,9 @@ internal sealed partial class RaftNet
         _oracle = new RaftOracle(_nodes);
     }
 
+    /// <summary>The voter that cannot be asked for a pre-vote, as in Kafka 3.</summary>
+    public ModelNode? WithoutPreVote { get; set; }
+
     public long NowMs { get; private set; }
 
     public IReadOnlyList<ModelNode> Nodes => _nodes;
@@ -287,6 +290,12 @@ internal sealed partial class RaftNet
             if (target.Replica is null)
             {
                 Schedule(1, () => Fail(node.Id, life, id, RpcStatus.Refused));
+                return;
+            }
+
+            if (target == WithoutPreVote && request is RaftRequest.Vote { IsPreVote: true })
+            {
+                Fail(node.Id, life, id, RpcStatus.UnsupportedVersion);
                 return;
             }
 

@@ -158,6 +158,36 @@ public sealed class VotingScheduleTests
     }
 
     [Fact]
+    public void VoterWithoutPreVote_HasTheShorterLog_ElectsTheOther()
+    {
+        (ModelNode leader, ModelNode best, ModelNode old) = StartThree();
+        _net.WithoutPreVote = old;
+        _net.Crash(old);
+        Commit();
+        _net.Crash(leader);
+        Start(old);
+
+        Until(() => _net.Leader == best);
+    }
+
+    [Fact]
+    public void TwoNewDisks_SurvivorHasNoPreVote_DoNotOutvoteIt()
+    {
+        (ModelNode survivor, ModelNode a, ModelNode b) = StartThree();
+        Commit();
+        _net.WithoutPreVote = survivor;
+        _net.ReplaceDisk(a);
+        _net.ReplaceDisk(b);
+        _net.Crash(survivor);
+        _net.Drops = (from, _, _) => from == survivor.Id;
+        Start(survivor, a, b);
+        Run(LongMs);
+
+        Assert.Null(_net.Leader);
+        _net.HealAndConverge();
+    }
+
+    [Fact]
     public void AllVoters_LoseOnlyTheirState_ElectTheBestLog()
     {
         ModelNode[] nodes = StartAll(3);

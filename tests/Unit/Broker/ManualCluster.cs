@@ -26,6 +26,7 @@ internal sealed class ManualCluster : SynchronizationContext
     private readonly Queue<Action> _work = new();
     private readonly Dictionary<(int Node, bool IsMetadata), List<Action>> _pausedFollowers = [];
     private readonly Action<Action>? _offload;
+    private readonly Func<IApiMessage, short, IApiMessage?>? _asKafka34;
     private long _connections;
     private Exception? _fault;
 
@@ -36,8 +37,13 @@ internal sealed class ManualCluster : SynchronizationContext
     }
 
     /// <param name="offload">Receives the work that a server would pass to the thread pool.</param>
-    public ManualCluster(ILoggerFactory loggers, string[] configs, Action<Action>? offload = null)
+    /// <param name="asKafka34">Gives the cluster the versions of Kafka 3.4, and sees each request between nodes.
+    /// </param>
+    public ManualCluster(
+        ILoggerFactory loggers, string[] configs, Action<Action>? offload = null,
+        Func<IApiMessage, short, IApiMessage?>? asKafka34 = null)
     {
+        _asKafka34 = asKafka34;
         _offload = offload;
         Store = new MemoryStore(_time);
         Task started = Task.CompletedTask;
@@ -152,10 +158,12 @@ internal sealed class ManualCluster : SynchronizationContext
         ];
         NodeConfig config = NodeConfig.Parse(lines.Select(line => line.Split('=', 2)).GroupBy(pair => pair[0])
             .ToDictionary(key => key.Key, key => key.Last()[1]));
-        StorageFormatter.Format(
-            Disks[id], config, new StorageFormat(new Prng(1).NextUuid().ToString(), Bootstrap.LatestProduction));
+        var features = _asKafka34 is null
+            ? Bootstrap.LatestProduction
+            : Bootstrap.ForVersion(new(8), new Dictionary<string, short>());
+        StorageFormatter.Format(Disks[id], config, new StorageFormat(new Prng(1).NextUuid().ToString(), features));
         NodeEnvironment environment = new(
-            Disks[id], new Transport(this, id), new NodeTime(this, id), new Prng((ulong)id + 2), loggers)
+            Disks[id], TransportOf(id), new NodeTime(this, id), new Prng((ulong)id + 2), loggers)
         {
             MirrorSources = (_, _) => MirrorSource!,
             ObjectStore = TieringOptions.IsEnabled(config)
@@ -164,6 +172,10 @@ internal sealed class ManualCluster : SynchronizationContext
         };
         return new KafkaNode(environment with { OnFatalError = error => _fault ??= error, Offload = _offload }, config);
     }
+
+    private ITransport TransportOf(int id) => _asKafka34 is null
+        ? new Transport(this, id)
+        : new OlderPeers(new Transport(this, id), _time) { Intercept = _asKafka34 };
 
     private sealed class NodeTime(ManualCluster cluster, int node) : TimeProvider
     {

@@ -51,20 +51,9 @@ internal sealed class ChannelSession(
     /// <summary>Adds a call to the next write, encoded again if the peer supports only older versions.</summary>
     public bool TryAdd(OutgoingCall call)
     {
-        if (!_versions!.TryChoose(call.Key, 0, call.Version, out short version))
+        if (!_versions!.TryChoose(call.Key, 0, call.Version, out short version) || !call.TryLower(version, clientId))
         {
             return false;
-        }
-
-        if (version < call.Version)
-        {
-            using EncodedFrame newer = call.TakeFrame();
-            if (!RequestFrame.TryDecode(newer.ToArray().AsMemory(sizeof(int)), out _, out var body, out _, out _))
-            {
-                return false;
-            }
-
-            (call.Version, call.Frame) = (version, RequestFrame.Encode(body!, version, call.CorrelationId, clientId));
         }
 
         _requests.Add(call.TakeFrame());

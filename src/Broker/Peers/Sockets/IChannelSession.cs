@@ -1,3 +1,5 @@
+using KRaftSharp.Quorum.Transport;
+
 namespace KRaftSharp.Broker.Peers.Sockets;
 
 /// <summary>One connection of a <see cref="PeerSocketChannel"/>. Disposal closes it, or ends its setup.</summary>

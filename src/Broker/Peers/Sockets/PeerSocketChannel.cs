@@ -19,6 +19,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
     private readonly Strand _strand = new();
     private readonly Queue<OutgoingCall> _unsent = new();
     private readonly Queue<OutgoingCall> _sent = new();
+    private readonly HashSet<ApiKey> _refused = [];
     private readonly ITimer _timer;
     private IChannelSession? _session;
     private long _timerDueMs = long.MaxValue;
@@ -57,11 +58,13 @@ internal sealed class PeerSocketChannel : IRpcChannel
     {
         short version = Math.Min(maxVersion, request.HighestVersion);
         int correlationId = Interlocked.Increment(ref _lastCorrelationId);
-        OutgoingCall call = new(request.Key, correlationId, (long)timeout.TotalMilliseconds, completion)
+        OutgoingCall call = new(request.Key, correlationId, (long)timeout.TotalMilliseconds, completion);
+        if (!call.TryEncode(request, version, _clientId))
         {
-            Version = version,
-            Frame = RequestFrame.Encode(request, version, correlationId, _clientId),
-        };
+            _strand.Post(() => Refuse(call));
+            return;
+        }
+
         call.StartTimeout(_time.MonotonicMs());
         _strand.Post(static (channel, call) => ((PeerSocketChannel)channel!).OnSend((OutgoingCall)call!), this, call);
     }
@@ -169,7 +172,7 @@ internal sealed class PeerSocketChannel : IRpcChannel
         {
             if (!_session!.TryAdd(call))
             {
-                call.Fail(RpcStatus.UnsupportedVersion, Defer);
+                Refuse(call);
                 continue;
             }
 
@@ -177,6 +180,17 @@ internal sealed class PeerSocketChannel : IRpcChannel
         }
 
         _ = _session!.FlushAsync();
+    }
+
+    private void Refuse(OutgoingCall call)
+    {
+        if (_refused.Add(call.Key))
+        {
+            string reason = call.Error ?? "There is no common version.";
+            BrokerLogMessages.RequestUnsupported(_logger, _purpose, Target.Host, Target.Port, call.Key, reason);
+        }
+
+        call.Fail(RpcStatus.UnsupportedVersion, Defer);
     }
 
     private void Break(IChannelSession? session, RpcStatus status)

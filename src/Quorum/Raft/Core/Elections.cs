@@ -69,7 +69,10 @@ internal sealed class Elections(
 
         if (request.Epoch > state.Epoch)
         {
+            // A voter without pre-vote asks again and again, also with a short log. It must not delay a better one.
+            long deadlineMs = state.DeadlineMs;
             state.BecomeUnattached(nowMs, request.Epoch, "received a vote request with a higher epoch");
+            state.DeadlineMs = Math.Min(state.DeadlineMs, deadlineMs);
         }
 
         bool granted = request.IsPreVote ? CanGrantPreVote(request) : CanGrantVote(request);
@@ -162,6 +165,16 @@ internal sealed class Elections(
     public void OnVoteFailed(long nowMs, int peer)
     {
         state.Tally?.RecordUnreachable(peer);
+        ConcludeElection(nowMs);
+    }
+
+    /// <summary>Assumes the consent of a voter before Kafka 4.0, so that it gets a real request (KIP-996).</summary>
+    /// <remarks>Not with an empty disk, where a won pre-vote proves that the cluster is new. And not just after the
+    /// start, when an election would depose a leader that this replica has yet to find.</remarks>
+    public void OnPreVoteUnsupported(long nowMs, int peer)
+    {
+        bool mustWait = state.MayBeFounder || nowMs < state.StartedMs + options.ElectionTimeoutMs;
+        state.Tally?.Record(peer, mustWait ? Ballot.Rejected : Ballot.Granted);
         ConcludeElection(nowMs);
     }
 

@@ -79,6 +79,8 @@ internal sealed class RaftReplica
     /// <inheritdoc cref="RoleState.MayHaveLostCommits"/>
     public bool MayHaveLostCommits => _state.MayHaveLostCommits;
 
+    public bool IsOnlyVoter => _state.IsOnlyVoter;
+
     private bool IsCommitting => HighWatermark > Progress?.EpochStartOffset;
 
     /// <summary>Returns null unless this replica knows of a voter whose vote does not count.</summary>
@@ -217,7 +219,7 @@ internal sealed class RaftReplica
     private void OnShutdown(long nowMs)
     {
         _state.IsShuttingDown = true;
-        if (Role == RaftRole.Leader && (_log.Voters.Count > 1 || !_log.IsVoter))
+        if (Role == RaftRole.Leader && !IsOnlyVoter)
         {
             _state.BecomeResigned(nowMs, "shutting down");
         }

@@ -102,6 +102,9 @@ internal sealed class ResponseRouter(
             case RaftRole.Prospective or RaftRole.Candidate when status == RpcStatus.Refused:
                 elections.OnVoteFailed(nowMs, peer);
                 break;
+            case RaftRole.Prospective when status == RpcStatus.UnsupportedVersion:
+                elections.OnPreVoteUnsupported(nowMs, peer);
+                break;
             case RaftRole.Leader when status == RpcStatus.Refused:
                 state.Leadership!.Progress.OtherVoters[peer].NextBeginMs = nowMs + options.BeginEpochIntervalMs;
                 break;

@@ -9,7 +9,7 @@ namespace KRaftSharp.Quorum.Raft.Core;
 internal sealed class RoleState(
     RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing, ElectionState election)
 {
-    private long _startedMs;
+    public long StartedMs { get; private set; }
 
     public RaftRole Role { get; private set; }
 
@@ -59,7 +59,7 @@ internal sealed class RoleState(
 
     public void OnStarted(long nowMs)
     {
-        _startedMs = nowMs;
+        StartedMs = nowMs;
         if (Election.LeaderId is { } leader && peers.EndpointOf(leader) is not null)
         {
             BecomeFollower(nowMs, Epoch, leader, "restored the leader from quorum-state");
@@ -171,7 +171,7 @@ internal sealed class RoleState(
         Follower = new FollowerState(leaderId, nowMs + options.FetchTimeoutMs)
         {
             NextVoterUpdateMs = nowMs + options.FetchTimeoutMs,
-            CatchUp = HasAmnesia ? new CatchUp(options.NodeId, _startedMs + timing.LongestCandidacy()) : null,
+            CatchUp = HasAmnesia ? new CatchUp(options.NodeId, StartedMs + timing.LongestCandidacy()) : null,
         };
         peers.UpdateSlots(leaderId);
     }

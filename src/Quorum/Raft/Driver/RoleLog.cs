@@ -23,8 +23,7 @@ internal sealed partial class RoleLog(ILogger logger, int nodeId, RaftReplica re
     private bool _isCatchingUp;
 
     // The only voter elects itself at every start.
-    private LogLevel UsualLevel =>
-        replica.Voters.All is [var one] && one.Id == nodeId ? LogLevel.Debug : LogLevel.Information;
+    private LogLevel UsualLevel => replica.IsOnlyVoter ? LogLevel.Debug : LogLevel.Information;
 
     public void OnRoleChanged(RaftEffect.RoleChanged change)
     {

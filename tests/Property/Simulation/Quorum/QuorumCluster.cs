@@ -31,11 +31,11 @@ internal sealed class QuorumCluster : IFaultTarget
     private bool _isHealed;
     private int _committedAtHealing;
 
-    public QuorumCluster(SimWorld world, int fewestVoters = 0)
+    public QuorumCluster(SimWorld world, int fewestVoters = 0, bool mayHaveOldVoter = false)
     {
         _world = world;
         _model = new QuorumModel(world.Violations);
-        _setup = new QuorumSetup(world, fewestVoters);
+        _setup = new QuorumSetup(world, fewestVoters, mayHaveOldVoter);
         _machines = [.. Enumerable.Range(0, _setup.Count).Select(id => new QuorumMachine(world, id, _setup, _model))];
         _checker = new QuorumChecker(world.Violations);
         _contact = new ContactChecker(world, _machines, ContactMs);

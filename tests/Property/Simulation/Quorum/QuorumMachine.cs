@@ -23,6 +23,8 @@ internal sealed class QuorumMachine(SimWorld world, int id, QuorumSetup setup, Q
     /// <summary>True once this node has received a commit, in any life.</summary>
     public bool HasHadRecords { get => field || Story?.NextOffset > 0; private set; }
 
+    public bool IsOld => Id == setup.OldVoterId;
+
     public int CommittedCount { get; private set; }
 
     /// <summary>The quorum state; the same instance while it is unchanged.</summary>
@@ -114,7 +116,7 @@ internal sealed class QuorumMachine(SimWorld world, int id, QuorumSetup setup, Q
             setup.OptionsOf(Id),
             process.Storage,
             Directory,
-            process.Transport,
+            OldVoter.TransportOf(process, Id, setup.OldVoterId),
             process.Time,
             process.Rng,
             new SimLogger(World, this, "Raft"))

@@ -14,7 +14,7 @@ internal sealed class QuorumSetup
 
     private readonly RaftOptions _options;
 
-    public QuorumSetup(SimWorld world, int fewestVoters)
+    public QuorumSetup(SimWorld world, int fewestVoters, bool mayHaveOldVoter)
     {
         Prng random = world.Rng.Fork();
         Count = world.Scenario.NodeCount;
@@ -33,6 +33,7 @@ internal sealed class QuorumSetup
         };
         _directories = [.. Enumerable.Range(0, Count).Select(_ => random.NextUuid())];
         IsDynamic = random.Below(2) == 0;
+        OldVoterId = mayHaveOldVoter && !IsDynamic && random.Below(2) == 0 ? random.Below(Count) : null;
         FewestVoters = fewestVoters;
         FirstVoters = new VoterSet(Enumerable.Range(0, IsDynamic ? Math.Max(Count - 1, fewestVoters) : 0).Select(id =>
             Voter.TryCreate(KeyOf(id), ListenersOf(id), _options.ControllerListenerName, 0, 1)!.Value));
@@ -41,6 +42,9 @@ internal sealed class QuorumSetup
     private readonly Uuid[] _directories;
 
     public int Count { get; }
+
+    /// <summary>The id of the <see cref="OldVoter"/>, if there is one.</summary>
+    public int? OldVoterId { get; }
 
     /// <summary>The size below which no voter is removed.</summary>
     public int FewestVoters { get; }

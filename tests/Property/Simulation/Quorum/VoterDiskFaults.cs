@@ -90,8 +90,9 @@ internal sealed class VoterDiskFaults(SimWorld world, QuorumMachine[] machines, 
 
     private void Lose(Fault fault, QuorumMachine target, Prng random)
     {
-        // The last victim must have looked at its files, and recovered.
-        if (_last is { Story: null } || !machines.All(machine => machine.HasHadRecords && IsWhole(machine)))
+        // The last victim must have looked at its files, and recovered. Kafka itself has no rules for a lost disk.
+        if (target.IsOld || _last is { Story: null }
+            || !machines.All(machine => machine.HasHadRecords && IsWhole(machine)))
         {
             return;
         }

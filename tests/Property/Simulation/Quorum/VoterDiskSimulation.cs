@@ -15,6 +15,7 @@ internal sealed class VoterDiskSimulation : ISimulation
     {
         Fault[] losses = [.. scenario.Faults.Where(fault => VoterDiskFaults.Covers(fault.Kind))];
         SimWorld world = new(scenario with { Faults = [.. scenario.Faults.Except(losses)] }, isVerbose);
-        return new QuorumCluster(world, fewestVoters: 3).Run(losses) with { Scenario = scenario };
+        QuorumCluster cluster = new(world, fewestVoters: 3, mayHaveOldVoter: true);
+        return cluster.Run(losses) with { Scenario = scenario };
     }
 }

@@ -129,6 +129,7 @@ internal sealed class LogFlusher(LogState log)
         if (work.IsDirectoryDirty && !log.IsClosed)
         {
             SyncNames(log.Directory, work.IsIdentityDirty);
+            log.Segments.WriteManifest();
         }
     });
 

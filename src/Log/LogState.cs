@@ -26,7 +26,11 @@ internal sealed class LogState
                 ? null
                 : new SegmentManifest(openOptions.Storage, openOptions.Directory, () => CleanedTo),
         };
-        Segments.Manifest?.Update(Segments.All[..^1]);
+        if (Segments.Manifest is { Exists: true })
+        {
+            Segments.WriteManifest(); // recovery may have cut segments
+        }
+
         Recovery = new RecoveryState(loaded.RecoveryPoint);
         (StartOffset, EndOffset) = (loaded.LogStartOffset, Segments.Active.NextOffset);
         FirstLocalOffset = loaded.Segments[0].BaseOffset;

@@ -6,6 +6,7 @@ using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Repairing;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -78,7 +79,8 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
             await WithdrawAsync([.. view.Isr]);
         }
 
-        if (!isPossible || !await new CleanerTarget(partition.Log, partition.Post).RunAsync(_repair.Prepare))
+        if (!isPossible || !await new CleanerTarget(partition.Log, partition.Post).RunAsync(
+            () => _repair.Prepare(bytes => partition.Space.HasRoom(SpaceUse.NewData, bytes))))
         {
             return;
         }

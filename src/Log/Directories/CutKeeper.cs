@@ -16,7 +16,11 @@ internal static class CutKeeper
     /// <exception cref="StorageException">The disk failed. The log must not be cut.</exception>
     public static long? Keep(IStorage storage, LogCut cut, string path)
     {
-        List<LogSegment> segments = [.. cut.Segments.Where(static segment => segment.SizeBytes > 0)];
+        List<LogSegment> segments =
+        [
+            .. cut.Segments.Where(segment => segment.SizeBytes > 0
+                && storage.FileExists(SegmentFiles.Path(cut.Directory, segment.BaseOffset, SegmentFiles.Log))),
+        ];
         if ((cut.Tail?.BaseOffset ?? segments.FirstOrDefault()?.BaseOffset) is not { } baseOffset)
         {
             return null;

@@ -33,7 +33,7 @@ internal sealed class ProducerSnapshots
     {
         foreach (long offset in _offsets.Reverse().TakeWhile(offset => offset >= logStartOffset).ToList())
         {
-            if (ProducerSnapshotFile.TryParse(_storage.ReadAllBytes(PathOf(offset))) is not { } entries)
+            if (ProducerSnapshotFile.TryParse(Read(offset)) is not { } entries)
             {
                 Delete(offset);
             }
@@ -60,7 +60,7 @@ internal sealed class ProducerSnapshots
 
     /// <summary>Returns the file at an offset, or null if it is missing or corrupt.</summary>
     public byte[]? TryRead(long offset) =>
-        _offsets.Contains(offset) && _storage.ReadAllBytes(PathOf(offset)) is var bytes
+        _offsets.Contains(offset) && Read(offset) is var bytes
         && ProducerSnapshotFile.TryParse(bytes) is not null
             ? bytes
             : null;
@@ -120,6 +120,10 @@ internal sealed class ProducerSnapshots
         _storage.Delete(PathOf(offset));
         _offsets.Remove(offset);
     }
+
+    // A removed file is no failure of the disk: the batches can rebuild it.
+    private byte[] Read(long offset) =>
+        _storage.FileExists(PathOf(offset)) ? _storage.ReadAllBytes(PathOf(offset)) : [];
 
     private string PathOf(long offset) => SegmentFiles.Path(_directory, offset, SegmentFiles.ProducerSnapshot);
 }

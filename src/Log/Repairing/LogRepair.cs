@@ -59,11 +59,12 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
     }
 
     /// <summary>Closes the active segment if it is damaged, and fixes what to copy. On the owner's strand.</summary>
+    /// <param name="keepsReserve">Tests that so many more bytes leave the reserve of the disk free.</param>
     /// <returns>False if the disk lacks the space.</returns>
-    public bool Prepare()
+    public bool Prepare(Predicate<long> keepsReserve)
     {
         long needed = (CopiesAll ? log.SizeBytes : _planned.Sum(static segment => (long)segment.SizeBytes)) + 1;
-        if (log.IsClosed || Storage.SpaceOf(log.Directory).UsableBytes < needed)
+        if (log.IsClosed || Storage.SpaceOf(log.Directory).UsableBytes < needed || !keepsReserve(needed))
         {
             Obstacle = $"the disk lacks {needed} free bytes for the copy";
             return false;

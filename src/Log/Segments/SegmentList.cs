@@ -68,14 +68,18 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
     {
         IsDirectoryDirty = true;
         _segments = [.. _segments, segment];
-        WriteManifest();
     }
 
-    public void WriteManifest()
+    /// <summary>Lists the closed segments, without those that are about to change. Any thread.</summary>
+    public void WriteManifest(params LogSegment[] leaving)
     {
-        if (!_isClosed && _segments is [.. var closed, _])
+        lock (_fileNames)
         {
-            Manifest?.Write(closed);
+            LogSegment[] segments = _segments;
+            if (!_isClosed)
+            {
+                Manifest?.Update([.. segments.Except(leaving).SkipLast(1)]);
+            }
         }
     }
 
@@ -102,15 +106,19 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
             return false;
         }
 
-        Manifest?.Remove();
-        SegmentSwap.MarkSwap(storage, Directory, cleaned.BaseOffset);
+        lock (_fileNames)
+        {
+            WriteManifest(old);
+            SegmentSwap.MarkSwap(storage, Directory, cleaned.BaseOffset);
 
-        // The first segment loses its records last, so that a crash cannot leave its indexes to the cleaned one.
-        RenameToDeleted([.. PathsOf(old[..1]).Reverse(), .. PathsOf(old[1..])], deleteDelayMs);
-        SegmentSwap.Complete(storage, Directory, cleaned.BaseOffset);
-        cleaned.Seal();
-        cleaned.MarkSealed(now[next].BaseOffset);
-        _segments = [.. now[..first], cleaned, .. now[next..]];
+            // The first segment loses its records last, so that a crash cannot leave its indexes to the cleaned one.
+            RenameToDeleted([.. PathsOf(old[..1]).Reverse(), .. PathsOf(old[1..])], deleteDelayMs);
+            SegmentSwap.Complete(storage, Directory, cleaned.BaseOffset);
+            cleaned.Seal();
+            cleaned.MarkSealed(now[next].BaseOffset);
+            _segments = [.. now[..first], cleaned, .. now[next..]];
+        }
+
         UpdateSize();
         Release(old);
         WriteManifest();
@@ -162,9 +170,9 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
 
     private void Exchange(LogSegment[] dropped, Func<LogSegment[]> remaining, long deleteDelayMs)
     {
-        Manifest?.Remove();
         lock (_fileNames)
         {
+            WriteManifest(dropped);
             RenameToDeleted(PathsOf(dropped), deleteDelayMs);
             _segments = remaining();
         }
@@ -172,7 +180,6 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
         UpdateSize();
         Release(dropped);
         IsDirectoryDirty = true;
-        WriteManifest();
     }
 
     private void RenameToDeleted(IEnumerable<string> paths, long deleteDelayMs)

@@ -5,14 +5,16 @@ using KRaftSharp.Log.Storage;
 namespace KRaftSharp.Log.Segments;
 
 /// <summary>The file that lists the closed segments of a log with their sizes. Without it, a lost segment looks like
-/// the work of compaction or retention. On the owner's strand.</summary>
-/// <remarks>A missing file or line is always safe. So the file is removed before any segment is.</remarks>
+/// the work of compaction or retention.</summary>
+/// <remarks>A missing file or line is always safe. So a line is removed before its segment is.</remarks>
 /// <param name="cleanedTo">Returns the end of the compacted range.</param>
 internal sealed class SegmentManifest(IStorage storage, string directory, Func<long> cleanedTo)
 {
     public const string FileName = "kraftsharp-segments";
 
     private const int FieldCount = 3;
+
+    public bool Exists => storage.FileExists(Path);
 
     private string Path => SegmentFiles.Path(directory, FileName);
 
@@ -34,38 +36,22 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
         return sizes;
     }
 
-    public void Remove()
+    /// <summary>Replaces the file durably, unless it lists exactly these segments.</summary>
+    public void Update(LogSegment[] closed)
     {
-        if (storage.FileExists(Path))
-        {
-            storage.Delete(Path);
-            storage.SyncDirectory(directory);
-        }
-    }
-
-    /// <summary>Lists more segments than before, or follows <see cref="Remove"/>.</summary>
-    public void Write(LogSegment[] closed)
-    {
+        byte[] bytes = Format(closed);
         try
         {
-            if (closed.Length > 0)
+            if (Exists ? !storage.ReadAllBytes(Path).AsSpan().SequenceEqual(bytes) : closed.Length > 0)
             {
-                storage.WriteAtomically(Path, Format(closed), isDurable: false);
+                storage.WriteAtomically(Path, bytes);
             }
         }
         catch (StorageException error) when (error.Kind == StorageErrorKind.NoSpace)
         {
             // Retention must work on a full disk. The next change of the segments writes the file.
-        }
-    }
-
-    /// <summary>Replaces the file unless it lists exactly these segments.</summary>
-    public void Update(LogSegment[] closed)
-    {
-        if (!storage.FileExists(Path) || !storage.ReadAllBytes(Path).AsSpan().SequenceEqual(Format(closed)))
-        {
-            Remove();
-            Write(closed);
+            storage.Delete(Path);
+            storage.SyncDirectory(directory);
         }
     }
 

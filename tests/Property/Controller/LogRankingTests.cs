@@ -28,6 +28,17 @@ public sealed class LogRankingTests
     }
 
     [Theory]
+    [InlineData(500, 1)]
+    [InlineData(499, 0)]
+    public void Best_OneLogHasAHole_ItWinsOnlyIfItIsLonger(long wholeEnd, int best)
+    {
+        ReplicaLog damaged = new(0, 0, 500, 400, false, [new EpochEntry(3, 0)], IsDamaged: true);
+        ReplicaLog whole = damaged with { BrokerId = 1, EndOffset = wholeEnd, IsDamaged = false };
+
+        Assert.Equal(best, LogRanking.Best([damaged, whole], [0, 1])!.BrokerId);
+    }
+
+    [Theory]
     [InlineData(500, false, 1)]
     [InlineData(500, true, 0)]
     [InlineData(510, false, 0)]

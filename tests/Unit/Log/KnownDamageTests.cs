@@ -123,12 +123,15 @@ public sealed class KnownDamageTests : IDisposable
         {
             byte[] notes = [.. "0\n2\nHole 20 30 40\nUnreadable 0 10 20\n"u8];
             byte[] sums = [.. "0\n1\n20 1234\n"u8];
+            byte[] listed = await File.ReadAllBytesAsync($"{Folder}/kraftsharp-segments");
+            listed[random.Next(listed.Length)] ^= (byte)(1 << random.Next(8));
             notes[random.Next(notes.Length)] ^= (byte)(1 << random.Next(8));
             sums[random.Next(sums.Length)] ^= (byte)(1 << random.Next(8));
             await _node.RestartAsync(isClean: false, () =>
             {
                 File.WriteAllBytes($"{Folder}/kraftsharp-damage", notes);
                 File.WriteAllBytes($"{Folder}/kraftsharp-aborts", sums);
+                File.WriteAllBytes($"{Folder}/kraftsharp-segments", listed);
             });
 
             Assert.Equal(6, LogFixture.AllOffsets(_node.Log).Count);

@@ -116,7 +116,8 @@ public sealed class LogRepairTests : IDisposable
             File.WriteAllText($"{_node.First}/{checkpoint}", "0\n1\norders 0 20\n");
         });
 
-        await AssertHasAsync(All[2..]);
+        Assert.Empty(_node.Log.Damage);
+        Assert.Equal(20, _node.Log.LocalStartOffset);
     }
 
     [Fact]
@@ -157,7 +158,7 @@ public sealed class LogRepairTests : IDisposable
     {
         using SlicePacer pacer = new(TimeProvider.System);
         LogRepair repair = new(_node.Log, _node.Manager);
-        bool isDone = await repair.PlanAsync(sources, isInSync: true, acceptsLoss) && repair.Prepare()
+        bool isDone = await repair.PlanAsync(sources, isInSync: true, acceptsLoss) && repair.Prepare(_ => true)
             && await repair.CopyAsync(pacer) && await repair.SwapAsync() is not null;
         repair.Discard();
         return isDone;

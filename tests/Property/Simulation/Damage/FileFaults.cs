@@ -1,3 +1,5 @@
+using KRaftSharp.Log;
+using KRaftSharp.Log.Segments;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Tests.Property.Simulation.Disk;
 using KRaftSharp.Tests.Property.Simulation.Recovery;
@@ -8,6 +10,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Damage;
 internal static class FileFaults
 {
     /// <summary>Returns a segment in half of the cases, otherwise any file but the identity of the directory.</summary>
+    /// <remarks>It spares the two files without which a lost segment looks like a gap.</remarks>
     public static string? Choose(SimDisk disk, Prng random)
     {
         string suffix = random.Below(2) == 0 ? ".log" : "";
@@ -18,6 +21,7 @@ internal static class FileFaults
                    && file.Key.EndsWith(suffix, StringComparison.Ordinal) && file.Value.Length > 0
                    && Path.GetExtension(file.Key) is "" or ".log" or ".index" or ".timeindex" or ".txnindex"
                        or ".snapshot" or ".metadata"
+                   && Path.GetFileName(file.Key) is not (SegmentManifest.FileName or LogDamage.FileName)
                select file.Key,
         ];
         return paths.Length == 0 ? null : paths[random.Below(paths.Length)];
@@ -37,6 +41,7 @@ internal static class FileFaults
             3 => ($"zeroed at {at}", () => file.Write(new byte[Math.Min(SimFile.SectorBytes, file.Length - at)], at)),
             _ => ($"flipped at {at}", () => Flip(file, at, random.Below(8))),
         };
+        disk.IsDamaged = true;
         fault.Apply();
         file.CompleteFlush(file.BeginFlush());
         return $"{path} is {fault.Text}";

@@ -47,6 +47,9 @@ internal sealed class SimDisk
     /// <summary>True if an operation has failed since the last <see cref="Heal"/>.</summary>
     public bool HasFailed { get; set; }
 
+    /// <summary>True after a fault has changed a file. The node may then log errors, but must not stop.</summary>
+    public bool IsDamaged { get; set; }
+
     /// <summary>A planted fault: syncs of files with this in their path do nothing.</summary>
     public string? NeverSynced { get; init; }
 

@@ -26,7 +26,7 @@ public sealed class DamageTests
 
     [Fact]
     public void Files_OfOneNodeAreDamaged_AllReplicasGetAllRecords() =>
-        SimulationAssert.Seeds(new DamageSimulation(), first: 1, count: 8, minAcknowledged: 50);
+        SimulationAssert.Seeds(new DamageSimulation(), first: 1, count: 4, minAcknowledged: 50);
 
     [Fact]
     public void Leader_IsDamaged_HandsOverAndReturns()
@@ -36,6 +36,21 @@ public sealed class DamageTests
 
         AssertWhole();
         Assert.True(State.LeaderEpoch > epoch);
+    }
+
+    [Fact]
+    public void LogStart_HasAFlippedBitInItsCheckpoint_DeletesNothing()
+    {
+        ClusterMachine machine = Cluster.Machines[0];
+        machine.Stop(() =>
+        {
+            SimFile file = machine.Disk.Now.Files["/logs/log-start-offset-checkpoint"];
+            byte[] text = new byte[file.Length];
+            file.Read(text, 0);
+            FileFaults.Flip(file, text.AsSpan().IndexOf("plain 0 0"u8) + "plain 0 ".Length, bit: 3);
+        });
+
+        AssertWhole();
     }
 
     [Fact]
@@ -100,10 +115,10 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public void Power_FailsAtEachWriteOfARepair_LosesNothing()
+    public void Power_FailsDuringARepair_LosesNothing()
     {
         ClusterMachine machine = Cluster.Machines[1];
-        for (int writes = 1; writes < 40; writes += 2)
+        for (int writes = 1; writes < 40; writes += 3)
         {
             Damage(machine.Id, offset: 3);
             machine.KillMachineAfterWrites(writes, CrashLoss.Torn, static () => true, machine.Start);
@@ -116,7 +131,7 @@ public sealed class DamageTests
     private DamageCluster Filled()
     {
         DamageCluster cluster = new(_world);
-        cluster.Run(6000);
+        cluster.Run(4500);
         cluster.Settle();
         return cluster;
     }

@@ -19,7 +19,7 @@ internal sealed class SimLogger(SimWorld world, SimMachine machine, string categ
         LogLevel logLevel, EventId eventId, TState state, Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        bool isViolation = logLevel >= LogLevel.Error && !machine.Disk.HasFailed;
+        bool isViolation = logLevel >= LogLevel.Error && machine.Disk is { HasFailed: false, IsDamaged: false };
         if (!machine.IsRunning || !IsEnabled(logLevel) || (!isViolation && !world.IsVerbose))
         {
             return;

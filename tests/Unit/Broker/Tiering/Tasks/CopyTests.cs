@@ -122,7 +122,8 @@ public sealed class CopyTests : TieredCase
         Damage(TieredOrders.BatchBytes + position);
         Write(1);
 
-        AwaitTiered();
+        Cluster.AdvanceUntil(() => State.Replicas.All(id => Cluster.Log(id).LocalStartOffset >= PerSegment));
+
         AssertReadsBack();
     }
 

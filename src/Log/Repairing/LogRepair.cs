@@ -64,7 +64,8 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
     public bool Prepare(Predicate<long> keepsReserve)
     {
         long needed = (CopiesAll ? log.SizeBytes : _planned.Sum(static segment => (long)segment.SizeBytes)) + 1;
-        if (log.IsClosed || Storage.SpaceOf(log.Directory).UsableBytes < needed || !keepsReserve(needed))
+        if (log.IsClosed || !keepsReserve(needed)
+            || (Storage.SpaceOf(log.Directory) is (not 0, long usable) && usable < needed))
         {
             Obstacle = $"the disk lacks {needed} free bytes for the copy";
             return false;

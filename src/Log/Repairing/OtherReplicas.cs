@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Repairing;
 
@@ -50,12 +51,13 @@ internal sealed class OtherReplicas(PartitionLog log, IEnumerable<RepairSource> 
     }
 
     /// <summary>Tests that no unclean election has given the offset to other records (KIP-101). Between in-sync
-    /// replicas that is certain, so an epoch that was lost with the records is no obstacle.</summary>
+    /// replicas that is certain, so an epoch that was lost with the records is no obstacle. Old messages have none.
+    /// </summary>
     private bool HasOwnHistory(ReplicaCursor cursor)
     {
         BatchInfo batch = cursor.Batch;
         int known = log.Epochs.EpochOf(batch.LastOffset);
-        return batch.LeaderEpoch == known
+        return batch.LeaderEpoch == known || (cursor.Source.IsInSync && LegacyMessage.MayStart(cursor.Bytes.Span))
             || (cursor.Source.IsInSync && batch.LastOffset < _sharedEnd && batch.LeaderEpoch > known
                 && batch.LeaderEpoch <= log.LatestEpoch);
     }

@@ -89,7 +89,7 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
         if (asksOthers && await others.FindAsync(Offset, _writtenEnd) is { } other)
         {
             HasCopied = true;
-            HasNewEpoch |= other.Batch.LeaderEpoch != log.Epochs.EpochOf(other.Batch.LastOffset);
+            HasNewEpoch |= other.Batch.LeaderEpoch > log.Epochs.EpochOf(other.Batch.LastOffset);
 
             // A gap in the other log must not swallow the own batches after the damage.
             return Take(other, PrefersOthers ? end : Math.Min(end, _damagedUntil), slice);

@@ -66,11 +66,10 @@ internal sealed class RestoreCommand
                 context.Value(_newOffsets) ? new NewOffsetsTarget(link) : new SameOffsetsTarget(link);
             TierBackup? tier = await session.Display.DuringAsync(
                 () => TierBackup.TryOpenAsync(session.Archive, _layout.Read(context), options, cancellation));
+            options = options with { Gaps = tier?.Gaps ?? [] };
             RestorePlan plan =
                 await new RestorePlanner(tier?.Archive ?? session.Archive, target, options).PlanAsync(cancellation);
             Print(context, session, options, plan);
-            TierGap[] gaps = tier?.Gaps ?? [];
-            Array.ForEach(gaps, gap => session.Note($"{gap.Name}: {gap.Reason}; {gap.Remedy}"));
             plan.ThrowIfRefused();
             if (!context.Value(_execute))
             {
@@ -96,7 +95,7 @@ internal sealed class RestoreCommand
             session.Note($"restored {Amounts.Of(plan.Topics.Length, "topic")}, the offsets of "
                 + $"{Amounts.Of(groups, "group")}{(options.RestoresAcls ? rights : "")}: {Amounts.Bytes(bytes)} "
                 + session.Display.Speed(bytes));
-            return Array.Exists(gaps, gap => gap.IsLoss) ? CommandErrors.Failed : 0;
+            return 0;
         });
     }
 

@@ -49,6 +49,8 @@ public sealed class StoreDrillTests : IAsyncLifetime
         ToolRun holed = await _fresh.ToolAsync($"restore {_store} --rename orders=holed --execute");
         Assert.Equal(1, holed.Code);
         Assert.Contains("are lost", holed.Output + holed.Error);
+        Assert.DoesNotContain("holed", string.Concat(await RunAsync(_fresh, "topics list")));
+        await RunAsync(_fresh, $"restore {_store} --rename orders=holed --accept-loss --execute");
     }
 
     private static async Task<string[]> RunAsync(HistoryCluster cluster, string line)

@@ -3,12 +3,13 @@ using KRaftSharp.Server.Backup.Archive;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Restoring;
 using KRaftSharp.Server.Backup.Running;
+using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Server.Backup.Tier;
 
 /// <summary>The store of tiered storage as a backup with one point, which the ordinary restore reads.</summary>
 /// <param name="Gaps">All that the store lacks of the chosen topics.</param>
-internal sealed record TierBackup(BackupArchive Archive, TierGap[] Gaps)
+internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
 {
     private const int Width = 4;
     private const int MaxNamedTopics = 20;

@@ -6,6 +6,7 @@ using KRaftSharp.Server.Backup.Archive;
 using KRaftSharp.Server.Backup.Restoring;
 using KRaftSharp.Server.Backup.Running;
 using KRaftSharp.Server.Backup.Tier;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 using KRaftSharp.Tests.Property.Backup;
 
@@ -47,14 +48,14 @@ internal sealed class RestoreChecker(MemoryStore store)
 
     private string? Compare(string topic, long start, WrittenBatch[] batches)
     {
-        (TargetLog log, TierGap[] gaps) = new BackupWorld(1).Run(() => RestoreAsync(topic));
+        (TargetLog log, PlanItem[] gaps) = new BackupWorld(1).Run(() => RestoreAsync(topic));
         (long, string)[] expected = [.. batches.Where(one => one.Marker is null).SelectMany(one => one.Records)];
         return log.Start == start && log.Records.Select(one => (one.Offset, one.Value ?? "")).SequenceEqual(expected)
-            ? Array.Find(gaps, gap => gap.IsLoss)?.Reason
+            ? Array.Find(gaps, gap => gap.Result == PlanResults.Lost)?.Detail
             : $"{topic} has {expected.Length} records from {start}, its restore {log.Records.Count} from {log.Start}";
     }
 
-    private async Task<(TargetLog, TierGap[])> RestoreAsync(string topic)
+    private async Task<(TargetLog, PlanItem[])> RestoreAsync(string topic)
     {
         BackupServices services = new(new ManualTime(), new Prng(1), _ => { }) { FileBytes = 1500 };
         RestoreOptions options = new(new TopicPattern(topic));

@@ -6,16 +6,17 @@ using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Restoring;
 using KRaftSharp.Server.Backup.Running;
 using KRaftSharp.Server.Backup.Tier;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Unit.Log.Remote;
 
 /// <summary>All that a restore gets from a store of tiered storage, for the last partition of one topic.</summary>
-internal sealed record TierPoint(SavedTopic Topic, byte[] Batches, TierGap[] Gaps)
+internal sealed record TierPoint(SavedTopic Topic, byte[] Batches, PlanItem[] Gaps)
 {
     public SavedPartition Log => Topic.Partitions[^1];
 
-    public IEnumerable<string> Losses => Gaps.Where(gap => gap.IsLoss).Select(gap => gap.Reason);
+    public IEnumerable<string> Losses => Gaps.Where(gap => gap.Result == PlanResults.Lost).Select(gap => gap.Detail);
 
     /// <param name="store">A store whose calls complete at once.</param>
     /// <param name="pieceBytes">The size of one read.</param>

@@ -33,7 +33,7 @@ public sealed class TierBackupTests
         Assert.Equal(PluginVectors.LogFile, point.Batches);
         Assert.Equal((8, 1000, 1024), (point.Topic.Partitions.Length, point.Log.Start, point.Log.End));
         Assert.Empty(point.Losses);
-        Assert.Contains(point.Gaps, gap => gap.Reason.Contains("does not describe its configs"));
+        Assert.Contains(point.Gaps, gap => gap.Detail.Contains("does not describe its configs"));
     }
 
     [Fact]
@@ -55,8 +55,8 @@ public sealed class TierBackupTests
 
         Assert.Equal([1, 2, 3], OffsetsOf(point));
         Assert.Empty(point.Losses);
-        Assert.Contains(point.Gaps, gap => gap.Reason.Contains("unclean election"));
-        Assert.Contains(point.Gaps, gap => gap.Reason.Contains("offset 4 on were only on the brokers; there were 16"));
+        Assert.Contains(point.Gaps, gap => gap.Detail.Contains("unclean election"));
+        Assert.Contains(point.Gaps, gap => gap.Detail.Contains("offset 4 on were only on the brokers; there were 16"));
     }
 
     [Theory]
@@ -72,7 +72,7 @@ public sealed class TierBackupTests
         TierPoint point = Read();
 
         Assert.Equal(Enumerable.Range(0, 6).Where(offset => offset / 2 != lost), OffsetsOf(point));
-        Assert.StartsWith($"the offsets {2 * lost} to {(2 * lost) + 1} are lost", Assert.Single(point.Losses));
+        Assert.Contains($"the offsets {2 * lost} to {(2 * lost) + 1} are lost", Assert.Single(point.Losses));
         Assert.Equal(6, point.Log.End);
     }
 
@@ -82,7 +82,7 @@ public sealed class TierBackupTests
         byte[] log = _store[Upload(0, "pppp") + ObjectNames.Log]!;
         log[(log.Length / 2) - 1] ^= 1;
         Assert.Equal([0, 2, 3], OffsetsOf(Read()));
-        Assert.StartsWith("the offsets 1 to 1 are lost", Assert.Single(Read().Losses));
+        Assert.Contains("the offsets 1 to 1 are lost", Assert.Single(Read().Losses));
 
         Upload(1, "pppp");
 

@@ -5,7 +5,7 @@
 #   mutate            applies each mutation and checks that a property finds it
 #   models            checks the Promela models with Spin, and that their broken variants fail
 #   native            three nodes of the native binary under kills, with TLS, registry, tier, mirror and backup
-#   chaos             real processes under kills, network partitions and disk faults
+#   chaos             real processes under kills, network partitions, disk faults and damaged files
 #   rolling-restart   restarts each node under load; no client may see an error
 #   upgrade           rolls three nodes from the previous release to this one and back, under load
 #   install           installs and uses the packages, the image, the manifests and the .deb; runs the guides

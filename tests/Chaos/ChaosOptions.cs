@@ -40,6 +40,9 @@ internal sealed record ChaosOptions
     /// <summary>An earlier release. Nodes begin with it, and change the release at each restart.</summary>
     public string[]? OldTool { get; private init; }
 
+    public bool DamagesFiles =>
+        !IsRolling && !IsBalancing && OldTool is null && Faults?.Contains(FaultKind.FileDamage) != false;
+
     public static ChaosOptions? Parse(string[] arguments, TextWriter errors)
     {
         ChaosOptions options = new();

@@ -41,7 +41,11 @@ internal sealed class ChaosRun(ChaosOptions options)
                 cancellation: cancellation);
         }
 
-        ChaosInjector disturber = new(cluster, options, what => Say(cluster, what));
+        DamageRounds damage = new(
+            cluster, options, [.. Enumerable.Range(0, Partitions).Select(i => $"{Topic}-{i}")],
+            what => Say(cluster, what));
+        await (options.DamagesFiles ? damage.PrepareAsync(cancellation) : Task.CompletedTask);
+        ChaosInjector disturber = new(cluster, options, damage, what => Say(cluster, what));
         Disruptions disruptions = new(() => cluster.NowMs);
         _stats.Written = disruptions.OnAcknowledged;
         Sampler sampler = new(cluster, Topic, _stats, disruptions);
@@ -65,8 +69,8 @@ internal sealed class ChaosRun(ChaosOptions options)
 
         long records = await FinalReader.ReadAsync(cluster.Bootstrap, Topic, Partitions, _history);
         await FinalReader.TakeCommittedAsync(cluster.Bootstrap, OwnGroup, Topic, Partitions, _history);
-        List<string> broken = await JudgeAsync(cluster, cancellation);
-        string summary = Summary(cluster, disturber, disruptions, records, broken);
+        List<string> broken = [.. await JudgeAsync(cluster, cancellation), .. damage.FalseAlarms()];
+        string summary = Summary(cluster, disturber, damage, disruptions, records, broken);
         File.WriteAllText(Path.Combine(options.Report, "summary.txt"), summary);
         File.WriteAllLines(Path.Combine(options.Report, "violations.txt"), broken);
         File.WriteAllText(
@@ -151,7 +155,8 @@ internal sealed class ChaosRun(ChaosOptions options)
     }
 
     private string Summary(
-        ChaosCluster cluster, ChaosInjector disturber, Disruptions disruptions, long records, List<string> broken)
+        ChaosCluster cluster, ChaosInjector disturber, DamageRounds damage, Disruptions disruptions, long records,
+        List<string> broken)
     {
         StringBuilder text = new();
         text.AppendLine(CultureInfo.InvariantCulture, $"seed {options.Seed}, {cluster.NowMs / 1000.0:F0} s");
@@ -169,6 +174,7 @@ internal sealed class ChaosRun(ChaosOptions options)
             $"sent {_history.Sent.Count}, acknowledged {_stats.Acknowledged}, without an answer {unknown}; "
             + $"{records} records are there, {_stats.Read} were given to two groups");
         text.AppendLine(CultureInfo.InvariantCulture, $"acknowledged records that are lost: {_lostCount}");
+        damage.Describe(text);
         disruptions.Describe(text, disturber.Struck);
         text.AppendLine(CultureInfo.InvariantCulture, $"errors that clients saw: {_stats.Errors.Count}");
         foreach (string error in _stats.Errors.Take(MaxShown))

@@ -26,6 +26,17 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
 
     private string ConfigFile => Path.Combine(options.Data, $"{id}.properties");
 
+    /// <summary>Tiered storage, and short intervals, so that scans meet the cleaner, retention and faults.</summary>
+    private string[] DamageConfigs =>
+    [
+        "kraftsharp.log.scan.interval.ms=10000", "log.cleaner.backoff.ms=1000", "log.retention.check.interval.ms=1000",
+        "remote.log.storage.system.enable=true", $"kraftsharp.remote.storage.url=file://{options.Data}/tier",
+        "remote.log.manager.task.interval.ms=1000", "rlmm.config.remote.log.metadata.topic.num.partitions=2",
+        "transaction.state.log.num.partitions=2",
+    ];
+
+    public string FolderOf(string partition) => Path.Combine(Directory, "log", partition);
+
     /// <summary>Writes its files and formats its disk.</summary>
     /// <param name="token">The token of the admin endpoint.</param>
     public void Prepare(int count, string clusterId, string token)
@@ -52,6 +63,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
             "offsets.topic.num.partitions=4",
             $"kraftsharp.admin.listeners={AdminUrl}",
             $"kraftsharp.admin.tokens=reader:{token}",
+            .. options.DamagesFiles ? DamageConfigs : [],
         ]);
         Shell.Do([.. NextTool, "storage", "format", "--cluster-id", clusterId, "--config", ConfigFile]);
     }
@@ -86,7 +98,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
     {
         FileInfo[] segments =
         [
-            .. new DirectoryInfo(Path.Combine(Directory, "log", partition)).GetFiles("*.log")
+            .. new DirectoryInfo(FolderOf(partition)).GetFiles("*.log")
                 .OrderBy(file => file.Name, StringComparer.Ordinal),
         ];
         int newest = Array.FindLastIndex(segments, file => file.Length > 0);

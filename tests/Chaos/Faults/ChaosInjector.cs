@@ -3,7 +3,7 @@ using KRaftSharp.Chaos.Cluster;
 namespace KRaftSharp.Chaos.Faults;
 
 /// <summary>Injects seeded faults, one or two at a time, and waits for recovery in between.</summary>
-internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, Action<string> say)
+internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, DamageRounds damage, Action<string> say)
 {
     private const long DayAheadSeconds = 86_400;
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(30);
@@ -20,6 +20,7 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
             "no small file system can be mounted here",
         FaultKind.DiskStall or FaultKind.DiskStallAll when cluster.Nodes.Any(node => !node.Disk.CanFreeze) =>
             "needs mkfs.ext4, fsfreeze and a loop device",
+        FaultKind.FileDamage when !options.DamagesFiles => "not with --balance or an earlier release",
         FaultKind.ClockJump when !cluster.HasTimeNamespaces => "time namespaces are not permitted here",
         _ => Network(kind) is { } fault ? cluster.Place.UnsupportedReason(fault) : null,
     };
@@ -100,6 +101,9 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
             case FaultKind.ClockJump:
                 await RestartAsync(node, DayAheadSeconds * _random.Next(1, 30));
                 break;
+            case FaultKind.FileDamage:
+                await DamageAsync(node, cancellation);
+                break;
             case FaultKind.DiskFull:
                 await FillAsync(node, cancellation);
                 break;
@@ -119,13 +123,31 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
 
     private async Task RestartAsync(ChaosNode node, long clockAheadSeconds)
     {
+        await StopAsync(node);
+        node.Start(clockAheadSeconds);
+    }
+
+    private async Task StopAsync(ChaosNode node)
+    {
         if (!await Task.Run(() => node.Stop(StopLimit)))
         {
             cluster.Errors.Add($"node {node.Id} did not stop within {StopLimit.TotalSeconds} s");
             node.Kill();
         }
+    }
 
-        node.Start(clockAheadSeconds);
+    private async Task DamageAsync(ChaosNode node, CancellationToken cancellation)
+    {
+        // A generator of its own, because the number of its draws depends on the files.
+        Random random = new(_random.Next());
+        (string situation, Task ready) = random.Next(4) switch
+        {
+            0 => ("stopped", StopAsync(node)),
+            1 => ("killed", Task.Run(node.Kill, cancellation)),
+            _ => ("running", Task.CompletedTask),
+        };
+        await ready;
+        await damage.RunAsync(node, situation, random, cancellation);
     }
 
     private async Task FillAsync(ChaosNode node, CancellationToken cancellation)

@@ -38,4 +38,7 @@ internal enum FaultKind
 
     /// <summary>A node is restarted with a monotonic clock that is days ahead (a time namespace).</summary>
     ClockJump,
+
+    /// <summary>Segments and indexes of one node are changed, shortened or removed, while it runs or not.</summary>
+    FileDamage,
 }

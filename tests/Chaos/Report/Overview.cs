@@ -8,6 +8,8 @@ internal sealed record Overview(int? Controller, int Epoch, int Alive, int Under
     /// <summary>The number of partitions that each broker leads.</summary>
     public required IReadOnlyDictionary<int, int> Leads { get; init; }
 
+    public required bool IsGreen { get; init; }
+
     public static Overview Of(JsonElement root)
     {
         Dictionary<int, int> leads = [];
@@ -28,6 +30,7 @@ internal sealed record Overview(int? Controller, int Epoch, int Alive, int Under
             partitions.GetProperty("offline").GetInt32())
         {
             Leads = leads,
+            IsGreen = root.GetProperty("health").GetProperty("status").GetString() == "Green",
         };
     }
 }

@@ -144,6 +144,7 @@ internal sealed class Timeline(IReadOnlyList<Sample> samples, IReadOnlyList<Faul
         FaultKind.Loss => "#d4a6c8",
         FaultKind.Delay => "#79706e",
         FaultKind.DiskFull => "#9c755f",
+        FaultKind.FileDamage => "#d37295",
         FaultKind.DiskStall => "#f28e2b",
         FaultKind.DiskStallAll => "#a8560a",
         _ => "#59a14f",

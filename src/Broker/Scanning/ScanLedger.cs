@@ -23,7 +23,11 @@ internal sealed partial class ScanLedger
         InFirstDirectory(path => _checkpoint = ScanCheckpoint.TryRead(services.Storage, path) ?? _checkpoint);
     }
 
-    public ScanStatus Status => _status with { CompletedMs = _checkpoint.CompletedMs is > 0 and var ms ? ms : null };
+    public ScanStatus Status => _status with
+    {
+        CompletedMs = _checkpoint.CompletedMs is > 0 and var ms ? ms : null,
+        RepairedLogs = _services.Logs.RepairedCount,
+    };
 
     public ScanCheckpoint Checkpoint => _checkpoint;
 

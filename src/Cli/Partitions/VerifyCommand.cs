@@ -129,7 +129,7 @@ internal sealed class VerifyCommand(ClusterOptions options)
         }
 
         context.Warn($"verified {replicas} ({Amounts.Bytes(brokers.Sum(one => one.Progress.DoneBytes))}): "
-            + "all records are intact");
+            + (brokers.Length > 0 ? "all records are intact" : "there is no topic that you may describe"));
         return 0;
 
         int Count(FindingKind kind) => brokers.Sum(

@@ -8,7 +8,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 public sealed class VerifyTests
 {
     [Fact]
-    public async Task Verify_ReplicasAreIntactThenDamagedThenDown_SucceedsOnlyAtFirst()
+    public async Task Verify_ReplicaIsDamagedOrDown_FailsAndNamesIt()
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(nodes: 3);
         await using KafkaAdmin admin = cluster.CreateAdmin();
@@ -24,8 +24,9 @@ public sealed class VerifyTests
         ToolRun damaged = await RunAsync("partitions verify orders:0 --throttle 10MB");
         Assert.Equal(1, damaged.Code);
         Assert.Matches(@"^orders\t0\t2\tdamaged\t.*0\.log is damaged at offsets 0 to 0\.\n$", damaged.Output);
-        await Wait.UntilAsync(async () =>
-            (await RunAsync("cluster health")).Output.Contains("logs found damaged: 1", StringComparison.Ordinal));
+        await Wait.UntilAsync(async () => (await RunAsync("cluster health")) is { Code: 0 } health
+            && health.Output.Contains("logs found damaged: 1; logs repaired: 1", StringComparison.Ordinal));
+        await Wait.UntilAsync(async () => (await RunAsync("partitions verify")).Code == 0);
 
         await cluster.Nodes[2].StopAsync();
         ToolRun down = await RunAsync("partitions verify orders");

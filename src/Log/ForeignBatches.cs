@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol.Records;
 using static KRaftSharp.Protocol.Records.RecordBatchLayout;
@@ -8,22 +10,27 @@ namespace KRaftSharp.Log;
 /// <summary>Fits batches that were written under other metadata into a log of this cluster.</summary>
 public static class ForeignBatches
 {
-    /// <summary>Each cluster issues producer ids from 0. Without this shift, the first batches of a new producer would
+    /// <summary>Each cluster issues producer ids from 0. Without a shift, the first batches of a new producer would
     /// be dropped as duplicates of a foreign producer's. Each further copy shifts them again.</summary>
-    private const long ProducerIdShift = 1L << 48;
+    /// <remarks>This one is for batches without a known origin, and is the only one of older releases.</remarks>
+    public const long CommonShift = 1L << 48;
+
+    /// <summary>Returns the shift for one way between two clusters, from 2^56 to 2^57. Shifts that are counted up
+    /// would give equal sums along different chains of copies.</summary>
+    public static long ShiftOf(string way) =>
+        (1L << 56) + (long)(BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(way))) >> 8);
 
     /// <summary>Sets the leader epoch and shifts the producer id, in place. A wrong checksum stays wrong.</summary>
     /// <param name="leaderEpoch">An epoch of the new log, in which epochs must not decrease (KIP-101).</param>
-    public static void Adopt(Span<byte> batch, int leaderEpoch)
+    public static void Adopt(Span<byte> batch, int leaderEpoch, long shift = CommonShift)
     {
         RecordBatchMutator.SetPartitionLeaderEpoch(batch, leaderEpoch);
         if (BinaryPrimitives.ReadInt64BigEndian(batch[ProducerIdAt..]) is >= 0 and long id)
         {
-            RecordBatchMutator.SetProducerId(batch, Shift(id));
+            // Some servers draw their ids at random. The greatest ones cannot move, and are out of our range already.
+            RecordBatchMutator.SetProducerId(batch, id > long.MaxValue - shift ? id : id + shift);
         }
     }
-
-    public static long OriginalProducerId(long shifted) => shifted - ProducerIdShift;
 
     /// <summary>On the owner's strand.</summary>
     public static IEnumerable<ProducerView> OpenTransactions(PartitionLog log) =>
@@ -48,7 +55,4 @@ public static class ForeignBatches
             _ = log.AppendAsFollower(marker.Build());
         }
     }
-
-    // Some servers draw their ids at random. The greatest ones cannot move, and are out of our range already.
-    private static long Shift(long id) => id > long.MaxValue - ProducerIdShift ? id : id + ProducerIdShift;
 }

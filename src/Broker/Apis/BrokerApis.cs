@@ -60,7 +60,8 @@ internal sealed class BrokerApis(
         .Add(ApiKey.DeleteRecords, new DeleteRecordsHandler(replicas));
 
     public void AddCluster(
-        InternalTopics internalTopics, StoreCheck? checkStores, DynamicVariables variables, Func<Task> imageApplied)
+        InternalTopics internalTopics, StoreCheck? checkStores, DynamicVariables variables, Func<Task> imageApplied,
+        MirrorLeaders copies)
     {
         NodeConfig config = node.Config;
         Func<MetadataImage> image = node.Image;
@@ -72,7 +73,8 @@ internal sealed class BrokerApis(
             .Add(CommonApis.AclChanges, new AclsHandler(new ForwardingHandler(forwarder)))
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(new ForwardingHandler(forwarder)))
             .Add(ApiKey.Metadata, new NewLeaderDelay(
-                new MetadataHandler(image, node.ClusterId, config.NodeId, creator), replicas, imageApplied))
+                new MetadataHandler(image, node.ClusterId, config.NodeId, creator, copies.OriginOf), replicas,
+                imageApplied))
             .Add(ApiKey.DescribeCluster, new DescribeClusterHandler(
                 ListenerKind.Broker, node.ClusterId, image, () => MetadataHandler.AnyBroker(image(), config.NodeId)))
             .Add(ApiKey.DescribeTopicPartitions, new DescribeTopicPartitionsHandler(

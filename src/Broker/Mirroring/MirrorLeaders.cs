@@ -6,6 +6,7 @@ using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Mirroring;
@@ -76,6 +77,36 @@ internal sealed class MirrorLeaders(MirrorServices services, ReplicaManager repl
     public List<CopyReportData.Report> Describe(Uuid topicId) =>
         [.. LeadersOf(topicId).Select(partition => Describe(partition, inspected: null))];
 
+    /// <summary>Returns null unless the topic is a mirror's, and not writable.</summary>
+    public CopyOriginData? OriginOf(string topic)
+    {
+        MetadataImage image = services.Image;
+        if (image.ClosedCopy(topic) is not { Owner.IsRestore: false } copy
+            || !image.Mirrors.Definitions.TryGetValue(copy.Owner.Name, out MirrorDefinition? mirror))
+        {
+            return null;
+        }
+
+        CopyOriginData origin = new()
+        {
+            Mirror = mirror.Name,
+            Clusters = [.. copy.Upstream.Prepend(mirror.SourceClusterId).Distinct()],
+            Lost = copy.Lost,
+            MayLackTombstones = copy.MayLackTombstones,
+        };
+        foreach (Partition partition in LeadersOf(copy.TopicId))
+        {
+            CopyReportData.Report report = Describe(partition, inspected: null);
+            long ageMs = CompleteAgeMs(partition);
+            origin.LedPartitions++;
+            origin.CompleteAgeMs = Math.Max(origin.CompleteAgeMs, ageMs);
+            origin.SilentMs = Math.Max(origin.SilentMs, copy.IsFollowing ? report.SilentMs : ageMs);
+            origin.LagAgeMs = Math.Max(origin.LagAgeMs, copy.IsFollowing ? report.LagAgeMs : ageMs);
+        }
+
+        return origin;
+    }
+
     /// <summary>Reports nothing if this node's metadata stays older than the question.</summary>
     public async Task<CopyReportData> RespondAsync(CopyQueryData query)
     {
@@ -115,6 +146,17 @@ internal sealed class MirrorLeaders(MirrorServices services, ReplicaManager repl
         }
 
         links.ForEach(static link => link.Close());
+    }
+
+    /// <remarks>A leader that has not caught up knows only the timestamp of its newest record.</remarks>
+    private long CompleteAgeMs(Partition partition)
+    {
+        long wallClockMs = services.Time.WallClockMs();
+        lock (_lock)
+        {
+            return _led.GetValueOrDefault(partition)?.CompleteAgeMs(services.NowMs)
+                ?? wallClockMs - MirroredPartition.NewestTimestamp(partition.Log, wallClockMs);
+        }
     }
 
     private IEnumerable<Partition> LeadersOf(Uuid topicId) =>

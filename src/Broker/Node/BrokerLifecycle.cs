@@ -246,6 +246,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         }
 
         request.Features.Add(new() { Name = KnownFeatures.LogReports, MaxSupportedVersion = 1 });
+        request.Features.Add(new() { Name = KnownFeatures.CopyOrigins, MaxSupportedVersion = 1 });
         if (_identity.MaxPartitions is { } limit)
         {
             request.Features.Add(PartitionLimit.ToFeature(limit));

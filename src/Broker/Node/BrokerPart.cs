@@ -196,7 +196,7 @@ internal sealed class BrokerPart
         BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder, creator);
         apis.AddRecords(_transactions.Verifier, _quotas);
         DynamicVariables variables = new(_core.Config, _core.Environment.NewConfigSources);
-        apis.AddCluster(_internalTopics, _core.Environment.CheckStores, variables, () => _core.Loader.Applied);
+        apis.AddCluster(_internalTopics, _core.Environment.CheckStores, variables, () => _core.Loader.Applied, Mirrors);
         apis.AddLogDirectories(_logs, _core.Environment.Storage, _directories.IsCordoned, Tiering?.Stats);
         apis.AddTelemetry(_telemetry.Telemetry);
         _groups.AddTo(apis, _shares.ClearGroupAsync);

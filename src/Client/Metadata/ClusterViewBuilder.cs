@@ -10,6 +10,12 @@ internal static class ClusterViewBuilder
     /// <param name="isFull">True if the response lists all topics. Otherwise, unlisted topics are kept.</param>
     public static ClusterView Merge(ClusterView old, MetadataResponse response, bool isFull)
     {
+        // With ZooKeeper, a broker serves clients before the controller has told it anything.
+        if (response.Brokers.Count == 0 && !old.Brokers.IsEmpty)
+        {
+            return old;
+        }
+
         ImmutableDictionary<int, BrokerNode>.Builder brokers = ImmutableDictionary.CreateBuilder<int, BrokerNode>();
         foreach (MetadataResponse.MetadataResponseBroker broker in response.Brokers)
         {

@@ -44,6 +44,9 @@ public static class OwnMessages
     public static readonly OwnMessage<CopyQueryData, CopyReportData> CopyQuery =
         new(ApiKey.WriteTxnMarkers, 10_200, OwnRight.ClusterAction, Schema<CopyQueryData>(), Schema<CopyReportData>());
 
+    public static readonly OwnMessage<bool?, CopyOriginData> CopyOrigin =
+        new(ApiKey.Metadata, 10_200, OwnRight.OfCarrier, Flag, Schema<CopyOriginData>());
+
     public static readonly OwnMessage<RestoreData, RestoreResultData> Restore =
         new(ApiKey.WriteTxnMarkers, 10_201, OwnRight.Alter, Schema<RestoreData>(), Schema<RestoreResultData>())
         {
@@ -109,6 +112,7 @@ public static class OwnMessages
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
+        CopyOrigin,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

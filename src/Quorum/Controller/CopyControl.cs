@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
@@ -13,11 +15,15 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
 
     private readonly CopyOwner _owner = new(change.Owner, change.IsRestore);
     private readonly MetadataImage _image = state.Image;
+    private long? _shift;
+
+    /// <summary>Returns the keys that a topic can have besides those of its partitions.</summary>
+    public static string[] KeysOf(Uuid topicId) => [MirrorKeys.Topic + topicId, MirrorKeys.Shift + topicId];
 
     /// <summary>Returns the records that remove all state of a topic.</summary>
     public static IEnumerable<VersionedRecord> Removal(MetadataImage image, Uuid topicId) =>
         image.Mirrors.Topics.ContainsKey(topicId)
-            ? PartitionRemoval(image, topicId).Prepend(Record(MirrorKeys.Topic + topicId, null))
+            ? KeysOf(topicId).Select(static key => Record(key, null)).Concat(PartitionRemoval(image, topicId))
             : [];
 
     public IEnumerable<CopiedTopic> Owned() => _image.Mirrors.Topics.Values.Where(IsOwned);
@@ -27,8 +33,13 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
     public bool IsCopying(string name) => _image.Topics.TryGet(name, out TopicImage? topic)
         && Find(topic.Id) is { Phase: CopyPhase.Copying };
 
-    public void Add(Uuid topicId, Uuid sourceTopicId) =>
+    public void Add(Uuid topicId, Uuid sourceTopicId)
+    {
+        Span<byte> shift = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(shift, _shift ??= ChooseShift());
+        records.Add(Record(MirrorKeys.Shift + topicId, MirrorKeys.Encode(shift)));
         Store(new CopiedTopic(topicId, _owner, sourceTopicId, state.WallClockMs()));
+    }
 
     /// <summary>Merges the leaders' reports, so that a repeated or late one changes nothing.</summary>
     /// <param name="fenced">Receives the positions of those from a former leader, whose successor would not know them.
@@ -55,11 +66,14 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
                 SkippedTo = Math.Max(before.SkippedTo, report.SkippedTo),
             };
             records.Add(Record(MirrorKeys.Partition(report.TopicId, report.PartitionIndex), MirrorKeys.Encode(after)));
-            if (lost > 0 || report.MayLackTombstones)
+            CopiedTopic copy = changed.GetValueOrDefault(report.TopicId, stored);
+            bool getsId = copy.SourceTopicId.IsZero && !report.SourceTopicId.IsZero;
+            if (lost > 0 || report.MayLackTombstones || getsId || !copy.Upstream.SequenceEqual(report.Upstream))
             {
-                CopiedTopic copy = changed.GetValueOrDefault(report.TopicId, stored);
                 changed[report.TopicId] = copy with
                 {
+                    SourceTopicId = getsId ? report.SourceTopicId : copy.SourceTopicId,
+                    Upstream = report.Upstream,
                     Lost = copy.Lost + lost,
                     MayLackTombstones = copy.MayLackTombstones || report.MayLackTombstones,
                 };
@@ -123,6 +137,22 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
         let key = MirrorKeys.Partition(topicId, index)
         where image.Mirrors.Values.ContainsKey(key)
         select Record(key, null);
+
+    /// <summary>Gives all topics of an owner the same shift, because a transaction can span them.</summary>
+    private long ChooseShift()
+    {
+        if (Owned().FirstOrDefault(static copy => copy.IsClosed) is { } earlier)
+        {
+            return _image.Mirrors.ProducerIdShift(earlier.TopicId);
+        }
+
+        // Clusters that were set up from one example have the same id, so the address counts too.
+        MirrorDefinition? mirror = _owner.IsRestore ? null : _image.Mirrors.Definitions[_owner.Name];
+        string origin = mirror is null ? _owner.Name : $"{mirror.SourceClusterId} {mirror.Servers}";
+        return _image.Cluster.Brokers.Values.All(static one => one.Features.ContainsKey(KnownFeatures.CopyOrigins))
+            ? ForeignBatches.ShiftOf($"{origin} {state.Options.ClusterId}")
+            : ForeignBatches.CommonShift;
+    }
 
     // A controller of Apache Kafka deletes a topic without its state.
     private bool IsOwned(CopiedTopic copy) => copy.Owner == _owner && _image.Topics.ById.ContainsKey(copy.TopicId);

@@ -17,6 +17,9 @@ public static class KnownFeatures
     /// copied topics closed. It is never finalized, and its range includes 0, so Apache Kafka accepts it.</summary>
     public const string LogReports = "kraftsharp.log.reports";
 
+    /// <summary>Marks, in the same way, a broker that gives each origin of copies its own producer ids.</summary>
+    public const string CopyOrigins = "kraftsharp.copy.origins";
+
     /// <summary>The features, sorted by name, as sent in registrations and in ApiVersions.</summary>
     public static IReadOnlyList<FeatureDefinition> All { get; } =
     [

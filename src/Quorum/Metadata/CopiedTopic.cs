@@ -21,6 +21,9 @@ public sealed record CopiedTopic(Uuid TopicId, CopyOwner Owner, Uuid SourceTopic
     /// <summary>True if the source's compaction passed a partition that lagged for too long.</summary>
     public bool MayLackTombstones { get; init; }
 
+    /// <summary>The ids of the clusters before the source, while the topic is a copy there too.</summary>
+    public IReadOnlyList<string> Upstream { get; init; } = [];
+
     /// <summary>The cause of <see cref="CopyPhase.Stopped"/>.</summary>
     public string? Reason { get; init; }
 
@@ -37,6 +40,7 @@ public sealed record CopiedTopic(Uuid TopicId, CopyOwner Owner, Uuid SourceTopic
             Lost = data.Lost,
             MayLackTombstones = data.MayLackTombstones,
             Reason = data.Reason,
+            Upstream = data.Upstream,
         };
 
     internal CopiedTopicData ToData() => new()
@@ -50,5 +54,6 @@ public sealed record CopiedTopic(Uuid TopicId, CopyOwner Owner, Uuid SourceTopic
         Lost = Lost,
         MayLackTombstones = MayLackTombstones,
         Reason = Reason,
+        Upstream = [.. Upstream],
     };
 }

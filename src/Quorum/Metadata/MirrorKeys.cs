@@ -15,6 +15,9 @@ public static class MirrorKeys
     public const string Definition = Prefix + "definition.";
     public const string Topic = Prefix + "topic.";
 
+    /// <summary>A topic's shift of producer ids. An older controller would drop it from the topic's own key.</summary>
+    public const string Shift = Prefix + "shift.";
+
     /// <summary>The number of bytes whose text fits into a config value.</summary>
     public const int MaxValueBytes = 24_000;
 

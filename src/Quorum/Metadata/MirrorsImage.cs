@@ -1,5 +1,7 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Text;
+using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -45,6 +47,13 @@ public sealed record MirrorsImage
     /// <summary>Returns null until the partition's leader has had a response from the source.</summary>
     public CopiedPartitionData? Partition(Uuid topicId, int index) =>
         MirrorKeys.Decode(Values.GetValueOrDefault(MirrorKeys.Partition(topicId, index)), new CopiedPartitionData());
+
+    /// <summary>Returns the number that is added to the producer ids of a copied topic.</summary>
+    public long ProducerIdShift(Uuid topicId) =>
+        BinaryPrimitives.TryReadInt64BigEndian(
+            MirrorKeys.BytesOf(Values.GetValueOrDefault(MirrorKeys.Shift + topicId, "")), out long shift)
+            ? shift
+            : ForeignBatches.CommonShift;
 
     /// <summary>Returns the secret with which a mirror logs in to its source.</summary>
     public byte[] LoginOf(string mirror)

@@ -23,6 +23,7 @@ public sealed class BackupHistoryTests
     [InlineData(nameof(SourceFault.HidesTails), RestoreOracle.Atomic)]
     [InlineData(nameof(SourceFault.HidesTruncations), RestoreOracle.SameRecords)]
     [InlineData(nameof(SourceFault.HidesTombstoneRetention), RestoreOracle.NoDeletedKey)]
+    [InlineData(nameof(SourceFault.HidesGrowth), RestoreOracle.NoDeletedKey)]
     public void Property_PlantedFault_IsViolated(string fault, string property) =>
         PlantedFaultAssert.CaughtBy(property, 10 * Seeds, seed => Violation(seed, Enum.Parse<SourceFault>(fault)));
 
@@ -41,10 +42,15 @@ public sealed class BackupHistoryTests
 
     private static void Run(BackupWorld world, Prng random)
     {
+        // Some clusters get their topic ids in an upgrade.
+        int upgrade = random.Between(-16, 10);
+        world.Source.HasIds = upgrade < 0;
         world.Source.Load.Run(30);
         world.Create();
         for (int round = 0; round < 8; round++)
         {
+            world.Source.HasIds = upgrade <= round;
+            world.Source.Overtakes = random.Between(-3, 3);
             world.Source.Load.Run(random.Below(4) == 0 ? 0 : random.Below(120));
             world.Create(KillPoint(random, 60));
             if (random.Below(3) == 0)

@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Server.Backup.Creating;
 using KRaftSharp.Server.Backup.Format;
@@ -15,15 +16,26 @@ internal enum SourceFault
     HidesTails,
     HidesTruncations,
     HidesTombstoneRetention,
+    HidesGrowth,
 }
 
 /// <summary>A model of a cluster as the source of a backup. Its clients continue between any two calls.</summary>
 internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSource
 {
     private Dictionary<TopicPartition, long> _pointEnds = [];
+    private Dictionary<TopicPartition, long> _earlierEnds = [];
     private int _endReads;
 
     public SourceFault Fault { get; init; }
+
+    /// <summary>False for a cluster that tells neither topic ids nor the ends of epochs, as Kafka 2.1.</summary>
+    public bool HasIds { get; set; } = true;
+
+    /// <summary>The topics that a mirror writes.</summary>
+    public Dictionary<string, CopyOriginData> Origins { get; } = [];
+
+    /// <summary>The number of times that the cleaner may still overtake a fetch.</summary>
+    public int Overtakes { get; set; }
 
     public SourceLoad Load { get; } = new(random, time);
 
@@ -37,9 +49,11 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
     public Task<SourceState> ReadStateAsync(TopicPattern topics, CancellationToken cancellation)
     {
         (SeenOffsets, _endReads) = ([.. Load.Offsets.Values], 0);
+        _earlierEnds = new(_pointEnds);
         SeenLogs.Clear();
         SourceTopic[] listed = [.. Load.Topics.Select(topic => new SourceTopic(
-            topic.Key, topic.Value.Id, topic.Value.Logs.Count, 1, ConfigsOf(topic.Value.Logs[0])))];
+            topic.Key, HasIds ? topic.Value.Id : Uuid.Zero, topic.Value.Logs.Count, 1,
+            ConfigsOf(topic.Value.Logs[0])))];
         Load.Run(random.Below(3), isDuringRun: true);
         return Task.FromResult(new SourceState(
             listed, [new("readers", SeenOffsets)], [new(2, "plain", 3, "User:alice", "*", 3, 3)],
@@ -70,11 +84,11 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
             }
         }
 
-        // A run reads the ends twice for its point, and twice for the tails.
+        // A run reads the ends twice for its point, twice for the tails, and then to see if logs have grown.
         _endReads += kind == LogOffset.End ? 1 : 0;
         _pointEnds = kind == LogOffset.End && _endReads == 2 ? offsets : _pointEnds;
-        return Task.FromResult(
-            kind == LogOffset.End && _endReads == 4 && Fault == SourceFault.HidesTails ? _pointEnds : offsets);
+        bool lies = (Fault, _endReads) is (SourceFault.HidesTails, 4) or (SourceFault.HidesGrowth, > 4);
+        return Task.FromResult(kind == LogOffset.End && lies ? _pointEnds : offsets);
     }
 
     public Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
@@ -88,19 +102,37 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
         {
             SourceLog log = Load.LogOf(one)!;
             long end = log.History.Find(batch => batch.Epoch > epochs[one])?.BaseOffset ?? log.End;
-            return new ListedOffset(Fault == SourceFault.HidesTruncations ? log.End : end, -1, epochs[one]);
+            end = Fault == SourceFault.HidesTruncations ? log.End : end;
+            return new ListedOffset(HasIds ? end : -1, -1, epochs[one]);
         }));
+
+    public Task<Dictionary<string, CopyOriginData>> ReadOriginsAsync(
+        IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+        Task.FromResult(Origins.Where(one => topics.Contains(one.Key)).ToDictionary());
 
     public Task<FetchedBatches> FetchAsync(
         SourceTopic topic, int partition, long offset, CancellationToken cancellation)
     {
         Load.Run(random.Below(2), isDuringRun: true);
-        if (Load.Topics.GetValueOrDefault(topic.Name) is not { } known || known.Id != topic.Id)
+        if (Load.Topics.GetValueOrDefault(topic.Name) is not { } known || (HasIds && known.Id != topic.Id))
         {
             return Task.FromResult(new FetchedBatches(ErrorCode.UnknownTopicId));
         }
 
         SourceLog log = known.Logs[partition];
+        if (Fault == SourceFault.HidesTruncations && _earlierEnds.Remove(new(topic.Name, partition), out long end)
+            && offset == end - 1)
+        {
+            // The last saved batch would show the truncation too.
+            return Task.FromResult(new FetchedBatches(ErrorCode.OffsetOutOfRange));
+        }
+
+        if (log.IsCompacted && Overtakes > 0 && random.Below(2) == 0)
+        {
+            Overtakes--;
+            Load.Overtake(log);
+        }
+
         byte[] bytes =
         [
             .. log.Live.Where(batch => batch.NextOffset > offset).Take(random.Between(1, 8))

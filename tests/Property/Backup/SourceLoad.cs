@@ -51,6 +51,18 @@ internal sealed class SourceLoad(Prng random, ManualTime time)
         }
     }
 
+    /// <summary>Lets the cleaner replace values with ones that lie after the end of a running backup.</summary>
+    public void Overtake(SourceLog log)
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            Tick();
+            Write(log, null);
+        }
+
+        log.Compact(_ => false);
+    }
+
     public void DeliverMarkersOfOldProducers()
     {
         while (_current[^1] is { IsCommit: not null, IsComplete: false } decided)
@@ -90,7 +102,7 @@ internal sealed class SourceLoad(Prng random, ManualTime time)
             case < 181 when !log.IsCompacted:
                 log.Start = Math.Max(log.Start, random.Between(0, (int)log.LastStable));
                 break;
-            case 181:
+            case 181 when !isDuringRun || Topics.Count > 1:
                 Topics.Remove(name);
                 break;
             case 182 when topic.Logs.Count < 3:

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Mirroring.Writing;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
@@ -209,7 +210,25 @@ internal sealed class MirrorLink(
             MirrorLogMessages.Stopped(services.Logger, mirror.Name, stopped.Name.Topic, stopped.StopReason!);
         }
 
+        foreach (MirroredPartition undecided in due.Where(static one => one.LacksMarker))
+        {
+            await AbortAsync(undecided);
+        }
+
         await _holds.CheckAsync();
+    }
+
+    /// <summary>Lets read_committed consumers read a stopped partition to its end. The partition can see the stop a
+    /// moment later. After a kill, the failover writes the markers.</summary>
+    private async Task AbortAsync(MirroredPartition partition)
+    {
+        Backoff backoff = new(services.Time, 1, 200) { TimeoutMs = SweepMs };
+        bool isOpen;
+        do
+        {
+            isOpen = await writer.InspectAsync(partition.Partition, aborts: true) is { Open: [_, ..] };
+        }
+        while (isOpen && await backoff.WaitAsync());
     }
 
     private List<MirroredPartition> StartSweep()
@@ -231,7 +250,7 @@ internal sealed class MirrorLink(
             {
                 bool hasMoved = metadata.Partition(partition.Name) is not { } found
                     || found.LeaderEpoch > partition.SourceEpoch
-                    || metadata.IsReplaced(partition.Name.Topic, partition.Topic.SourceTopicId);
+                    || metadata.Topic(partition.Name.Topic).TopicId != partition.FetchId;
                 if ((hasMoved || !IsFollowing(partition)) && _given.GetValueOrDefault(partition) is { } fetcher)
                 {
                     partition.IsOutdated = true;
@@ -253,6 +272,7 @@ internal sealed class MirrorLink(
     private bool TryRoute(SourceCluster source, MirroredPartition partition, SourceMetadata metadata)
     {
         long nowMs = services.NowMs;
+        partition.Topic = services.Image.Mirrors.Closed(partition.Topic.TopicId) ?? partition.Topic;
         partition.SourceEpoch = Math.Max(partition.SourceEpoch, partition.Stored?.SourceEpoch ?? -1);
         SourceError? error =
             partition.StopReason is { } reason ? new(reason) : SourceChecks.CheckMetadata(partition, metadata, nowMs);
@@ -264,7 +284,8 @@ internal sealed class MirrorLink(
 
         int epoch = metadata.Partition(partition.Name)!.LeaderEpoch;
         partition.SourceEpoch = epoch < 0 ? -1 : Math.Max(epoch, partition.SourceEpoch);
-        (partition.FetchId, partition.IsOutdated) = (metadata.Topic(partition.Name.Topic).TopicId, false);
+        partition.IsOutdated = false;
+        partition.Learn(metadata.Topic(partition.Name.Topic));
         PeerEndpoint leader = metadata.LeaderOf(partition.Name)!.Value;
         SourceFetcher? created = null;
         lock (_lock)

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Mirroring.Writing;
 using KRaftSharp.Broker.Replication.Partitions;
@@ -17,9 +18,8 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     // Changes of leaders are normal, and their errors pass within this time.
     private const int QuietMs = 5000;
 
-    // No tombstone expires this fast, because the cleaner must visit it twice.
-    private const int MinTombstoneMs = 2000;
-
+    private long? _readAtMs;
+    private long _staleBelow;
     private long _failingSinceMs;
     private volatile bool _isEnded;
     private volatile bool _isOutdated;
@@ -30,8 +30,14 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
 
     public int LeaderEpoch => leaderEpoch;
 
-    /// <summary>The topic's state at the start of the epoch. Only its fixed parts are of use.</summary>
-    public CopiedTopic Topic => topic;
+    /// <summary>The topic's state when the partition was last routed. Its phase can be out of date.</summary>
+    public CopiedTopic Topic { get; set; } = topic;
+
+    /// <summary>The origin of the source's topic, if that is a copy too.</summary>
+    public CopyOriginData? Upstream { get; set; }
+
+    /// <summary>True if the source has told something about its topic that is not stored yet.</summary>
+    public bool HasNewOrigin { get; set; }
 
     public PartitionLag Lag { get; } = new(startMs);
 
@@ -44,7 +50,18 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     /// <summary>True until the source has sent our last batch again, for a comparison.</summary>
     public bool RepeatsLastBatch { get; set; }
 
-    public long FetchOffset => RepeatsLastBatch ? EndOffset - 1 : Math.Max(EndOffset, SkipTo);
+    /// <summary>The stored epoch if the source lacks it, until a batch has shown why; otherwise -1.</summary>
+    public int AbsentEpoch { get; set; } = -1;
+
+    public ReadPosition Position => new(Math.Max(EndOffset, SkipTo))
+    {
+        IsStart = SkipTo > EndOffset || partition.Log.LogStartOffset >= EndOffset,
+        RepeatsLastBatch = RepeatsLastBatch,
+        MinEpoch = AbsentEpoch,
+        MaxEpoch = SourceEpoch,
+    };
+
+    public long FetchOffset => Position.FetchOffset;
 
     /// <summary>The log start that the source has reported last.</summary>
     public long SourceStart { get; set; }
@@ -90,11 +107,35 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     /// <summary>The cause for which the topic must stop for good.</summary>
     public string? StopReason { get; set; }
 
+    /// <summary>True if that cause is a transaction whose marker can be gone.</summary>
+    public bool LacksMarker { get; set; }
+
     /// <summary>True once this node has lost the leadership, or the topic no longer follows its source.</summary>
     public bool IsEnded { get => _isEnded; set => _isEnded = value; }
 
     /// <summary>True if the source's metadata has changed since the partition was given to its fetcher.</summary>
     public bool IsOutdated { get => _isOutdated; set => _isOutdated = value; }
+
+    /// <summary>Returns 0 for a timestamp in the future, which says nothing about the age of a log.</summary>
+    public static long NewestTimestamp(PartitionLog log, long wallClockMs) =>
+        log.MaxTimestampMs is > 0 and var newest && newest <= wallClockMs + QuietMs ? Math.Min(newest, wallClockMs) : 0;
+
+    /// <summary>Takes what the source's metadata says about the topic.</summary>
+    public void Learn(MetadataResponse.MetadataResponseTopic found)
+    {
+        CopyOriginData? origin = CopyOrigins.Of(found);
+        FetchId = found.TopicId;
+
+        // Only the source's leader knows the times, so the last ones stay until it is asked.
+        Upstream = HasUpstream(origin) ? Upstream : origin;
+        HasNewOrigin = (Topic.SourceTopicId.IsZero && !FetchId.IsZero)
+            || !Topic.Upstream.SequenceEqual(origin?.Clusters ?? [])
+            || (origin is { MayLackTombstones: true } && !Topic.MayLackTombstones);
+    }
+
+    /// <summary>True if an origin differs from <see cref="Upstream"/> in nothing that is stored.</summary>
+    public bool HasUpstream(CopyOriginData? origin) => origin?.MayLackTombstones == Upstream?.MayLackTombstones
+        && (origin?.Clusters ?? []).SequenceEqual(Upstream?.Clusters ?? []);
 
     public void Fail(SourceError error, long nowMs)
     {
@@ -117,7 +158,32 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     public bool MayMissTombstones(long nowMs, long wallClockMs) =>
         partition.Log.Options.IsCompacted && IsTooLongForTombstones(Lag.HasCaughtUp
             ? nowMs - Lag.CaughtUpMs(EndOffset)
-            : wallClockMs - Math.Max(topic.CreatedMs, partition.Log.MaxTimestampMs));
+            : AwayMs(wallClockMs));
+
+    /// <summary>Returns the offset below which the log was read before a pause in which a marker can
+    /// have expired. A lag is no such pause: the cleaner keeps a marker for longer than the transaction's records.
+    /// </summary>
+    public long FindStaleEnd(long nowMs, long wallClockMs)
+    {
+        long pauseMs = _readAtMs is null && !Lag.HasCaughtUp
+            ? AwayMs(wallClockMs)
+            : nowMs - Math.Max(_readAtMs ?? long.MinValue, Lag.CaughtUpMs(EndOffset));
+        if (ForeignLog.CanHaveExpired(pauseMs, partition.Log.Options.DeleteRetentionMs))
+        {
+            _staleBelow = EndOffset;
+        }
+
+        return _staleBelow;
+    }
+
+    /// <summary>Notes that the log has grown.</summary>
+    public void NoteProgress(long nowMs) => _readAtMs = nowMs;
+
+    /// <summary>Returns the age of the newest state of the original that the log is known to have, or null if it has
+    /// not caught up under this leader.</summary>
+    public long? CompleteAgeMs(long nowMs) => Lag.HasCaughtUp
+        ? Math.Max(0, nowMs - Lag.CaughtUpMs(EndOffset)) + (Upstream?.CompleteAgeMs ?? 0)
+        : null;
 
     public CopyReportData.Report Describe(CopyReportData.Report? inspected, long nowMs)
     {
@@ -125,7 +191,7 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
         report.SourceEnd = Lag.SourceEnd;
         report.CheckedEpoch = CheckedEpoch;
         report.SilentMs = Math.Max(0, nowMs - Lag.HeardMs);
-        bool isCurrent = EndOffset >= Lag.SourceEnd && report.SilentMs < MinTombstoneMs;
+        bool isCurrent = EndOffset >= Lag.SourceEnd && report.SilentMs < ForeignLog.MinExpiryMs;
         report.LagAgeMs = isCurrent ? 0 : Math.Max(0, nowMs - Lag.CaughtUpMs(EndOffset));
         SourceError? error = LastingError(nowMs);
         report.IsStopped = StopReason is not null || error is { NeedsOperator: true };
@@ -137,13 +203,27 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
             report.Reason = report.Reason.TrimStart();
         }
 
+        if (Upstream is { } upstream)
+        {
+            report.SilentMs = Math.Max(report.SilentMs, upstream.SilentMs);
+            report.LagAgeMs += upstream.LagAgeMs;
+            if (upstream.LagAgeMs >= QuietMs)
+            {
+                report.Reason ??= $"The source is itself a copy, and its mirror '{upstream.Mirror}' is "
+                    + $"{upstream.LagAgeMs / 1000} s behind. See 'kraftsharp mirror status' there.";
+            }
+        }
+
         return report;
     }
+
+    private long AwayMs(long wallClockMs) =>
+        wallClockMs - Math.Max(Topic.CreatedMs, NewestTimestamp(partition.Log, wallClockMs));
 
     private bool IsTooLongForTombstones(long lagMs)
     {
         PartitionLog log = partition.Log;
         return log.Options.IsCompacted && log.LogStartOffset < EndOffset
-            && lagMs > Math.Max(log.Options.DeleteRetentionMs, MinTombstoneMs);
+            && ForeignLog.CanHaveExpired(lagMs, log.Options.DeleteRetentionMs);
     }
 }

@@ -17,7 +17,13 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
         List<(FetchedPiece Piece, Task<CopyResult> Result)> appends = [];
         foreach (FetchedPiece piece in pieces)
         {
-            piece.MayLackTombstones = piece.HasGap && MayMissTombstones(piece.Partition);
+            if (await CheckMarkersAsync(piece) is { } undecided)
+            {
+                done(piece.Partition, undecided);
+                continue;
+            }
+
+            piece.MayLackTombstones = piece.Read.HasGap && MayMissTombstones(piece.Partition);
             if (piece.NeedsRecord)
             {
                 Reload(piece.Partition); // an attempt that timed out may have been stored
@@ -43,7 +49,8 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
 
         foreach ((FetchedPiece piece, Task<CopyResult> result) in appends)
         {
-            done(piece.Partition, Finish(piece.Partition, await result, piece.Batches.Length) ?? piece.Error);
+            SourceError? error = Finish(piece.Partition, await result, piece.Batches.Length);
+            done(piece.Partition, error ?? SourceChecks.CheckEnd(piece.Partition, piece.Read));
         }
     }
 
@@ -51,8 +58,13 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
     public async Task<SourceError?> MoveStartAsync(MirroredPartition partition) =>
         Finish(partition, await AppendAsync(partition, default), bytes: 0);
 
-    private static SourceError? Finish(MirroredPartition partition, CopyResult result, int bytes)
+    private SourceError? Finish(MirroredPartition partition, CopyResult result, int bytes)
     {
+        if (result.EndOffset > partition.EndOffset)
+        {
+            partition.NoteProgress(services.NowMs);
+        }
+
         partition.EndOffset = Math.Max(partition.EndOffset, result.EndOffset);
         partition.Lag.Reach(partition.EndOffset);
         (long offset, long unreplicated) = partition.Window;
@@ -65,6 +77,20 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
             ErrorCode.CorruptMessage => new($"The source has sent bad records. {result.Message}", NeedsOperator: true),
             _ => new(result.Message ?? $"The leader of {partition.Name} is changing here."),
         };
+    }
+
+    private async ValueTask<SourceError?> CheckMarkersAsync(FetchedPiece piece)
+    {
+        MirroredPartition partition = piece.Partition;
+        long staleEnd = piece.Batches.IsEmpty ? 0 : partition.FindStaleEnd(services.NowMs, services.Time.WallClockMs());
+        if (!piece.Read.HasGap || partition.Position.IsStart || partition.Partition.Log.LastStableOffset >= staleEnd)
+        {
+            return null;
+        }
+
+        var open = (await writer.InspectAsync(partition.Partition, aborts: false))?.Open ?? [];
+        return SourceChecks.CheckMarkers(
+            piece, from one in open where one.FirstOffset < staleEnd select one.ProducerId);
     }
 
     private void Reload(MirroredPartition partition) =>
@@ -117,6 +143,7 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
             }
 
             Reload(partition);
+            partition.HasNewOrigin &= partition.RepeatsLastBatch;
             recorded.Add(piece);
         }
 

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Log;
@@ -8,19 +9,16 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Broker.Mirroring.Fetching;
 
 /// <summary>Decides from the source's responses if a partition can continue. A check returns the cause for which it
-/// cannot now, and sets <see cref="MirroredPartition.StopReason"/> if it never can.</summary>
+/// cannot now, and sets <see cref="MirroredPartition.StopReason"/> only on proof that it never can.
+/// </summary>
 internal static class SourceChecks
 {
-    // A broker's metadata can be old. Within this time others are asked too.
-    private const int DoubtMs = 4000;
-
     private const string Remedy =
         " The records here are kept. Run a failover, or delete the topic here to copy it again.";
 
     public static SourceError? CheckMetadata(MirroredPartition partition, SourceMetadata metadata, long nowMs)
     {
         MetadataResponse.MetadataResponseTopic topic = metadata.Topic(partition.Name.Topic);
-        bool hasId = !partition.Topic.SourceTopicId.IsZero;
         if (metadata.IsReplaced(partition.Name.Topic, partition.Topic.SourceTopicId))
         {
             return Stop(partition, "The topic was deleted and created again at the source.");
@@ -28,9 +26,11 @@ internal static class SourceChecks
 
         if (topic.ErrorCode == ErrorCode.UnknownTopicOrPartition)
         {
-            // Without an id, a new topic of this name might not be noticed later.
-            return (!hasId && partition.Stored is not null) || HasLasted(partition, nowMs)
-                ? Stop(partition, "The topic was deleted at the source.")
+            return HasLasted(partition, nowMs)
+                ? new(
+                    "The topic was deleted at the source, or its brokers have no metadata yet. The copy continues if "
+                    + $"the same topic returns.{Remedy}",
+                    NeedsOperator: true)
                 : new("The source does not know the topic.");
         }
 
@@ -42,21 +42,14 @@ internal static class SourceChecks
         bool hasFallen = metadata.Partition(partition.Name) is not { } found
             || (found.LeaderEpoch >= 0 && found.LeaderEpoch < partition.SourceEpoch
                 && partition.SourceErrorCode == ErrorCode.UnknownLeaderEpoch);
-        if (hasId || !hasFallen)
-        {
-            partition.DoubtSinceMs = null;
-        }
-        else if (HasLasted(partition, nowMs))
-        {
-            return Stop(partition, "The topic was created again at the source: its epoch or its size has fallen.");
-        }
+        partition.DoubtSinceMs = null;
 
         // The stop is not stored, because a broker that has lost its controller responds in the same way.
-        if (hasId && hasFallen && partition.LastingError(nowMs) is not null)
+        if (hasFallen && partition.LastingError(nowMs) is not null)
         {
             return new(
-                $"The source has an older state of {partition.Name} than the copy, so it may have been restored from a "
-                + $"backup and have lost records.{Remedy}",
+                $"The source has an older state of {partition.Name} than the copy, so the topic may have been created "
+                + $"again, or restored from a backup.{Remedy}",
                 NeedsOperator: true);
         }
 
@@ -67,49 +60,61 @@ internal static class SourceChecks
 
     /// <summary>Compares the end of our last epoch at the source with our end (KIP-320).</summary>
     public static SourceError? CheckEpochEnd(
-        MirroredPartition partition, int epoch, OffsetForLeaderEpochResponse.EpochEndOffset end) => end switch
-        {
-            // Kafka 2.1 and 2.2 tell this only to brokers. A falling end still shows a loss.
-            { ErrorCode: ErrorCode.ClusterAuthorizationFailed } => null,
-            { ErrorCode: not ErrorCode.None } => ErrorOf(partition, end.ErrorCode),
-            _ when end.LeaderEpoch == epoch && end.EndOffset >= partition.EndOffset => null,
-            _ => Stop(
-                partition,
-                $"The source has lost records of {partition.Name}: the copy ends at offset {partition.EndOffset} in "
-                + $"the source's leader epoch {epoch}, and there epoch {end.LeaderEpoch} ends at {end.EndOffset}."),
-        };
-
-    /// <summary>True if equal epochs prove too little: a new topic without an id repeats them, and so does a source
-    /// that was restored from a copy of its disks.</summary>
-    public static bool NeedsLastBatch(MirroredPartition partition) =>
-        partition.Partition.Log.LogStartOffset < partition.EndOffset
-        && (partition.FetchId.IsZero || partition.SourceEpoch <= partition.Stored?.SourceEpoch);
-
-    /// <summary>Compares the batch that the source has repeated with ours, and removes it from the response.</summary>
-    public static SourceError? CheckLastBatch(MirroredPartition partition, FetchResponse.PartitionData data)
+        MirroredPartition partition, int epoch, OffsetForLeaderEpochResponse.EpochEndOffset end)
     {
-        if (data.Records is not { } records || !RecordBatchView.TryParse(records.Span, out RecordBatchView theirs))
+        if (end.ErrorCode != ErrorCode.None)
         {
-            return null;
+            return ForeignLog.HidesEpochs(end.ErrorCode) ? null : ErrorOf(partition, end.ErrorCode);
         }
 
-        partition.RepeatsLastBatch = false;
-        if (theirs.BaseOffset >= partition.EndOffset)
+        EpochVerdict verdict = ForeignLog.CompareEpochs(epoch, partition.EndOffset, end.LeaderEpoch, end.EndOffset);
+        partition.AbsentEpoch = verdict == EpochVerdict.Absent ? epoch : -1;
+        return verdict != EpochVerdict.Lost ? null : Stop(
+            partition,
+            $"The source has lost records of {partition.Name}: the copy ends at offset {partition.EndOffset} in "
+            + $"the source's leader epoch {epoch}, and there epoch {end.LeaderEpoch} ends at {end.EndOffset}.");
+    }
+
+    /// <summary>Reads a response, and compares its first batch with the end of our log.</summary>
+    public static ForeignRead Read(MirroredPartition partition, FetchResponse.PartitionData data)
+    {
+        ReadPosition from = partition.Position with
         {
-            return null;
+            LastMark = partition.RepeatsLastBatch ? LastMarkOf(partition) : null,
+        };
+        ForeignRead read = new(from, data.Records ?? default, data.HighWatermark, checksCrc: false);
+        if (read.HasCompared)
+        {
+            (partition.RepeatsLastBatch, partition.AbsentEpoch) = (false, -1);
         }
 
-        // Some servers cut their batches for each fetch. The next one shows if this batch really spans our end.
-        data.Records = records[(theirs.NextOffset == partition.EndOffset ? theirs.SizeInBytes : records.Length)..];
-        using LogReadResult read = PartitionReader.ForReplica(partition.Partition)
-            .Read(partition.EndOffset - 1, maxBytes: 0, minOneBatch: true);
-        return RecordBatchView.TryParse(read.Records.Span, out RecordBatchView ours) && IsWhole(ours) && IsWhole(theirs)
-            && ours.LastOffset == theirs.LastOffset && ours.MaxTimestamp != theirs.MaxTimestamp && theirs.IsCrcValid()
-            ? Stop(
-                partition,
-                $"The source has lost records of {partition.Name}, or the topic was created again: it has another "
-                + $"record at offset {ours.LastOffset}.")
-            : null;
+        return read;
+    }
+
+    /// <summary>Returns the cause for which the rest of a response cannot be copied.</summary>
+    public static SourceError? CheckEnd(MirroredPartition partition, ForeignRead read) => read.End switch
+    {
+        ReadEnd.Exhausted => null,
+        ReadEnd.OtherLog => Stop(
+            partition,
+            $"The source has lost records of {partition.Name}, or the topic was created again: it has other records "
+            + $"around offset {read.NextOffset}, at which the copy ends."),
+        ReadEnd.NewEpoch => new($"The source has a newer leader epoch of {partition.Name} than its metadata shows."),
+        ReadEnd.BeyondEnd =>
+            new($"The batch at offset {read.NextOffset} of {partition.Name} lies beyond the end of the source."),
+        _ => new(
+            $"The batch at offset {read.NextOffset} of {partition.Name} is damaged at the source.",
+            NeedsOperator: true),
+    };
+
+    /// <param name="producers">Those whose open transactions were copied before a long pause.</param>
+    public static SourceError? CheckMarkers(FetchedPiece piece, IEnumerable<long> producers)
+    {
+        piece.Partition.LacksMarker = piece.Read.MayHideMarker(producers);
+        return !piece.Partition.LacksMarker ? null : Stop(
+            piece.Partition,
+            $"The copy of {piece.Partition.Name} paused inside a transaction for longer than delete.retention.ms, and "
+            + "the source has compacted the offsets after it. Its result is not known, so it counts as aborted here.");
     }
 
     /// <summary>Handles OFFSET_OUT_OF_RANGE: skips to the source's log start, or finds that its end has fallen.
@@ -129,11 +134,8 @@ internal static class SourceChecks
             return null;
         }
 
-        // A new topic without an id may have grown past our end since the fetch.
-        bool hasFallen = partition.FetchId.IsZero
-            ? partition.SkipTo <= partition.EndOffset
-            : end is { ErrorCode: ErrorCode.None } && end.Offset < partition.EndOffset;
-        return hasFallen
+        // Kafka can give this error at a roll (KAFKA-9543). If the log has grown again, the last batch shows a loss.
+        return end is { ErrorCode: ErrorCode.None } && end.Offset < partition.EndOffset
             ? Stop(
                 partition,
                 $"The source has lost records of {partition.Name}, or the topic was created again: its log ends before "
@@ -155,10 +157,18 @@ internal static class SourceChecks
             : new($"The source has responded with {ErrorCodes.KafkaName(error)} for {partition.Name}.");
     }
 
-    private static bool IsWhole(RecordBatchView batch) => batch.RecordCount > batch.LastOffsetDelta;
+    private static long? LastMarkOf(MirroredPartition partition)
+    {
+        using LogReadResult read = PartitionReader.ForReplica(partition.Partition)
+            .Read(partition.EndOffset - 1, maxBytes: 0, minOneBatch: true);
+        return RecordBatchView.TryParse(read.Records.Span, out RecordBatchView last)
+            && last.NextOffset == partition.EndOffset
+                ? ForeignLog.MarkOf(last)
+                : null;
+    }
 
     private static bool HasLasted(MirroredPartition partition, long nowMs) =>
-        nowMs - (partition.DoubtSinceMs ??= nowMs) >= DoubtMs;
+        nowMs - (partition.DoubtSinceMs ??= nowMs) >= ForeignLog.DoubtMs;
 
     private static SourceError Stop(MirroredPartition partition, string cause) =>
         new(partition.StopReason = cause + Remedy);

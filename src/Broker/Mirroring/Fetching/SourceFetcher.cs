@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Peers;
@@ -25,6 +26,7 @@ internal sealed class SourceFetcher(
     private const int NearSourceMs = 5;
     private const int QuickResponseMs = 1000;
     private const int SlowResponseMs = 4000;
+    private const int UpstreamIntervalMs = 2000;
 
     // Followers that never reach the leader's end would leave the ISR.
     private const long MaxUnreplicatedBytes = 16 * 1024 * 1024;
@@ -39,6 +41,7 @@ internal sealed class SourceFetcher(
     private int _maxBytes = FirstBytes;
     private long _fastestMs = long.MaxValue;
     private long _lastPauseMs;
+    private long _upstreamDueMs = long.MaxValue;
     private volatile bool _isReviewDue;
 
     public SourceChannel Channel => channel;
@@ -64,7 +67,8 @@ internal sealed class SourceFetcher(
             added.ForEach(Take);
             ReturnOutdated();
             await PollAsync();
-            if (!await CheckEpochsAsync() || !await CheckRangesAsync() || !await FetchAsync())
+            if (!await ReadUpstreamAsync() || !await CheckEpochsAsync() || !await CheckRangesAsync()
+                || !await FetchAsync())
             {
                 return channel.Error;
             }
@@ -96,7 +100,8 @@ internal sealed class SourceFetcher(
         }
 
         _owned[partition.Name] = partition;
-        partition.RepeatsLastBatch = SourceChecks.NeedsLastBatch(partition);
+        (partition.RepeatsLastBatch, partition.AbsentEpoch) = (!partition.Position.IsStart, -1);
+        _upstreamDueMs = partition.Upstream is null ? _upstreamDueMs : long.MinValue;
         _unchecked.Add(partition);
     }
 
@@ -149,6 +154,38 @@ internal sealed class SourceFetcher(
                 _behindStart.Remove(partition);
             }
         }
+    }
+
+    /// <summary>Asks how current the topics are that the broker itself copies from elsewhere.</summary>
+    private async Task<bool> ReadUpstreamAsync()
+    {
+        if (services.NowMs < _upstreamDueMs)
+        {
+            return true;
+        }
+
+        List<MirroredPartition> copies = [.. _owned.Values.Where(static one => one.Upstream is not null)];
+        _upstreamDueMs = copies.Count == 0 ? long.MaxValue : services.NowMs + UpstreamIntervalMs;
+        if (await channel.DescribeAsync(copies.Select(static one => one.Name.Topic).Distinct()) is not { } response)
+        {
+            return false;
+        }
+
+        SourceMetadata metadata = new(response);
+        foreach (MirroredPartition partition in copies)
+        {
+            CopyOriginData? origin = CopyOrigins.Of(metadata.Topic(partition.Name.Topic));
+            if (partition.HasUpstream(origin))
+            {
+                partition.Upstream = origin;
+            }
+            else
+            {
+                Return(partition, new($"The origin of topic {partition.Name.Topic} is changing at the source."));
+            }
+        }
+
+        return true;
     }
 
     private async Task<bool> CheckEpochsAsync()
@@ -262,11 +299,13 @@ internal sealed class SourceFetcher(
         {
             foreach (FetchResponse.PartitionData data in topic.Partitions)
             {
-                if (_session.Find(topic, data.PartitionIndex) is { } partition && Accept(partition, data))
+                if (_session.Find(topic, data.PartitionIndex) is { } partition && Read(partition, data) is { } read)
                 {
                     partition.Lag.Observe(data.HighWatermark, partition.EndOffset, _contact, nowMs);
-                    (partition.SourceStart, partition.CheckedEpoch) = (data.LogStartOffset, partition.SourceEpoch);
-                    pieces.Add(new FetchedPiece(partition, data));
+                    partition.SourceStart = data.LogStartOffset;
+                    partition.CheckedEpoch =
+                        partition is { AbsentEpoch: >= 0, RepeatsLastBatch: true } ? -1 : partition.SourceEpoch;
+                    pieces.Add(new FetchedPiece(partition, read));
                 }
             }
         }
@@ -274,14 +313,14 @@ internal sealed class SourceFetcher(
         return pieces;
     }
 
-    /// <summary>Handles the error of a partition. Returns true if there is none.</summary>
-    private bool Accept(MirroredPartition partition, FetchResponse.PartitionData data)
+    /// <summary>Returns null after it has handled an error of the partition.</summary>
+    private ForeignRead? Read(MirroredPartition partition, FetchResponse.PartitionData data)
     {
         if (data.ErrorCode == ErrorCode.OffsetOutOfRange && partition.RepeatsLastBatch)
         {
             partition.RepeatsLastBatch = false;
             _session.Moved(partition);
-            return false;
+            return null;
         }
 
         if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
@@ -289,20 +328,24 @@ internal sealed class SourceFetcher(
             _session.Remove(partition);
             _behindStart.Remove(partition);
             _outOfRange.Add(partition);
-            return false;
+            return null;
         }
 
-        SourceError? error = data.ErrorCode switch
+        if (data.ErrorCode != ErrorCode.None)
         {
-            ErrorCode.None => partition.RepeatsLastBatch ? SourceChecks.CheckLastBatch(partition, data) : null,
-            var code => SourceChecks.ErrorOf(partition, code),
-        };
-        if (error is not null)
-        {
-            Return(partition, error);
+            Return(partition, SourceChecks.ErrorOf(partition, data.ErrorCode));
+            return null;
         }
 
-        return error is null;
+        // The log start of another log must not delete our records.
+        ForeignRead read = SourceChecks.Read(partition, data);
+        if (read.End == ReadEnd.OtherLog)
+        {
+            Return(partition, SourceChecks.CheckEnd(partition, read));
+            return null;
+        }
+
+        return read;
     }
 
     private void OnWritten(MirroredPartition partition, SourceError? error)

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
@@ -60,11 +61,7 @@ internal sealed class SourceChannel(
 
     public async Task<MetadataResponse?> DescribeAsync(IEnumerable<string> topics)
     {
-        MetadataRequest request = new()
-        {
-            Topics = [.. topics.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
-            AllowAutoTopicCreation = false,
-        };
+        MetadataRequest request = CopyOrigins.Request(topics);
         MetadataResponse? response = await AskAsync<MetadataResponse>(request, MetadataRequest.HighestVersion);
         Error = response switch
         {

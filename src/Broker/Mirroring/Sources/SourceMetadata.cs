@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
@@ -40,7 +41,5 @@ internal sealed class SourceMetadata
             ? leader
             : null;
 
-    /// <summary>True if both ids are known and differ.</summary>
-    public bool IsReplaced(string name, Uuid knownId) =>
-        Topic(name).TopicId is { IsZero: false } id && !knownId.IsZero && id != knownId;
+    public bool IsReplaced(string name, Uuid knownId) => ForeignLog.IsOtherTopic(knownId, Topic(name).TopicId);
 }

@@ -39,7 +39,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
     }
 
     /// <summary>Describes a log with its open transactions. Returns null if this replica does not lead.</summary>
-    /// <param name="aborts">True to end them, if the topic is in that phase.</param>
+    /// <param name="aborts">True to end them, if the topic will never follow its source again.</param>
     public Task<CopyReportData.Report?> InspectAsync(Partition partition, bool aborts) =>
         new LeaderStep<CopyReportData.Report?>(state => Leads(state) ? Inspect(partition, state, aborts) : null)
             .RunOn(partition);
@@ -54,7 +54,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
     };
 
     /// <summary>Adopts the batches from the log end on, and returns them.</summary>
-    private static Memory<byte> Adopt(Memory<byte> bytes, long endOffset, int leaderEpoch)
+    private static Memory<byte> Adopt(Memory<byte> bytes, long endOffset, int leaderEpoch, long shift)
     {
         int first = 0;
         for (RecordBatchEnumerator batches = new(bytes.Span); batches.MoveNext();)
@@ -66,7 +66,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
             }
             else
             {
-                ForeignBatches.Adopt(bytes.Span[batches.Position..], leaderEpoch);
+                ForeignBatches.Adopt(bytes.Span[batches.Position..], leaderEpoch, shift);
             }
         }
 
@@ -87,7 +87,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
         return bytes[..length];
     }
 
-    private static CopyResult Append(Partition partition, ReplicationState state, CopyAppend append)
+    private CopyResult Append(Partition partition, ReplicationState state, CopyAppend append)
     {
         PartitionLog log = partition.Log;
         (long startBefore, long endBefore) = (log.LogStartOffset, log.LogEndOffset);
@@ -100,7 +100,8 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
                 log.AssignEpochStart(state.LeaderEpoch);
             }
 
-            CopyResult? failed = Write(partition, Adopt(append.Batches, log.LogEndOffset, state.LeaderEpoch));
+            CopyResult? failed =
+                Write(partition, Adopt(append.Batches, log.LogEndOffset, state.LeaderEpoch, ShiftOf(partition)));
             log.AdvanceLogStartOffset(Math.Min(append.LogStartOffset, log.HighWatermark));
             if (log.LogEndOffset > endBefore || log.LogStartOffset > startBefore)
             {
@@ -161,6 +162,8 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
 
     private CopiedTopic? CopyOf(Partition partition) => replicas.Image.Mirrors.Closed(partition.TopicId);
 
+    private long ShiftOf(Partition partition) => replicas.Image.Mirrors.ProducerIdShift(partition.TopicId);
+
     private CopyResult? Check(Partition partition, ReplicationState state, CopyAppend append)
     {
         if (!Leads(state) || state.LeaderEpoch != append.LeaderEpoch)
@@ -191,13 +194,13 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
         report.IsReplicated = !partition.Log.IsOffline && state.IsReplicated(report.StartOffset);
         report.Open =
         [
-            .. ForeignBatches.OpenTransactions(partition.Log).Select(static open => new CopyReportData.OpenTransaction
+            .. ForeignBatches.OpenTransactions(partition.Log).Select(open => new CopyReportData.OpenTransaction
             {
-                ProducerId = ForeignBatches.OriginalProducerId(open.ProducerId),
+                ProducerId = open.ProducerId - ShiftOf(partition),
                 FirstOffset = open.CurrentTxnStartOffset,
             }),
         ];
-        if (aborts && report.Open.Count > 0 && CopyOf(partition) is { Phase: CopyPhase.Aborting })
+        if (aborts && report.Open.Count > 0 && CopyOf(partition) is { Phase: CopyPhase.Aborting or CopyPhase.Stopped })
         {
             ForeignBatches.AbortOpenTransactions(partition.Log, state.LeaderEpoch);
             Replicate(partition);

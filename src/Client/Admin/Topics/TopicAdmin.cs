@@ -96,6 +96,7 @@ public sealed class TopicAdmin
                 Topics = names?.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToList(),
                 AllowAutoTopicCreation = false,
                 IncludeTopicAuthorizedOperations = withRights,
+                UnknownTags = OwnMessages.CopyOrigin.ToFields(true),
             },
             response => Outcome.Of(response.ErrorCode, null, response), cancellation);
 

@@ -1,17 +1,16 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Backup.Creating;
-using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Server.Backup.Clusters;
 
 /// <summary>One read of raw batches from a partition's leader, with its retries.</summary>
 internal sealed class BatchFetch(
-    ClusterLink link, SourceTopic topic, int index, long offset, CancellationToken cancellation)
+    ClusterLink link, TopicListing topics, SourceTopic topic, int index, long offset, CancellationToken cancellation)
 {
     // With the rest of the response it fits a pooled buffer of 2 MiB.
     private const int MaxBytes = (2 << 20) - 4096;
@@ -21,11 +20,13 @@ internal sealed class BatchFetch(
 
     private readonly TopicPartition _partition = new(topic.Name, index);
     private int _emptyResponses;
+    private int _attempts;
 
     public Task<FetchedBatches> RunAsync() => link.WithLeaderAsync(
         _partition,
         async leader =>
         {
+            _attempts++;
             try
             {
                 return await FetchAsync(leader);
@@ -33,7 +34,8 @@ internal sealed class BatchFetch(
             catch (KafkaException error) when (ClusterLink.IsUnknownTopic(error.Code))
             {
                 // A broker also gives these errors for a replica that it has not created yet.
-                if (await leader.ReadTopicIdAsync() == topic.Id)
+                if ((await topics.ListAsync(cancellation)).Any(one => one.Name == topic.Name
+                    && !ForeignLog.IsOtherTopic(topic.Id, one.Id) && one.Find(index) is not null))
                 {
                     throw;
                 }
@@ -68,8 +70,7 @@ internal sealed class BatchFetch(
             FetchResponse.PartitionData? data = result.Responses.SelectMany(one => one.Partitions).FirstOrDefault();
             if (data is { ErrorCode: ErrorCode.None, Records: { IsEmpty: false } bytes })
             {
-                CheckBatches(bytes.Span);
-                return new FetchedBatches(ErrorCode.None, bytes, response);
+                return new FetchedBatches(ErrorCode.None, bytes, response) { WasInterrupted = _attempts > 1 };
             }
 
             response.Dispose();
@@ -102,28 +103,5 @@ internal sealed class BatchFetch(
             ? new FetchedBatches(ErrorCode.None)
             : throw new KafkaException(
                 ErrorCode.OffsetNotAvailable, $"the leader of {_partition} sends no records at offset {offset}");
-    }
-
-    private void CheckBatches(ReadOnlySpan<byte> bytes)
-    {
-        RecordBatchEnumerator batches = new(bytes);
-        bool isValid = true;
-        while (isValid && batches.MoveNext())
-        {
-            isValid = batches.Current.IsCrcValid() && batches.Current.LastOffsetDelta >= 0;
-        }
-
-        if (batches.Error == RecordErrorKind.UnsupportedMagic)
-        {
-            throw new BackupException(
-                $"{_partition} has records in a message format from before Kafka 0.11, after offset {offset}",
-                "leave the topic out with --topics");
-        }
-
-        if (!isValid || batches.Error != RecordErrorKind.None || batches.BytesUsed == 0)
-        {
-            throw new KafkaException(
-                ErrorCode.CorruptMessage, $"the leader of {_partition} sends a damaged batch after offset {offset}");
-        }
     }
 }

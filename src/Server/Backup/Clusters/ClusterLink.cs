@@ -78,6 +78,21 @@ internal sealed class ClusterLink : IAsyncDisposable
     public async Task<BrokerResponse> SendToAnyAsync(IApiMessage request, CancellationToken cancellation) =>
         Checked(await _cluster.SendToAnyAsync(request, VersionRange.All, _timeout).WaitAsync(cancellation));
 
+    /// <summary>Makes one attempt with one broker. The caller disposes the response.</summary>
+    public async Task<BrokerResponse> SendToAsync(int broker, IApiMessage request, CancellationToken cancellation)
+    {
+        BrokerResponse? response = _cluster.ChannelTo(broker) is { } channel
+            ? await channel.SendAsync(request, VersionRange.All, _timeout).WaitAsync(cancellation)
+            : null;
+        if (response?.Message is null)
+        {
+            await _cluster.RefreshAsync().WaitAsync(cancellation); // the next attempt needs the broker's address
+        }
+
+        return Checked(
+            response ?? throw new KafkaException(ErrorCode.BrokerNotAvailable, $"broker {broker} is not available"));
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _cluster.DisposeAsync();
@@ -90,13 +105,6 @@ internal sealed class ClusterLink : IAsyncDisposable
     /// <summary>The leader of a partition, by the metadata of the moment.</summary>
     internal sealed class Leader(ClusterLink link, TopicPartition partition, CancellationToken cancellation)
     {
-        /// <summary>Returns the id of the topic by new metadata, or null if there is no such topic.</summary>
-        public async Task<Uuid?> ReadTopicIdAsync()
-        {
-            await link._cluster.RefreshAsync().WaitAsync(cancellation);
-            return link._cluster.View.Topics.GetValueOrDefault(partition.Topic)?.Id;
-        }
-
         /// <summary>The caller disposes the response.</summary>
         public async Task<BrokerResponse> SendAsync(IApiMessage request, VersionRange versions)
         {

@@ -1,8 +1,10 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Backup.Creating;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Running;
@@ -17,6 +19,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     private const int GroupWidth = 8;
 
     private readonly HashSet<string> _warnings = [];
+    private readonly TopicListing _topics = new(link);
 
     private KafkaAdmin Admin => link.Admin;
 
@@ -32,7 +35,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         SavedQuota[]? quotas = await IfAllowedAsync(
             "the quotas", "DESCRIBE_CONFIGS on the cluster",
             () => ClusterRights.ReadQuotasAsync(Admin, cancellation), cancellation);
-        IReadOnlyList<TopicView> all = await link.ListTopicsAsync(cancellation);
+        IReadOnlyList<TopicView> all = await _topics.ListAsync(cancellation);
         TopicView[] views = [.. all.Where(topic => topic.Partitions.Count > 0 && topics.Matches(topic.Name))];
         if (!topics.Matches(SchemasTopic.Name) && all.Any(topic => topic.Name == SchemasTopic.Name))
         {
@@ -68,7 +71,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     {
         ClusterDescription cluster =
             await link.RetryAsync(() => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation);
-        Dictionary<string, TopicView> topics = (await link.ListTopicsAsync(cancellation)).ToDictionary(one => one.Name);
+        Dictionary<string, TopicView> topics = (await _topics.ListAsync(cancellation)).ToDictionary(one => one.Name);
         HashSet<TopicPartition> wanted = [.. partitions];
         Dictionary<TopicPartition, long> sizes = [];
         foreach ((int broker, var dirs) in await Admin.Logs.DescribeDirsAsync(
@@ -98,11 +101,19 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 
     public Task<Dictionary<TopicPartition, ListedOffset>> ReadEpochEndsAsync(
         IReadOnlyDictionary<TopicPartition, int> epochs, CancellationToken cancellation) =>
-        EachAsync(() => Admin.Logs.EndOffsetsOfEpochAsync(epochs, cancellation), partition => partition, cancellation);
+        EachAsync<TopicPartition, ListedOffset>(
+            async () => (await Admin.Logs.EndOffsetsOfEpochAsync(epochs, cancellation)).ToDictionary(
+                one => one.Key,
+                one => ForeignLog.HidesEpochs(one.Value.Error) ? Outcome.Of(new ListedOffset(-1, -1, -1)) : one.Value),
+            partition => partition, cancellation);
+
+    public Task<Dictionary<string, CopyOriginData>> ReadOriginsAsync(
+        IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+        link.RetryAsync(() => OriginLookup.RunAsync(link, topics, cancellation), cancellation);
 
     public Task<FetchedBatches> FetchAsync(
         SourceTopic topic, int partition, long offset, CancellationToken cancellation) =>
-        new BatchFetch(link, topic, partition, offset, cancellation).RunAsync();
+        new BatchFetch(link, _topics, topic, partition, offset, cancellation).RunAsync();
 
     /// <summary>Repeats a call with several items until each has a value, or belongs to a deleted topic.</summary>
     private Task<Dictionary<TKey, TValue>> EachAsync<TKey, TValue>(
@@ -119,7 +130,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
                     if (ClusterLink.IsUnknownTopic(result.Error))
                     {
                         // A broker whose metadata lags gives this error too, and the point must not lack the topic.
-                        topics ??= (await link.ListTopicsAsync(cancellation)).ToDictionary(topic => topic.Name);
+                        topics ??= (await _topics.ListAsync(cancellation)).ToDictionary(topic => topic.Name);
                         if (topics.GetValueOrDefault(partition.Topic)?.Find(partition.Partition) is null)
                         {
                             continue;
@@ -138,7 +149,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     /// <summary>Fails while some groups have no coordinator, because no broker would list them.</summary>
     private async Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellation)
     {
-        TopicView? offsets = (await Admin.Topics.ListAsync(includeInternal: true, cancellation))
+        TopicView? offsets = (await _topics.ListAsync(cancellation))
             .FirstOrDefault(topic => topic.Name == TopicNames.ConsumerOffsets);
         return offsets?.Partitions.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline
             ? throw new KafkaException(

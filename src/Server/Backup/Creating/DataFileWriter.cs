@@ -7,7 +7,8 @@ namespace KRaftSharp.Server.Backup.Creating;
 
 /// <summary>Writes the pieces of a run into data files, while their readers continue. Thread-safe.</summary>
 /// <param name="readers">The number of readers, each of which fills one buffer at a time.</param>
-internal sealed class DataFileWriter(BackupArchive archive, string run, TaskGroup group, int readers)
+/// <param name="firstNumber">The number of files that the run has written before.</param>
+internal sealed class DataFileWriter(BackupArchive archive, string run, TaskGroup group, int readers, int firstNumber)
 {
     // One for the small pieces, and one for a write while all readers are busy.
     private const int SpareBuffers = 2;
@@ -65,7 +66,7 @@ internal sealed class DataFileWriter(BackupArchive archive, string run, TaskGrou
         DataFile file;
         lock (_files)
         {
-            _files.Add(file = new DataFile(_files.Count, pieces[^1].EndPosition, checksum, [.. pieces]));
+            _files.Add(file = new DataFile(firstNumber + _files.Count, pieces[^1].EndPosition, checksum, [.. pieces]));
         }
 
         _ = group.Start(async () =>

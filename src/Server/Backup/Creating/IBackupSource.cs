@@ -1,6 +1,8 @@
+using System.Globalization;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Operations;
 
@@ -23,6 +25,10 @@ internal interface IBackupSource
     /// <inheritdoc cref="LogAdmin.EndOffsetsOfEpochAsync"/>
     Task<Dictionary<TopicPartition, ListedOffset>> ReadEpochEndsAsync(
         IReadOnlyDictionary<TopicPartition, int> epochs, CancellationToken cancellation);
+
+    /// <summary>Returns the origin of each topic that a mirror writes, with the age of its oldest partition.</summary>
+    Task<Dictionary<string, CopyOriginData>> ReadOriginsAsync(
+        IReadOnlyCollection<string> topics, CancellationToken cancellation);
 
     /// <summary>Reads from the batch that has an offset, or from the next one, up to the high watermark.</summary>
     /// <returns>No bytes only if compaction has removed all from there on.</returns>
@@ -48,14 +54,22 @@ internal sealed record SourceTopic(
 
     public bool IsCompacted => ValueOf("cleanup.policy")?.Contains("compact", StringComparison.Ordinal) == true;
 
+    public long DeleteRetentionMs => IsCompacted
+        && long.TryParse(ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture, out long ms)
+            ? ms
+            : long.MaxValue;
+
     public string? ValueOf(string key) => Configs.FirstOrDefault(entry => entry.Name == key)?.Value;
 }
 
 /// <param name="Error">None, OffsetOutOfRange, or UnknownTopicId for a topic that is deleted.</param>
-/// <param name="Bytes">Batches with valid checksums. The last one can be cut off.</param>
+/// <param name="Bytes">The records as the broker has sent them.</param>
 /// <param name="Buffer">The owner of the bytes.</param>
 internal sealed record FetchedBatches(ErrorCode Error, ReadOnlyMemory<byte> Bytes = default, IDisposable? Buffer = null)
     : IDisposable
 {
+    /// <summary>True if an attempt has failed first, so that the log may be another by now.</summary>
+    public bool WasInterrupted { get; init; }
+
     public void Dispose() => Buffer?.Dispose();
 }

@@ -1,5 +1,4 @@
 using KRaftSharp.Client;
-using KRaftSharp.Client.Admin;
 using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Server.Backup.Creating;
@@ -15,6 +14,13 @@ internal sealed record PartitionPlan(SourceTopic Topic, TopicPartition Partition
     /// <summary>True to copy the log from its start, although the backup has it.</summary>
     public bool CopiesAll { get; init; }
 
+    /// <summary>True if ids and epochs leave open whether this is the saved log, so that the last batch is compared
+    /// even without new records.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>True if <see cref="Previous"/> is from an earlier round of the same run.</summary>
+    public bool IsLaterRound { get; init; }
+
     /// <summary>The time after which compaction can have removed a tombstone or a marker that the backup lacks.
     /// </summary>
     public long TombstonesSafeUntilMs { get; init; } = long.MaxValue;
@@ -23,8 +29,4 @@ internal sealed record PartitionPlan(SourceTopic Topic, TopicPartition Partition
     public bool Continues => !CopiesAll && Start < Previous?.End;
 
     public long From => Continues ? Previous!.End : Start;
-
-    /// <summary>True if the leader's log no longer has the batches of an epoch up to an offset (KIP-320).</summary>
-    public static bool IsTruncated(int epoch, long end, ListedOffset epochEnd) =>
-        epochEnd.Offset < end || (epochEnd.LeaderEpoch >= 0 && epochEnd.LeaderEpoch < epoch);
 }

@@ -1,6 +1,5 @@
 using System.Text;
 using KRaftSharp.Log.Remote;
-using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Server.Backup.Archive;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Operations;
@@ -34,7 +33,7 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         {
             await archive.WriteAsync(
                 BackupKeys.Started(run), Encoding.UTF8.GetBytes(archive.Services.Process + "\n"), cancellation);
-            point = await CopyAsync(run, clusterId, topics, previous, cancellation);
+            point = await new PointRounds(archive, source, run, clusterId).RunAsync(topics, previous, cancellation);
             if (!await RunClaim.TryKeepAsync(archive, run, cancellation))
             {
                 throw new OvertakenException("a prune took this run for dead, and has removed its files");
@@ -103,33 +102,6 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         }
 
         return null;
-    }
-
-    private async Task<BackupPoint> CopyAsync(
-        string run, string clusterId, TopicPattern pattern, BackupPoint? previous, CancellationToken cancellation)
-    {
-        EarlierFiles files = await EarlierFiles.CheckAsync(archive, previous, cancellation);
-
-        // The group offsets come before the ends, so that no group is ahead of the records.
-        SourceState state = await source.ReadStateAsync(pattern, cancellation);
-        PointPlanner planner = new(source, archive.Services);
-        var ends = await planner.ReadSettledEndsAsync([.. state.Topics.SelectMany(topic => topic.All)], cancellation);
-        long time = Math.Max(archive.Services.Time.WallClockMs(), (previous?.Time ?? 0) + 1);
-        List<PartitionPlan> plans = await planner.PlanAsync(state.Topics, ends, previous, cancellation);
-        CopiedRecords copied = await new PointCopy(archive, source, planner, run).RunAsync(
-            Coverage.Mend(plans, files, planner.CopiedAgain, archive.Services.Warn), cancellation);
-        HashSet<string> names = [.. copied.Topics.Select(topic => topic.Name)];
-        IEnumerable<SavedGroup> groups = state.Groups.Select(
-            group => group with { Offsets = Array.FindAll(group.Offsets, offset => names.Contains(offset.Topic)) });
-        return new BackupPoint(
-            new PointSummary(BackupKeys.NumberOf(run), time, clusterId, names.Count, copied.Bytes, copied.Lost)
-            {
-                MissingTopics = Coverage.CheckTopics(copied.Topics, pattern, previous, archive.Services.Warn),
-            },
-            run, copied.Topics, [.. groups.Where(group => group.Offsets.Length > 0)], state.Acls, state.Quotas)
-        {
-            Listing = files.ChecksumBefore(BackupKeys.NumberOf(run)),
-        };
     }
 
     /// <summary>Frees the space of a run that has failed, perhaps because the disk is full.</summary>

@@ -1,5 +1,6 @@
-using System.Globalization;
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Client;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Running;
@@ -32,9 +33,10 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
     }
 
     /// <summary>Returns the plans of the topics that still exist.</summary>
+    /// <param name="isLaterRound">True if <paramref name="previous"/> is an earlier round of this run.</param>
     public async Task<List<PartitionPlan>> PlanAsync(
         IReadOnlyList<SourceTopic> topics, Dictionary<TopicPartition, long> ends, BackupPoint? previous,
-        CancellationToken cancellation)
+        bool isLaterRound, CancellationToken cancellation)
     {
         var starts = await source.ReadOffsetsAsync(ends.Keys, LogOffset.Start, cancellation);
 
@@ -51,21 +53,26 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
             }
 
             SavedTopic? same = saved.GetValueOrDefault(topic.Name);
-            if (same is not null && same.Id != topic.Id.ToString())
+            Uuid savedId = Uuid.TryParse(same?.Id ?? "", out Uuid id) ? id : Uuid.Zero;
+            if (ForeignLog.IsOtherTopic(savedId, topic.Id) || topic.Partitions < same?.Partitions.Length)
             {
                 services.Warn($"topic {topic.Name} was created again; the older points keep the old one");
                 same = null;
             }
 
-            long safeUntil = TombstonesSafeUntil(topic, previous?.Time ?? 0);
+            // Half of the time, because the ends are read before the point's time, and the cleaner has another clock.
+            long safeUntil = (previous?.Time ?? 0) + (topic.DeleteRetentionMs / 2);
             plans.AddRange(topic.All.Select(one => new PartitionPlan(topic, one, starts[one], ends[one], tails[one])
             {
                 Previous = same?.Partitions.ElementAtOrDefault(one.Partition),
                 TombstonesSafeUntilMs = safeUntil,
+                IsInDoubt = savedId.IsZero || topic.Id.IsZero,
+                IsLaterRound = isLaterRound,
             }));
         }
 
-        return await ChooseCopiesAsync(await CheckEpochsAsync(plans, cancellation), cancellation);
+        plans = await CheckEpochsAsync(plans, cancellation);
+        return isLaterRound ? plans : await ChooseCopiesAsync(plans, cancellation);
     }
 
     /// <summary>Returns the plan after a copy that could not finish, or null if the topic is deleted.</summary>
@@ -95,26 +102,30 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
     public void WarnDeleted(SourceTopic topic) =>
         services.Warn($"topic {topic.Name} was deleted during the backup; this point is without it");
 
-    // Half of the time, because the ends are read before the point's time, and the cleaner has another clock.
-    private static long TombstonesSafeUntil(SourceTopic topic, long previousTime) => topic.IsCompacted
-        && long.TryParse(topic.ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture, out long ms)
-            ? previousTime + (ms / 2)
-            : long.MaxValue;
-
     private async Task<List<PartitionPlan>> CheckEpochsAsync(List<PartitionPlan> plans, CancellationToken cancellation)
     {
         var epochEnds = await source.ReadEpochEndsAsync(
             plans.Where(plan => plan.Continues && plan.Previous!.Epoch >= 0)
                 .ToDictionary(plan => plan.Partition, plan => plan.Previous!.Epoch),
             cancellation);
-        return plans.ConvertAll(plan => plan.Previous switch
+        return plans.ConvertAll(plan =>
         {
-            null => plan,
-            { } previous when plan.End < previous.End || (epochEnds.TryGetValue(plan.Partition, out var epochEnd)
-                && PartitionPlan.IsTruncated(previous.Epoch, previous.End, epochEnd)) => Truncated(plan),
+            if (plan.Previous is not { } previous)
+            {
+                return plan;
+            }
 
-            // A new leader's log can start a little earlier.
-            { } previous => plan with { Start = Math.Max(plan.Start, previous.Start) },
+            EpochVerdict verdict = epochEnds.TryGetValue(plan.Partition, out var end)
+                ? ForeignLog.CompareEpochs(previous.Epoch, previous.End, end.LeaderEpoch, end.Offset)
+                : EpochVerdict.Kept;
+
+            // A new leader's log can start a little earlier. So does a new topic, and an empty log has no last batch.
+            bool mayBeNew = plan.IsInDoubt && plan.Start < previous.Start && previous.Start == previous.End;
+            return plan.End < previous.End || verdict == EpochVerdict.Lost || mayBeNew ? Truncated(plan) : plan with
+            {
+                Start = Math.Max(plan.Start, previous.Start),
+                IsInDoubt = plan.IsInDoubt || verdict != EpochVerdict.Kept,
+            };
         });
     }
 
@@ -135,7 +146,11 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
     /// previous point. The next marker of its producer would otherwise decide it.</summary>
     public PartitionPlan CopiedAgain(PartitionPlan plan)
     {
-        SavedPartition previous = plan.Previous!;
+        if (plan is not { Previous: { } previous, IsLaterRound: false })
+        {
+            return plan with { Previous = null };
+        }
+
         bool mayLackMarker = services.Time.WallClockMs() > plan.TombstonesSafeUntilMs
             && Array.Exists(previous.Transactions, part => part.ReachesPast(previous.End));
         return plan with { CopiesAll = true, Previous = mayLackMarker ? null : previous };
@@ -143,8 +158,8 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
 
     private PartitionPlan Truncated(PartitionPlan plan)
     {
-        services.Warn($"the cluster has truncated {plan.Partition}; it is copied again from its start, and the older "
-            + "points keep the old records");
+        services.Warn($"the cluster has truncated {plan.Partition}, or its topic was created again; it is copied "
+            + "again from its start, and the older points keep the old records");
         return plan with { Previous = null };
     }
 }

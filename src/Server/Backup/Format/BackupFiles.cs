@@ -27,6 +27,7 @@ internal static class BackupFiles
             key, "its run has a wrong name");
         ThrowUnless(
             All(point.Topics, topic => topic.Partitions.Length > 0 && All(topic.Configs, _ => true)
+                && (topic.Origin?.CompleteUntil ?? 0) is >= 0 and var until && until <= point.Time
                 && All(topic.Partitions, partition => IsValid(partition, number)))
             && point.Topics.DistinctBy(topic => topic.Name).Count() == point.Topics.Length,
             key, "a topic is not valid");

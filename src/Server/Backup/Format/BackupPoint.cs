@@ -34,7 +34,22 @@ internal sealed record PointSummary(int Number, long Time, string ClusterId, int
 
 /// <param name="Id">The topic id as text. A source without ids has the id zero.</param>
 internal sealed record SavedTopic(
-    string Name, string Id, int Replicas, SavedConfig[] Configs, SavedPartition[] Partitions);
+    string Name, string Id, int Replicas, SavedConfig[] Configs, SavedPartition[] Partitions)
+{
+    /// <summary>Null unless a mirror was writing the topic.</summary>
+    public SavedOrigin? Origin { get; init; }
+
+    /// <summary>True if the cleaner can have removed a key's value because of a newer one after the point.</summary>
+    public bool MayLackKeys { get; init; }
+}
+
+/// <summary>The state of the mirror that wrote a topic.</summary>
+/// <param name="ClusterId">The mirror's source.</param>
+/// <param name="CompleteUntil">The time up to which the point has all records of the original.</param>
+/// <param name="IsBehind">True if the mirror did not keep up with the run, so that transactions can be split.</param>
+/// <param name="Lost">The number of offsets that the mirror's source deleted before they were copied.</param>
+internal sealed record SavedOrigin(
+    string Mirror, string ClusterId, long CompleteUntil, bool IsBehind, long Lost, bool MayLackTombstones);
 
 /// <param name="Source">The source as DescribeConfigs numbers it.</param>
 internal sealed record SavedConfig(string Name, string Value, int Source);
@@ -46,7 +61,11 @@ internal sealed record SavedConfig(string Name, string Value, int Source);
 /// <param name="Index">The key of the index with the newest pieces. Null for an empty log.</param>
 /// <param name="Transactions">The parts that reach past the end, and those before it that they may belong to.</param>
 internal sealed record SavedPartition(
-    int Series, long Start, long End, int Epoch, long Bytes, string? Index, TransactionPart[] Transactions);
+    int Series, long Start, long End, int Epoch, long Bytes, string? Index, TransactionPart[] Transactions)
+{
+    /// <summary>The timestamp of the batch that ends at the end, if it is whole. It identifies the log.</summary>
+    public long? LastMark { get; init; }
+}
 
 /// <param name="IsShare">True if the offsets are the start offsets of a share group.</param>
 /// <param name="Configs">Null if they were not read.</param>

@@ -15,6 +15,9 @@ internal sealed record PointChoice(
 {
     private const int SearchWidth = 16;
 
+    /// <summary>The ways in which the chosen topics can differ from their originals at the time.</summary>
+    public IReadOnlyList<PointLack> Lacks { get; private init; } = [];
+
     /// <summary>Returns a time as <c>--until</c> takes it, to the millisecond.</summary>
     public static string TextOf(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs)
         .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
@@ -60,7 +63,14 @@ internal sealed record PointChoice(
             string id = options.IdAt(at.Summary, between is not null);
             IReadOnlyCollection<string> own = await target.ListUnfinishedAsync(id, cancellation);
             IReadOnlyCollection<string> all = await target.ListTopicsAsync(cancellation);
-            return new(id, at, between, own.Count > 0, all.Except(own).ToHashSet());
+            BackupPoint? next = between is not null && Array.Exists(at.Topics, topic => topic.Origin is not null)
+                ? await archive.ReadPointAsync(at.Number + 1, cancellation)
+                : null;
+            IEnumerable<PointLack> lacks = PointLack.Of(at, next, options.Until ?? at.Time);
+            return new(id, at, between, own.Count > 0, all.Except(own).ToHashSet())
+            {
+                Lacks = [.. lacks.Where(lack => options.Topics.Matches(lack.Topic))],
+            };
         }
     }
 

@@ -54,6 +54,9 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
         List<PlanItem> gaps =
         [
             .. options.Gaps,
+            .. choice.Lacks.Select(lack => lack.IsLoss
+                ? PlanItem.Lost(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)
+                : PlanItem.LeftOut(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)),
             .. options.Topics.Unmatched(Array.ConvertAll(point.Topics, topic => topic.Name)).Select(part =>
                 PlanItem.LeftOut(PlanKinds.Topic, part, "no topic of the point matches", "Check --topics and --until")),
             .. (cut?.Broken ?? []).Select(topic => PlanItem.LeftOut(

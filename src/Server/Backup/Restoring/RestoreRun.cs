@@ -29,6 +29,12 @@ internal static class RestoreRun
             translate = await new NewOffsetsCopy(plan, target).RunAsync(cancellation);
         }
 
+        foreach ((string topic, int count) in plan.Records.AbortedCommits)
+        {
+            services.Warn($"topic {topic}: aborted {Amounts.Of(count, "committed transaction")}, counted in each "
+                + "partition, because their producers had a commit that is only partly before the restored time");
+        }
+
         int restored = 0;
         await TaskGroup.ForEachAsync(
             plan.Groups, GroupWidth,

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Backup.Archive;
@@ -18,6 +19,9 @@ internal sealed class RestoredRecords
     private readonly Dictionary<TopicPartition, RestoredPartition> _partitions;
     private readonly Cut _cut;
 
+    // The commit markers that were turned into aborts. A restore can read one several times.
+    private readonly ConcurrentDictionary<(TopicPartition Target, long Offset), bool> _turned = new();
+
     // Newest first.
     private readonly List<string> _indexes = [];
 
@@ -28,6 +32,10 @@ internal sealed class RestoredRecords
     }
 
     public RestoredPartition[] Partitions { get; }
+
+    /// <summary>The number of commit markers that were read as abort markers, by restored topic.</summary>
+    public IEnumerable<KeyValuePair<string, int>> AbortedCommits =>
+        _turned.Keys.CountBy(marker => marker.Target.Topic).OrderBy(topic => topic.Key, StringComparer.Ordinal);
 
     public RestoredPartition? Find(SavedOffset offset) =>
         _partitions.GetValueOrDefault(new TopicPartition(offset.Topic, offset.Partition));
@@ -108,7 +116,7 @@ internal sealed class RestoredRecords
                 bytes = bytes[RangeOf(bytes.Span, partition, isNext)];
                 if (piece.Contents.HasTransactions)
                 {
-                    EndTransactions(bytes.Span, open[partition], part => aborted?.Invoke(partition, part));
+                    EndTransactions(partition, bytes.Span, open[partition], part => aborted?.Invoke(partition, part));
                 }
 
                 await joined.AddAsync(partition, bytes, token);
@@ -164,7 +172,8 @@ internal sealed class RestoredRecords
         _partitions.GetValueOrDefault(source) is { } partition && partition.End > partition.Saved.End
         && piece.Contents.To > partition.Saved.End && piece.Contents.From < partition.End;
 
-    private void EndTransactions(Span<byte> bytes, OpenTransactions open, Action<TransactionPart> aborted)
+    private void EndTransactions(
+        RestoredPartition partition, Span<byte> bytes, OpenTransactions open, Action<TransactionPart> aborted)
     {
         RecordBatchEnumerator batches = new(bytes);
         while (batches.MoveNext())
@@ -178,6 +187,7 @@ internal sealed class RestoredRecords
             if (isTurned)
             {
                 TurnIntoAbort(bytes[batches.Position..batches.BytesUsed], batches.Current);
+                _turned[(partition.Target, part.Marker!.Offset)] = true;
             }
 
             if (isTurned || !part.Marker!.IsCommit)

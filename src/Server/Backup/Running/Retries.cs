@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Client;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol.Scheduling;
@@ -31,9 +32,7 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
 
                 return result;
             }
-            catch (Exception error) when (
-                error is KafkaException { IsRetriable: true }
-                    or ObjectStoreException { Error: ObjectStoreError.Unavailable }
+            catch (Exception error) when (CanPass(error)
                 && services.Time.MonotonicMs() - startMs < (_hasSucceeded ? services.RetryMs : firstRetryMs))
             {
                 if (services.Time.MonotonicMs() - startMs >= WarnMs && Interlocked.Exchange(ref _hasWarned, 1) == 0)
@@ -53,4 +52,8 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
             return true;
         },
         cancellation);
+
+    private static bool CanPass(Exception error) => error is KafkaException kafka
+        ? ForeignLog.CanPass(kafka.Code)
+        : error is ObjectStoreException { Error: ObjectStoreError.Unavailable };
 }

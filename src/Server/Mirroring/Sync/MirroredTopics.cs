@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Operations;
@@ -30,7 +31,7 @@ internal sealed class MirroredTopics(MetadataImage image, string mirror)
 
     /// <summary>True if a topic here is the copy of this topic of the source, and still follows it.</summary>
     public bool Follows(string name, Uuid sourceId) => Find(name) is { IsFollowing: true } state
-        && (state.SourceTopicId == default || state.SourceTopicId == sourceId);
+        && !ForeignLog.IsOtherTopic(state.SourceTopicId, sourceId);
 
     /// <summary>Returns the name of a topic that is not the mirror's and stands in the way of this name, or null.
     /// </summary>

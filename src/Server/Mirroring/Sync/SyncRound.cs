@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
@@ -36,7 +37,15 @@ internal sealed record SyncRound(
         List<SourceTopic> chosen = [];
         foreach (SourceTopic topic in source.Where(topic => Pattern.Matches(topic.Name!)))
         {
-            if (ours.FindForeign(topic.Name!) is { } name)
+            if (ours.Find(topic.Name!) is null && CopyOrigins.ComesFrom(topic, Node.ClusterId))
+            {
+                if (ours.FindForeign(topic.Name!) is null)
+                {
+                    foreign[topic.Name!] = "The topic was deleted here, and the source has only a copy of it. Delete "
+                        + "that copy too, or run a failover there to get the topic back";
+                }
+            }
+            else if (ours.FindForeign(topic.Name!) is { } name)
             {
                 foreign[topic.Name!] = $"This cluster already has a topic {name}, which the mirror leaves alone. "
                     + "Until the switch, the copy starts if that topic is deleted";

@@ -74,6 +74,7 @@ internal sealed class CopyChecker(MirrorSites sites, MirrorPlan plan, Violations
     public void Conclude(TopicPartition name, SourceWriter writer, MirrorOperator operatorOfRun)
     {
         CopiedTopic state = CopyOf(name.Topic)!;
+        long shift = MirrorSites.ImageOf(sites.Ours).Mirrors.ProducerIdShift(state.TopicId);
         LogContent source = new(MirrorSites.LeaderOf(sites.Source, name)!.Log);
         foreach (LogContent copy in sites.Ours.Select(one => new LogContent(one.Node!.Replicas!.Get(name)!.Log)))
         {
@@ -100,7 +101,7 @@ internal sealed class CopyChecker(MirrorSites sites, MirrorPlan plan, Violations
                 "a new producer's record is written once", () => $"{name}");
             violations.Require(
                 operatorOfRun.Aborted is not { } reported || copy.FailedOver.TrueForAll(producer => reported.Any(
-                    one => new TopicPartition(one.Topic, one.Partition) == name && one.ProducerId == producer)),
+                    one => new TopicPartition(one.Topic, one.Partition) == name && one.ProducerId == producer - shift)),
                 "a failover says what it has aborted", () => $"{name}: {string.Join(' ', copy.FailedOver)}");
         }
     }

@@ -41,7 +41,7 @@ internal sealed class LogContent
 
     public List<Entry> Records { get; } = [];
 
-    /// <summary>The source's ids of the producers whose transactions a failover has aborted.</summary>
+    /// <summary>Our ids of the producers whose transactions a failover has aborted.</summary>
     public List<long> FailedOver { get; } = [];
 
     public IEnumerable<Entry> Between(long start, long end, bool onlyCommitted) =>
@@ -72,7 +72,7 @@ internal sealed class LogContent
             if (ControlRecords.TryReadEndTxnMarker(record.Value, out int epoch)
                 && epoch != SourceWriter.CoordinatorEpoch)
             {
-                FailedOver.Add(ForeignBatches.OriginalProducerId(batch.ProducerId));
+                FailedOver.Add(batch.ProducerId);
                 (CopiedEnd, CopiedStableEnd) = (Math.Min(CopiedEnd, record.Offset), Math.Min(CopiedStableEnd, first));
             }
         }

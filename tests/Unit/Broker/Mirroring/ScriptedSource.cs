@@ -34,6 +34,12 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
 
     public ErrorCode FetchError { get; set; }
 
+    /// <summary>False to serve a fetch with an old leader epoch, as Kafka 2.1 does in a session.</summary>
+    public bool FencesFetches { get; set; } = true;
+
+    /// <summary>Makes the topic a copy of another cluster's.</summary>
+    public CopyOriginData? Origin { get; set; }
+
     public int Fetches { get; private set; }
 
     public static RecordBatchView View(byte[] batch) =>
@@ -86,7 +92,13 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
             Topics =
             [
                 TopicId is { } id
-                    ? new() { Name = Orders.Name, TopicId = id, Partitions = [new() { LeaderEpoch = Epoch }] }
+                    ? new()
+                    {
+                        Name = Orders.Name,
+                        TopicId = id,
+                        Partitions = [new() { LeaderEpoch = Epoch }],
+                        UnknownTags = Origin is null ? null : OwnMessages.CopyOrigin.Response.ToFields(Origin),
+                    }
                     : new() { Name = Orders.Name, ErrorCode = ErrorCode.UnknownTopicOrPartition },
             ],
         },
@@ -120,18 +132,20 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
         OffsetForLeaderEpochRequest.OffsetForLeaderPartition asked)
     {
         byte[]? last = Batches.FindLast(batch => View(batch).PartitionLeaderEpoch <= asked.LeaderEpoch);
+        byte[]? next = Batches.Find(batch => View(batch).PartitionLeaderEpoch > asked.LeaderEpoch);
         return new()
         {
             ErrorCode = Check(asked.CurrentLeaderEpoch),
             LeaderEpoch = last is null ? asked.LeaderEpoch : View(last).PartitionLeaderEpoch,
-            EndOffset = Math.Max(Start, last is null ? 0 : View(last).NextOffset),
+            EndOffset = Math.Max(Start, next is null ? End : View(next).BaseOffset),
         };
     }
 
     private FetchResponse.PartitionData Read(FetchRequest.FetchPartition asked)
     {
         Fetches++;
-        ErrorCode error = FetchError == ErrorCode.None ? Check(asked.CurrentLeaderEpoch) : FetchError;
+        int epoch = FencesFetches ? asked.CurrentLeaderEpoch : Epoch;
+        ErrorCode error = FetchError == ErrorCode.None ? Check(epoch) : FetchError;
         bool isInRange = asked.FetchOffset >= Start && asked.FetchOffset <= End;
         return error != ErrorCode.None || !isInRange
             ? new() { ErrorCode = error == ErrorCode.None ? ErrorCode.OffsetOutOfRange : error }

@@ -1,0 +1,90 @@
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Server.Backup.Archive;
+using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Backup.Creating;
+
+/// <summary>Reads the contents of a point. The front of a compacted log is no state once the cleaner has passed its
+/// end, so a further round then reads up to new ends. It moves all partitions and groups, to keep transactions whole.
+/// </summary>
+internal sealed class PointRounds(BackupArchive archive, IBackupSource source, string run, string clusterId)
+{
+    private const int MaxRounds = 8;
+    private const int MaxNamedGroups = 20;
+
+    private readonly PointPlanner _planner = new(source, archive.Services);
+    private readonly Action<string> _warn = archive.Services.Warn;
+
+    public async Task<BackupPoint> RunAsync(TopicPattern pattern, BackupPoint? previous, CancellationToken cancellation)
+    {
+        EarlierFiles files = await EarlierFiles.CheckAsync(archive, previous, cancellation);
+        PointCopy copy = new(archive, source, _planner, run);
+        BackupPoint? point = previous;
+        for (int round = 1; ; round++)
+        {
+            // The group offsets come before the ends, so that no group is ahead of the records.
+            SourceState state = await source.ReadStateAsync(pattern, cancellation);
+            MirrorWait mirrors = new(source, archive.Services);
+            await mirrors.BeforeEndsAsync(state.Topics, cancellation);
+            var ends = await _planner.ReadSettledEndsAsync([.. state.Topics.SelectMany(one => one.All)], cancellation);
+            long time = Math.Max(archive.Services.Time.WallClockMs(), (point?.Time ?? 0) + 1);
+            Dictionary<string, SavedOrigin> origins = await mirrors.AfterEndsAsync(time, cancellation);
+            List<PartitionPlan> plans = await _planner.PlanAsync(state.Topics, ends, point, round > 1, cancellation);
+            await copy.RunAsync(
+                round > 1 ? plans : Coverage.Mend(plans, files, _planner.CopiedAgain, _warn), cancellation);
+
+            HashSet<string> overtaken = await copy.FindOvertakenAsync(cancellation);
+            bool isLast = overtaken.Count == 0 || round == MaxRounds;
+            point = PointOf(state, time, copy, Array.ConvertAll(
+                copy.Describe(isLast ? await copy.WriteIndexAsync(cancellation) : null),
+                topic => topic with
+                {
+                    Origin = origins.GetValueOrDefault(topic.Name),
+                    MayLackKeys = overtaken.Contains(topic.Name),
+                }));
+            if (isLast)
+            {
+                int missing = Coverage.CheckTopics(point.Topics, pattern, previous, _warn);
+                Warn(point, previous);
+                return point with
+                {
+                    Summary = point.Summary with { MissingTopics = missing },
+                    Listing = files.ChecksumBefore(point.Number),
+                };
+            }
+        }
+    }
+
+    private static IEnumerable<string> GroupsBeforeStart(BackupPoint? point) =>
+        from one in point?.Groups ?? []
+        from offset in one.Offsets
+        join topic in point?.Topics ?? [] on offset.Topic equals topic.Name
+        where offset.Offset < topic.Partitions.ElementAtOrDefault(offset.Partition)?.Start
+        select $"{one.Id} (offset {offset.Offset} of {offset.Topic}-{offset.Partition})";
+
+    private BackupPoint PointOf(SourceState state, long time, PointCopy copy, SavedTopic[] topics)
+    {
+        HashSet<string> names = [.. topics.Select(topic => topic.Name)];
+        IEnumerable<SavedGroup> groups = state.Groups.Select(
+            group => group with { Offsets = Array.FindAll(group.Offsets, offset => names.Contains(offset.Topic)) });
+        return new BackupPoint(
+            new PointSummary(BackupKeys.NumberOf(run), time, clusterId, names.Count, copy.Bytes, copy.Lost), run,
+            topics, [.. groups.Where(group => group.Offsets.Length > 0)], state.Acls, state.Quotas);
+    }
+
+    private void Warn(BackupPoint point, BackupPoint? previous)
+    {
+        foreach (PointLack lack in PointLack.Of(point, next: null, point.Time))
+        {
+            _warn($"topic {lack.Topic}: {lack.Detail}");
+        }
+
+        // A group that nobody uses any more is named once.
+        if (GroupsBeforeStart(point).Except(GroupsBeforeStart(previous)).ToArray() is [_, ..] groups)
+        {
+            _warn("the cluster has deleted the next records of these groups, so they miss them after a restore: "
+                + string.Join(", ", groups.Take(MaxNamedGroups)) + (groups.Length > MaxNamedGroups ? " and more" : ""));
+        }
+    }
+}

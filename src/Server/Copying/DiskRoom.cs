@@ -1,5 +1,6 @@
 using System.Globalization;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Server.Operations;
 using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 
@@ -19,7 +20,9 @@ internal static class DiskRoom
                 + dir.Replicas.Where(one => isCopy(one.Partition.Topic)).Sum(one => one.SizeBytes));
     }
 
-    public static long FreeOf(LogDirDescription dir) => dir.UsableBytes;
+    /// <summary>Returns the free bytes without the reserve that a broker keeps by default.</summary>
+    public static long FreeOf(LogDirDescription dir) =>
+        Math.Max(dir.UsableBytes - DirectorySpace.DefaultReserve(dir.TotalBytes), 0);
 
     public static IEnumerable<PlanItem> Check(
         IEnumerable<OriginalTopic> topics, Dictionary<ConfigResource, Dictionary<string, string>> configs,

@@ -63,7 +63,7 @@ internal static class MirrorGaps
                 PlanKinds.Topic, topic.Topic, $"its lag is at least {Amounts.Of(topic.Lag, "offset")}{cause}", Remedy),
             { IsLagKnown: false } or { Reason: not null } => PlanItem.LeftOut(
                 PlanKinds.Topic, topic.Topic, $"its lag is unknown, so the last records may be missing{cause}", Remedy),
-            _ => PlanItem.Copied(PlanKinds.Topic, topic.Topic, "all records that the source has reported"),
+            _ => PlanItem.Copied(PlanKinds.Topic, topic.Topic, "the records up to the last contact with the source"),
         };
     }
 

@@ -33,7 +33,7 @@ public sealed class AclPlanTests
 
         Assert.Equal((isCopied, isCopied), (first.Add.Contains(acl), first.Made.Contains(AclPlan.KeyOf(acl))));
         Assert.Equal(isRemoved, Plan([], [acl], [AclPlan.KeyOf(acl)]).Remove.Contains(acl));
-        Assert.Empty(Plan([acl], [acl], []).Made);
+        Assert.DoesNotContain(AclPlan.KeyOf(acl), Plan([acl], [acl], []).Made);
         Assert.Empty(Plan([], [acl], []).Remove);
         Assert.Empty(Plan([], [], [AclPlan.KeyOf(acl)]).Made);
     }

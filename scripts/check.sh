@@ -8,6 +8,7 @@
 #   chaos             real processes under kills, network partitions, disk faults and damaged files
 #   rolling-restart   restarts each node under load; no client may see an error
 #   upgrade           rolls three nodes from the previous release to this one and back, under load
+#   migrate           mirrors and replaces Apache Kafka 2.1, 3.4 and 3.9, with ZooKeeper and with KRaft, under load
 #   install           installs and uses the packages, the image, the manifests and the .deb; runs the guides
 #   platforms         a node, the test cluster and the log's tests on win-x64 (Wine) and linux-arm64 (qemu)
 #   kafka-tools       Apache Kafka's command-line tools against our cluster

@@ -32,6 +32,9 @@ jobs:
           - name: upgrade
             command: scripts/check.sh upgrade
             packages: iproute2 nftables e2fsprogs
+          - name: migrate
+            command: scripts/check.sh migrate
+            packages: openjdk-17-jre-headless maven
           - name: install
             command: scripts/check.sh install
             packages: gcc libc6-dev zlib1g-dev iproute2 jq skopeo kubernetes-client lintian systemd xz-utils

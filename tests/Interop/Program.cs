@@ -2,6 +2,7 @@ using System.Globalization;
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
 using KRaftSharp.Tests.Interop.Groups;
+using KRaftSharp.Tests.Interop.Migration;
 using KRaftSharp.Tests.Interop.Native;
 using KRaftSharp.Tests.Interop.Tiering;
 using Xunit.Sdk;
@@ -16,6 +17,11 @@ internal static class Program
         if (arguments is ["native", var binary])
         {
             return await ReportAsync(NativeRun.RunAsync(binary));
+        }
+
+        if (arguments is ["migrate", .. var ways])
+        {
+            return await ReportAsync(MigrationRun.RunAsync(ways));
         }
 
         if (arguments is ["tiered", var plugin, var storeUrl, var portBase])

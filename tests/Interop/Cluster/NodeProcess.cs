@@ -7,14 +7,19 @@ namespace KRaftSharp.Tests.Interop.Cluster;
 /// <summary>One node as a process, which can be killed and started again.</summary>
 /// <param name="config">The file of its properties.</param>
 /// <param name="directory">Its first log directory.</param>
-internal sealed class NodeProcess(string config, string directory, string clusterId)
+/// <param name="clusterId">Null for a node that is not formatted, as with ZooKeeper.</param>
+internal sealed class NodeProcess(string config, string directory, string? clusterId)
 {
-    private const string ReadyLine = "Kafka Server started";
+    public const string KRaftReadyLine = "Kafka Server started";
 
     private Process? _process;
 
     /// <summary>The class path of Apache Kafka if the next start runs that instead, or null.</summary>
     public string? KafkaJars { get; set; }
+
+    public string KafkaClass { get; init; } = "kafka.Kafka";
+
+    public string ReadyLine { get; init; } = KRaftReadyLine;
 
     /// <summary>The log output since the last start.</summary>
     public ConcurrentQueue<string> Output { get; private set; } = [];
@@ -27,7 +32,7 @@ internal sealed class NodeProcess(string config, string directory, string cluste
             return;
         }
 
-        if (!File.Exists(Path.Combine(directory, "meta.properties")))
+        if (clusterId is not null && !File.Exists(Path.Combine(directory, "meta.properties")))
         {
             string[] tool = Command("kafka.tools.StorageTool", "storage");
             await Shell.RunAsync(tool[0], [.. tool[1..], "format", "--cluster-id", clusterId, "--config", config]);
@@ -63,7 +68,7 @@ internal sealed class NodeProcess(string config, string directory, string cluste
         await KillAsync();
     }
 
-    private static bool IsReadyLine(string line) => line.Contains(ReadyLine, StringComparison.Ordinal);
+    private bool IsReadyLine(string line) => line.Contains(ReadyLine, StringComparison.Ordinal);
 
     private string[] Command(string kafkaClass, params string[] ownCommand) => KafkaJars is null
         ? ["dotnet", BuiltTool.Assembly, .. ownCommand]
@@ -75,7 +80,7 @@ internal sealed class NodeProcess(string config, string directory, string cluste
 
     private Process Launch(ConcurrentQueue<string> output)
     {
-        string[] server = Command("kafka.Kafka", "server", "--config");
+        string[] server = Command(KafkaClass, "server", "--config");
         Process process = Process.Start(
             new ProcessStartInfo(server[0], [.. server[1..], config])
             {

@@ -54,7 +54,8 @@ internal static class Shell
 
         Assert.True(
             process.ExitCode == 0,
-            $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}: {await errors}");
+            $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}: {await errors}"
+            + (await output)[^Math.Min(2000, output.Result.Length)..]);
         return await output;
     }
 

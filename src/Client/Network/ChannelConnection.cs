@@ -71,7 +71,7 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
     {
         if (!Versions.TryChoose(call.Request.Key, call.Versions.Lowest, call.Versions.Highest, out short version))
         {
-            return Versions.Explain(call.Request.Key);
+            return Explain(call.Request.Key);
         }
 
         try
@@ -85,4 +85,9 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
             return error.Message;
         }
     }
+
+    private string Explain(ApiKey key) => Versions.Explain(key)
+        + (key is ApiKey.JoinGroup or ApiKey.OffsetFetch or ApiKey.InitProducerId or ApiKey.TxnOffsetCommit
+            ? "; groups and transactions need a broker of Kafka 2.8 or later"
+            : "");
 }

@@ -85,7 +85,9 @@ internal sealed class MigrationRun(ChangingCluster old, ChangingCluster target, 
     {
         await old.StartWithZooKeeperAsync("2.1", OldFormat);
         await WritePricesAsync();
-        Assert.Equal(Prices[..40], await ReadPricesAsync(old, "--group", "pricing", "-n", "40"));
+        Assert.Equal(Prices, await ReadPricesAsync(old, "--until-end"));
+        await old.ToolAsync(
+            "groups", "reset-offsets", "pricing", "--topic", "prices", "--to-offset", "40", "--execute");
         await old.RollAsync("3.9", old.ZooKeeperKeys + OldFormat + "inter.broker.protocol.version=2.1");
         await old.RollAsync("3.9", old.ZooKeeperKeys);
         await MigrateToKRaftAsync();

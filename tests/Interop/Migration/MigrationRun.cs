@@ -87,7 +87,7 @@ internal sealed class MigrationRun(ChangingCluster old, ChangingCluster target, 
         await WritePricesAsync();
         Assert.Equal(Prices, await ReadPricesAsync(old, "--until-end"));
         await old.ToolAsync(
-            "groups", "reset-offsets", "pricing", "--topic", "prices", "--to-offset", "40", "--execute");
+            "groups", "reset-offsets", "pricing", "prices", "--to-offset", "40", "--execute");
         await old.RollAsync("3.9", old.ZooKeeperKeys + OldFormat + "inter.broker.protocol.version=2.1");
         await old.RollAsync("3.9", old.ZooKeeperKeys);
         await MigrateToKRaftAsync();

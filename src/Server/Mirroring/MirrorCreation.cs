@@ -61,7 +61,8 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
             await node.Mirrors.Store.CreateAsync(mirror, login);
 
             // The mirror exists now, and its rounds store the plan again.
-            await MirrorGaps.StoreAsync(plan, node, name).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await MirrorGaps.StoreAsync(plan, node, name).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await Task.WhenAny(lead.SyncOf(mirror)?.FirstRound ?? Task.CompletedTask, Task.Delay(FirstRoundWait, time));
             warnings.AddRange(new MirrorNotes(node.Image.Mirrors, name).Of(MirrorNotes.Warning).Values);
             plan = CopyPlan.Of(original with { Gaps = MirrorGaps.Of(node.Image, name, pattern.Matches) }, here);

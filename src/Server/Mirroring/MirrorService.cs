@@ -104,7 +104,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
 
     /// <summary>Waits until this node knows all earlier changes, if there is a controller to ask.</summary>
     private async Task CatchUpAsync(string mirror) => await node.Mirrors.Store.CatchUpAsync(new CopyOwner(mirror))
-        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
     private async Task<MirrorResult> ForwardAsync(int broker, MirrorCommand command)
     {

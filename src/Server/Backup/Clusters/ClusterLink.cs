@@ -18,11 +18,12 @@ internal sealed class ClusterLink : IAsyncDisposable
     private readonly Retries _retries;
     private readonly TimeSpan _timeout;
 
-    public ClusterLink(AdminOptions options, BackupServices services)
+    /// <param name="runtime">Null for sockets and the system clock.</param>
+    public ClusterLink(AdminOptions options, BackupServices services, ClientRuntime? runtime = null)
     {
-        Admin = KafkaAdmin.Create(options);
+        Admin = KafkaAdmin.Create(options, runtime ?? SocketRuntime.Create(options));
         (Options, Services) = (options, services);
-        _cluster = new ClusterClient(options, SocketRuntime.Create(options));
+        _cluster = new ClusterClient(options, runtime ?? SocketRuntime.Create(options));
         _cluster.TrackAllTopics();
         _retries = new Retries(services, firstRetryMs: 0);
         _timeout = options.RequestTimeout > MinRequestTimeout ? options.RequestTimeout : MinRequestTimeout;

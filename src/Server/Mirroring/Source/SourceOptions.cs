@@ -1,3 +1,4 @@
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Protocol.Properties;
@@ -54,6 +55,9 @@ internal sealed class SourceOptions : IDisposable
     }
 
     public AdminOptions Client { get; }
+
+    /// <summary>The runtime of the admin client; null for sockets and the system clock.</summary>
+    public ClientRuntime? Runtime { get; init; }
 
     /// <summary>Removes the secrets from an error, which a source or an identity provider may have written.</summary>
     public string Hide(string message)

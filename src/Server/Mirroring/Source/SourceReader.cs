@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Registry;
@@ -18,8 +19,9 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
     private const int TopicsPerRequest = 500;
     private const int ParallelGroups = 32;
 
-    private readonly KafkaAdmin _admin =
-        KafkaAdmin.Create(options.Client with { ApiTimeout = timeout ?? options.Client.ApiTimeout });
+    private readonly KafkaAdmin _admin = KafkaAdmin.Create(
+        options.Client with { ApiTimeout = timeout ?? options.Client.ApiTimeout },
+        options.Runtime ?? SocketRuntime.Create(options.Client));
 
     /// <summary>The addresses without the schemes, slashes and spaces that the client allows.</summary>
     public string Servers => string.Join(',', options.Client.ParseBootstrap());

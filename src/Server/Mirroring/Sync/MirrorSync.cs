@@ -19,8 +19,9 @@ internal sealed partial class MirrorSync(
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PlanInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TurnPoll = TimeSpan.FromMilliseconds(10);
 
-    private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _firstRound = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _turn = new(1);
     private readonly LocalCluster _local = new(node);
@@ -123,7 +124,12 @@ internal sealed partial class MirrorSync(
     private async Task<(bool HasRun, MirrorException? Error)> RoundAsync(
         Func<string, bool>? promoted, CancellationToken cancellation)
     {
-        await _turn.WaitAsync(cancellation);
+        // A wait of the semaphore with a token resumes through the thread pool, which a simulation cannot follow.
+        while (!await _turn.WaitAsync(0, cancellation))
+        {
+            await Task.Delay(TurnPoll, time, cancellation);
+        }
+
         try
         {
             MirrorNotes notes = new(node.Image.Mirrors, mirror.Name);

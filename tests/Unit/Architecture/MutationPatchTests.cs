@@ -111,7 +111,7 @@ public sealed partial class MutationPatchTests
     }
 
     [GeneratedRegex("^Run: (sim (quorum|cluster|reassignments|operations|coordinators|moves|consumers|shares|clients"
-        + "|mirrors|trims|setups|stalls|space|recovery|damage|tiering|balance"
+        + "|mirrors|chains|trims|setups|stalls|space|recovery|damage|tiering|balance"
         + @"|durable|access|silence|outages)(?=:)|(property|unit) (?<name>\w+)\.(?<name>\w+))(: (?<name>[^:]+))*$")]
     private static partial Regex Run();
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using KRaftSharp.Tests.Property.Simulation.Access;
 using KRaftSharp.Tests.Property.Simulation.Balancing;
+using KRaftSharp.Tests.Property.Simulation.Chains;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Consumers;
 using KRaftSharp.Tests.Property.Simulation.Coordinators;
@@ -61,6 +62,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new SpaceSimulation(),
         new TieringSimulation(),
         new MirrorSimulation(),
+        new ChainSimulation(),
         new BalanceSimulation(),
     ];
 

@@ -1,0 +1,86 @@
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Protocol.Properties;
+using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Server.Mirroring;
+using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Tests.Property.Simulation.Clients;
+using KRaftSharp.Tests.Property.Simulation.Cluster;
+using KRaftSharp.Tests.Property.Simulation.Mirrors;
+using KRaftSharp.Tests.Property.Simulation.Network;
+using KRaftSharp.Tests.Property.Simulation.World;
+
+namespace KRaftSharp.Tests.Property.Simulation.Chains;
+
+/// <summary>One cluster of a chain: a node with its own store for tiered storage, and the commands for mirrors.
+/// </summary>
+internal sealed class ChainSite
+{
+    private const int FirstClientId = 200;
+
+    private readonly ClusterMachine _machine;
+    private readonly SimClient _client;
+    private MirrorService? _mirrors;
+
+    public ChainSite(SimWorld world, int id)
+    {
+        _client = new SimClient(world, FirstClientId + id, ClusterSetup.BrokerPort);
+        Tier = new MemoryStore(_client.Time);
+        _machine = new ClusterMachine(world, id, new ClusterSetup(world, firstId: id) { More = Configs(world) })
+        {
+            NewSource = process => new SimSource(process.Transport, isOld: false),
+            NewStore = process => new FaultyStore(Tier, process.Time, process.Rng.Fork()),
+        };
+        _machine.Start();
+    }
+
+    public int Id => _machine.Id;
+
+    public string Address => $"{SimNetwork.NameOf(Id)}:{ClusterSetup.BrokerPort}";
+
+    public bool HasStarted => _machine.HasStarted;
+
+    public MemoryStore Tier { get; }
+
+    public Partition? ReplicaOf(string topic) => _machine.Node?.Replicas?.Get(new TopicPartition(topic, 0));
+
+    public void Kill() => _machine.KillProcess();
+
+    public Task<MirrorResult> RunAsync(MirrorCommand command)
+    {
+        TaskCompletionSource<Task<MirrorResult>> started = new();
+        _client.World.Scheduler.Schedule(_machine.Context!, TimeSpan.Zero, () =>
+            started.SetResult((_mirrors ??= StartMirrors()).RunAsync(command, new("operator", _ => true))));
+        return started.Task.Unwrap();
+    }
+
+    private static Dictionary<string, string> Configs(SimWorld world) => new()
+    {
+        ["default.replication.factor"] = "1",
+        ["min.insync.replicas"] = "1",
+        ["transaction.partition.verification.enable"] = "false",
+        ["log.message.timestamp.after.max.ms"] = "86400000",
+        ["log.roll.ms"] = $"{world.Rng.Between(200, 900)}",
+        ["log.retention.check.interval.ms"] = "500",
+        ["log.initial.task.delay.ms"] = "0",
+        ["log.cleaner.backoff.ms"] = $"{world.Rng.Between(100, 1000)}",
+        ["log.cleaner.min.cleanable.ratio"] = "0.01",
+        ["remote.log.storage.system.enable"] = "true",
+        ["remote.log.manager.task.interval.ms"] = "300",
+        ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "1",
+        ["rlmm.config.remote.log.metadata.topic.replication.factor"] = "1",
+        ["rlmm.config.remote.log.metadata.topic.min.isr"] = "1",
+    };
+
+    private MirrorService StartMirrors()
+    {
+        MirrorLogins logins = new(_machine.Node!.Config, () => ProcessSources.Instance)
+        {
+            Runtime = new SimConnector(_client).Runtime,
+        };
+        MirrorService service = new(
+            _machine.Node, logins, _machine.Process!.Time, _machine.Node.Environment.Loggers.CreateLogger("mirrors"));
+        service.Start();
+        return service;
+    }
+}

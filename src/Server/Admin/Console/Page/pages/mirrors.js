@@ -122,18 +122,22 @@ const statesOf = mirror => Object.entries(TONES).map(([state, tone]) => {
   return count > 0 && [pill(`${exact(count)} ${state}`, tone), ' '];
 });
 
+/** @param {Mirror} mirror */
+const lagOf = ({ topics }) =>
+  topics.length > 0 && topics.every(one => one.lag >= 0) ? sum(topics, (/** @type {Topic} */ one) => one.lag) : null;
+
 /** @type {Columns<Mirror>} */
 const MIRROR_COLUMNS = [
   ['Mirror', row => link(url`#/mirrors/${row.mirror}`, row.mirror)], ['Source', row => row.source, 'wrap.wide'],
   ['Topics', statesOf],
-  ['Lag in offsets', row => exact(sum(row.topics, (/** @type {Topic} */ one) => Math.max(one.lag, 0))), 'num'],
+  ['Lag in offsets', row => exact(lagOf(row)), 'num'],
 ];
 
 /** @type {Columns<Topic>} */
 const TOPIC_COLUMNS = [
   ['Topic', row => topicLink(row.topic), 'wrap'], ['State', row => pill(row.state, TONES[row.state])],
   ['Lag in offsets', row => exact(row.lag < 0 ? null : row.lag), 'num'],
-  ['Behind for', row => duration(row.lag > 0 ? row.lag_age_ms : null), 'num.wide'],
+  ['Behind for', row => duration(row.lag !== 0 && row.lag_age_ms > 0 ? row.lag_age_ms : null), 'num.wide'],
   ['Lost', row => exact(row.lost), 'num'], ['Reason', row => row.reason, 'wrap.grow'],
 ];
 

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Topics;
@@ -45,10 +44,7 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
             warnings.Insert(0, "Each copy gets only one replica, because default.replication.factor is 1 here");
         }
 
-        byte[] id = RandomNumberGenerator.GetBytes(2 * sizeof(long));
-        MirrorDefinition mirror = new(
-            name, new Uuid(BitConverter.ToInt64(id, 0), BitConverter.ToInt64(id, sizeof(long))), source.Servers,
-            found.ClusterId ?? "")
+        MirrorDefinition mirror = new(name, node.Environment.Random.NextUuid(), source.Servers, found.ClusterId ?? "")
         {
             TopicPattern = command.Topics,
             CopiesAcls = command.CopiesAcls,

@@ -48,13 +48,14 @@ function planOf({ warnings, plan }) {
 /** Asks only on a click, so that the login never goes to an address that is half typed.
  * @param {Values} values */
 function planButton(values) {
-  const plan = h('div');
-  const show = async () => {
+  const show = async (/** @type {{ currentTarget: Element }} */ event) => {
+    // An update of the dialog can keep an older element in the place of a new one.
+    const plan = event.currentTarget.nextElementSibling;
     fill(plan, note('', 'Reading the source…'));
     fill(plan, await call('POST', '/v1/mirrors?dry_run=true', values, undefined)
       .then(planOf, (/** @type {Error} */ error) => note('bad', error.message)));
   };
-  return [button('Show the plan', show, 'small'), plan];
+  return [button('Show the plan', show, 'small'), h('div')];
 }
 
 // It has no `request`, because the dialog would show the login in its command line.

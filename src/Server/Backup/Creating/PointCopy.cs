@@ -51,11 +51,6 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
             from copy in done.OfType<PartitionCopy>()
             where !deleted.Contains(copy.Plan.Topic)
             select KeyValuePair.Create(copy.Plan.Partition, (PartitionCopy[])[.. Before(copy.Plan), copy]));
-        foreach (PartitionCopy slow in Newest.Where(one => one.MayLackTombstones).DistinctBy(one => one.Plan.Topic))
-        {
-            archive.Services.Warn($"the copy of {slow.Plan.Partition} took longer than its delete.retention.ms, so a "
-                + "key that was deleted meanwhile can stay in the backup. Raise that config");
-        }
     }
 
     /// <summary>Returns the topics in which the cleaner can have removed a record of the last round because of a newer
@@ -155,6 +150,7 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
             [.. last.Transactions.Where(part => unfinished.Contains(part.Producer))])
         {
             LastMark = last.LastMark,
+            MayLackTombstones = continued?.MayLackTombstones == true || chain.Any(copy => copy.MayLackTombstones),
         };
     }
 

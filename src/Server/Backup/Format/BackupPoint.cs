@@ -65,6 +65,9 @@ internal sealed record SavedPartition(
 {
     /// <summary>The timestamp of the batch that ends at the end, if it is whole. It identifies the log.</summary>
     public long? LastMark { get; init; }
+
+    /// <summary>True if a tombstone can have expired while one of its pieces was read.</summary>
+    public bool MayLackTombstones { get; init; }
 }
 
 /// <param name="IsShare">True if the offsets are the start offsets of a share group.</param>

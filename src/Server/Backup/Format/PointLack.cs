@@ -35,7 +35,14 @@ internal sealed record PointLack(string Topic, string Detail, string Remedy, boo
         {
             yield return new(
                 topic.Name, $"its mirror '{origin.Mirror}' may have missed tombstones, so it can have deleted keys",
-                "Delete the mirror's topic, so that it is copied again, and add a point", IsLoss: false);
+                "Delete the mirror's topic, so that it is copied again, and add a point", IsLoss: true);
+        }
+
+        if (Array.Exists(topic.Partitions, partition => partition.MayLackTombstones))
+        {
+            yield return new(
+                topic.Name, "a copy of it took longer than its delete.retention.ms, so it can have deleted keys",
+                "Raise that config, and begin a new backup", IsLoss: false);
         }
 
         if (topic.MayLackKeys)

@@ -54,7 +54,9 @@ internal sealed class TierCommand
             Show(context, chosen);
             if (Array.Exists(chosen, stray => stray.IsKnown))
             {
-                session.Note("a held partition loses only what lies before its log start or beyond its retention");
+                session.Note("a held partition loses only what lies before its log start or beyond its retention. If "
+                    + "its topic is not tiered now, that is all of its remote segments, and the topic gets "
+                    + "remote.log.delete.on.disable=true");
             }
 
             if (!context.Value(_execute))

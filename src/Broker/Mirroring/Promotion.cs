@@ -15,6 +15,8 @@ internal sealed class Promotion(
     MirrorDefinition mirror, Func<string, bool> selects, Func<Task> sync, MirrorServices services,
     LeaderReports leaders)
 {
+    private const int MaxUpstreamLagMs = 5000;
+
     private readonly CopyOwner _owner = new(mirror.Name);
     private readonly HashSet<string> _seen = []; // the topics that the controller was asked to open
     private bool _hasSynced;
@@ -75,6 +77,13 @@ internal sealed class Promotion(
         { IsReplicated: false } => $"The in-sync replicas of {partition} are too few or behind.",
         _ => null,
     };
+
+    // To have all of a source that is itself a copy does not mean to have all of the original.
+    private static string? CheckUpstream(TopicCopy topic, IEnumerable<CopyReportData.Report> reports) =>
+        topic.Copy.Upstream.Count > 0 && reports.Any(static report => report.LagAgeMs >= MaxUpstreamLagMs)
+            ? $"The source's topic {topic.Topic.Name} is itself a copy, and is behind its original. Let its mirror "
+                + "catch up, or run a failover there or here."
+            : null;
 
     private List<TopicCopy> Closed() =>
         services.TopicsOf(_owner).FindAll(one => one.Copy.IsClosed && selects(one.Topic.Name));
@@ -142,7 +151,8 @@ internal sealed class Promotion(
         ILookup<Uuid, CopyReportData.Report> reports =
             await leaders.AskAsync(CopyQuery.Inspect, topics.Select(static one => one.Topic), metadataOffset);
         _sumOfEnds = reports.SelectMany(static same => same).Aggregate(0L, static (sum, one) => sum + one.EndOffset);
-        return topics.ConvertAll(one => Check(one.Topic, [.. reports[one.Topic.Id]]))
+        return topics.ConvertAll(one =>
+                Check(one.Topic, [.. reports[one.Topic.Id]]) ?? CheckUpstream(one, reports[one.Topic.Id]))
             .Find(static obstacle => obstacle is not null) ?? await source.CompareAsync(topics, reports);
     }
 }

@@ -133,9 +133,15 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
     {
         (Original original, Destination here) = _facts ?? (new Original(_pattern, []), new Destination());
         List<PlanItem> gaps = MirrorGaps.Of(node.Image, mirror.Name, _pattern.Matches);
-        IEnumerable<PlanItem> unmatched = _pattern
+        if (gaps.Count == 0 && !Topics.Any() && !Notes.HasEnded)
+        {
+            gaps.Add(MirrorGaps.NoTopic);
+        }
+
+        // Without a choice of its own, a switch stands for all that the mirror was asked to copy.
+        IEnumerable<PlanItem> unmatched = new TopicPattern(command.Topics ?? mirror.TopicPattern)
             .Unmatched([.. Topics.Select(topic => topic.Name), .. gaps.Select(gap => gap.Name)]).Select(part =>
-                PlanItem.LeftOut(PlanKinds.Topic, part, "no topic of the mirror matches", "Check --topics"));
+                PlanItem.LeftOut(PlanKinds.Topic, part, "no topic of the mirror matches", MirrorGaps.CheckChoice));
         return CopyPlan.Of(original with { Gaps = [.. gaps, .. unmatched, .. known] }, here);
     }
 

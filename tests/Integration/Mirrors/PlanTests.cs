@@ -50,6 +50,17 @@ public sealed class PlanTests(BackupClusters clusters) : IClassFixture<BackupClu
         await HasAsync(here, Jobs, "retention.ms", "77777777");
     }
 
+    [Fact]
+    public async Task Promote_MirrorWithAMistypedTopic_NamesItAndNeedsConsent()
+    {
+        using MirrorTool tool = new(clusters.Target);
+        await tool.DoAsync($"create typo --source {clusters.Source.BootstrapServers} --topics jbos");
+
+        await tool.RefusesAsync("promote typo --timeout-ms 60000", "has copied no topic", "left out: topic jbos");
+
+        await tool.DoAsync("promote typo --accept-loss");
+    }
+
     private static void AssertSchemas(JsonElement output) => Assert.Equal(
         ["1 (string) lost", "3 (long) left out"],
         output.GetProperty("plan").EnumerateArray().Where(item => $"{item.GetProperty("kind")}" == "schema")

@@ -32,7 +32,7 @@ internal static class MirrorHealth
         return faults.Count > 0 ? faults : null;
     }
 
-    /// <summary>Returns the errors that keep a mirror from copying topics, group offsets or ACLs.</summary>
+    /// <summary>Returns the errors that keep a mirror from copying whole topics, group offsets or ACLs.</summary>
     public static List<string> ErrorsOf(MetadataImage image, string mirror)
     {
         MirrorNotes notes = new(image.Mirrors, mirror);
@@ -41,8 +41,16 @@ internal static class MirrorHealth
             return [];
         }
 
-        List<string> errors = [.. notes.Errors];
-        return errors.Count > 0 || new MirroredTopics(image, mirror).Own.Any()
+        MirroredTopics topics = new(image, mirror);
+        List<string> errors =
+        [
+            .. notes.Errors,
+            .. from topic in topics.Own
+               where topic.State is { IsClosed: true, MayLackTombstones: true }
+               let gap = MirrorGaps.NoTombstones(topic.Name)
+               select $"Topic {gap.Name}: {gap.Detail}. {gap.Remedy}",
+        ];
+        return errors.Count > 0 || topics.Own.Any()
             ? errors
             : ["It has no topic: none matches, or the source hides them from the login"];
     }

@@ -9,8 +9,16 @@ namespace KRaftSharp.Server.Mirroring.Sync;
 /// <summary>The items of a plan that a mirror knows without its source.</summary>
 internal static class MirrorGaps
 {
+    public const string CheckChoice = "Check --topics, and the rights of the login: a source hides forbidden topics";
+
     private const int MaxStoredItems = 2000;
     private const string CopyAgain = "To be sure, delete the topic here before the switch; it is copied again";
+
+    public static PlanItem NoTopic { get; } =
+        PlanItem.Lost(PlanKinds.Cluster, "", "the mirror has copied no topic", CheckChoice);
+
+    public static PlanItem NoTombstones(string topic) => PlanItem.Lost(
+        PlanKinds.Topic, topic, "tombstones may be missing, so deleted keys may still be here", CopyAgain);
 
     public static PlanItem NoCopy(string topic, string reason) => PlanItem.Lost(
         PlanKinds.Topic, topic, $"it has no complete copy. {reason}",
@@ -38,8 +46,7 @@ internal static class MirrorGaps
 
             if (state.MayLackTombstones)
             {
-                gaps.Add(PlanItem.Lost(
-                    PlanKinds.Topic, name, "tombstones may be missing, so deleted keys may still be here", CopyAgain));
+                gaps.Add(NoTombstones(name));
             }
 
             if (configs.TryGetValue(name, out string? note))

@@ -33,6 +33,30 @@ public sealed class StandbyTests
         Assert.Empty(Reasons());
     }
 
+    [Fact]
+    public void Health_CopyMayLackTombstones_IsYellowUntilTheSwitch()
+    {
+        _mirror.Source.Origin = new() { Mirror = "first", Clusters = ["far"], MayLackTombstones = true };
+        _mirror.Start().Cluster.Advance(1000);
+
+        Assert.Contains("tombstones may be missing", Assert.Single(Reasons()).Details![0]);
+        _mirror.Failover();
+        Assert.Empty(Reasons());
+    }
+
+    [Fact]
+    public void Promote_SourceIsACopyThatLags_IsRefusedUntilItHasCaughtUp()
+    {
+        _mirror.Source.Origin = new() { Mirror = "first", Clusters = ["far"], LagAgeMs = 90_000 };
+        _mirror.Source.Add();
+        _mirror.Start().CatchUp();
+
+        Assert.Contains("behind its original", Assert.Throws<MirrorException>(() => _mirror.Promote()).Message);
+        _mirror.Source.Origin.LagAgeMs = 0;
+        _mirror.Cluster.Advance(3000);
+        Assert.Single(_mirror.Promote());
+    }
+
     [Theory]
     [InlineData(60_000, null)]
     [InlineData(60_001, "mirror-behind")]

@@ -357,7 +357,7 @@ internal sealed class LogReader(LogState log)
         using LogSegment segment = segments[at];
         try
         {
-            return segment.Offsets.OffsetFrom(read.Position + read.Records.Length)
+            return SegmentReader.IndexedOffsetFrom(segment, (int)read.Position + read.Records.Length)
                 ?? (at + 1 < segments.Length ? segments[at + 1].BaseOffset : log.EndOffset);
         }
         catch (StorageException error)

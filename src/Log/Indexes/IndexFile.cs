@@ -65,8 +65,8 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         return true;
     }
 
-    /// <summary>Returns the first entries. <paramref name="count"/> must be a value read from
-    /// <see cref="Count"/>.</summary>
+    /// <summary>Returns the first entries, or fewer if the file was shortened. <paramref name="count"/> must be a
+    /// value read from <see cref="Count"/>.</summary>
     public ReadOnlySpan<byte> Entries(int count)
     {
         int length = count * entrySize;
@@ -81,9 +81,8 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
             return memory.AsSpan(0, length);
         }
 
-        return Volatile.Read(ref _sealed) is { } index && index.Length >= length
-            ? index.ReadEntries().AsSpan(0, length)
-            : [];
+        byte[] stored = Volatile.Read(ref _sealed) is { } index && index.Length >= length ? index.ReadEntries() : [];
+        return stored.AsSpan(0, Math.Min(length, stored.Length / entrySize * entrySize));
     }
 
     public void Append(ReadOnlySpan<byte> entry)
@@ -123,6 +122,9 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         Persist();
         if (_memory is not null && _count * entrySize > MaxResidentBytes)
         {
+            // The file of an idle segment was written long ago, and may have been removed since.
+            _isWritten = storage.FileExists(Path);
+            Persist();
             if (_sealed is { } old)
             {
                 (_retired ??= []).Add(old);

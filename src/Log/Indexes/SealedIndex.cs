@@ -14,12 +14,14 @@ internal sealed class SealedIndex(IStorageFile file, int length, byte[] tail, by
     /// <summary>The last entries, kept in memory: loading a log rarely needs others.</summary>
     public ReadOnlySpan<byte> Tail => tail;
 
-    /// <exception cref="StorageException">The file cannot be read.</exception>
+    /// <summary>Returns what is left of the file. Fewer entries only slow reads down, until a scan rebuilds them.
+    /// </summary>
+    /// <exception cref="StorageException">The disk failed.</exception>
     public byte[] ReadEntries()
     {
         if (!_cache.TryGetTarget(out byte[]? bytes))
         {
-            bytes = Read(file, 0, length);
+            bytes = ReadRemaining();
             _cache.SetTarget(bytes);
         }
 
@@ -35,4 +37,18 @@ internal sealed class SealedIndex(IStorageFile file, int length, byte[] tail, by
     }
 
     public void Dispose() => file.Dispose();
+
+    private byte[] ReadRemaining()
+    {
+        try
+        {
+            byte[] bytes = GC.AllocateUninitializedArray<byte>(length);
+            int count = file.Read(bytes, 0);
+            return count == length ? bytes : bytes[..count];
+        }
+        catch (StorageException error) when (error.Kind == StorageErrorKind.NotFound)
+        {
+            return []; // it was removed while it was idle and closed
+        }
+    }
 }

@@ -124,6 +124,20 @@ internal static class SegmentReader
         return segment.NextOffset;
     }
 
+    /// <summary>Returns the offset of the first index entry at or beyond a position. Null if there is none, or if its
+    /// batch shows that it is too low.</summary>
+    public static long? IndexedOffsetFrom(LogSegment segment, int position)
+    {
+        if (segment.Offsets.OffsetFrom(position) is not { } offset)
+        {
+            return null;
+        }
+
+        int indexed = segment.Offsets.PositionsAround(position - 1).After;
+        using BatchScanner scanner = new(segment.File, indexed, segment.SizeBytes, chunkBytes: SearchChunkBytes);
+        return scanner.MoveNext() && scanner.LastOffset <= offset ? offset : null;
+    }
+
     /// <summary>Tells a gap from damage. It starts one index entry earlier, because only the batch before the indexed
     /// one shows whether its base offset is too low.</summary>
     private static BatchLocation FindChecked(LogSegment segment, long offset, int end, BatchLocation indexed)

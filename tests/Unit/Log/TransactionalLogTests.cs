@@ -276,6 +276,24 @@ public sealed class TransactionalLogTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task OffsetIndex_HasALoweredOffset_HidesNoAbort()
+    {
+        _fixture.Options = new LogOptions { IndexIntervalBytes = 1 };
+        PartitionLog log = _fixture.Open();
+        AppendTwoAbortedAndOneCommitted(log);
+        await log.CloseAsync();
+        string path = $"{_fixture.LogPath}/{0:D20}.index";
+        byte[] index = await File.ReadAllBytesAsync(path);
+        index[3] ^= 2; // the entry of offset 2
+        await File.WriteAllBytesAsync(path, index);
+
+        using PartitionLog again = _fixture.Open(highWatermark: 9);
+        using LogReadResult read = again.Read(0, 1, 9, minOneBatch: true);
+
+        Assert.Contains(again.AbortedTransactions(0, read), aborted => aborted.ProducerId == 7);
+    }
+
     private LogAppendResult AppendChecked(
         PartitionLog log, long token, AppendOrigin origin = AppendOrigin.Client, short epoch = 0, int sequence = 0) =>
         log.AppendAsLeader(

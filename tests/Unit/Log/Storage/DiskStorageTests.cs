@@ -86,17 +86,36 @@ public sealed class DiskStorageTests : IDisposable
         Assert.Throws<StorageException>(() => _fixture.Storage.SpaceOf($"{_fixture.Root}/missing"));
     }
 
-    [Fact]
-    public async Task SealedIndex_CannotBeRead_TakesTheLogOffline()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1001)]
+    public async Task SealedIndex_IsShortened_StillFindsTheRecords(int length)
     {
         await WriteLargeIndexAsync();
         using PartitionLog log = _fixture.Open();
-        _fixture.Storage.Open($"{_fixture.LogPath}/{0:D20}.index", StorageOpenMode.CreateOrTruncate).Dispose();
+        foreach (string path in Directory.GetFiles(_fixture.LogPath, $"{0:D20}.*index"))
+        {
+            using IStorageFile index = _fixture.Storage.Open(path, StorageOpenMode.Existing);
+            index.Truncate(length);
+        }
 
-        using LogReadResult read = log.Read(500, 1000, 1000, minOneBatch: true);
+        Assert.Equal(500, LogFixture.Offsets(log, 500)[0]);
+        Assert.Equal(500, log.FindOffsetByTimestamp(_fixture.Clock.NowMs + 500)?.Offset);
+        log.TruncateTo(800);
+        Assert.Equal([799], LogFixture.Offsets(log, 799));
+    }
 
-        Assert.Equal(ErrorCode.KafkaStorageError, read.Error);
-        Assert.True(log.IsOffline);
+    [Fact]
+    public async Task ActiveIndex_IsRemoved_IsWrittenByTheRoll()
+    {
+        await WriteLargeIndexAsync(rolls: false);
+        using PartitionLog log = _fixture.Open();
+        string path = $"{_fixture.LogPath}/{0:D20}.index";
+        File.Delete(path);
+
+        log.Roll();
+
+        Assert.True(File.Exists(path));
     }
 
     [Fact]
@@ -114,7 +133,7 @@ public sealed class DiskStorageTests : IDisposable
             Assert.Equal(Math.Min(at, 799), log.Segments[0].Offsets.Lookup(at).Offset));
     }
 
-    private async Task WriteLargeIndexAsync()
+    private async Task WriteLargeIndexAsync(bool rolls = true)
     {
         _fixture.Options = new LogOptions { IndexIntervalBytes = 1 };
         PartitionLog log = _fixture.Open();
@@ -123,7 +142,11 @@ public sealed class DiskStorageTests : IDisposable
             log.AppendAsLeader(_fixture.Batch(timestampMs: _fixture.Clock.NowMs + i), 0);
         }
 
-        log.Roll();
+        if (rolls)
+        {
+            log.Roll();
+        }
+
         await log.CloseAsync();
     }
 

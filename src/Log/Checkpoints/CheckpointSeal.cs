@@ -20,6 +20,9 @@ internal static class CheckpointSeal
         file.Length - Bits - 1 is > 0 and int end && !file.Slice(end + 1, Bits - 1).ContainsAnyExcept(" \t"u8)
         && !file[end..].SequenceEqual(Of(file[..end]));
 
+    /// <summary>True if a file with entries was written by Apache Kafka or an older release.</summary>
+    public static bool IsMissing(ReadOnlySpan<byte> file) => !file.Contains((byte)'\t');
+
     private static byte[] Of(ReadOnlySpan<byte> text)
     {
         uint checksum = Crc32C.Compute(text);

@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
@@ -80,6 +81,12 @@ internal sealed class DirectoryLoader(
         }
 
         LogOpenOptions[] found = [.. Find(scan)];
+        if (scan.WasUsedByOtherSoftware())
+        {
+            // Its retention need not leave a log start in the checkpoint, and would look like a loss on all replicas.
+            openOptions.ForEach(found.Length, i => SegmentManifest.Delete(_storage, found[i].Directory));
+        }
+
         var opened = new PartitionLog[found.Length];
         openOptions.ForEach(found.Length, i => opened[i] = PartitionLog.Open(scan.Complete(found[i], _scans)));
         foreach (PartitionLog log in opened)

@@ -34,6 +34,10 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
         ? CleanShutdownMarker.ReadBrokerEpoch(storage, directory.Path)
         : null;
 
+    /// <summary>Tests if Apache Kafka or an older release was the last to use the directory.</summary>
+    public bool WasUsedByOtherSoftware() => _recoveryPoints.Count > 0
+        && CheckpointSeal.IsMissing(storage.ReadAllBytes($"{directory.Path}/{OffsetCheckpoint.RecoveryPoints}"));
+
     /// <summary>Names the partitions without a log that had flushed records here at the last checkpoint.</summary>
     public IEnumerable<(TopicPartition Partition, long End)> MissingIn(LogManager manager)
     {

@@ -18,6 +18,17 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
 
     private string Path => SegmentFiles.Path(directory, FileName);
 
+    /// <summary>Deletes the file of a log durably, if it has one.</summary>
+    public static void Delete(IStorage storage, string directory)
+    {
+        string path = SegmentFiles.Path(directory, FileName);
+        if (storage.FileExists(path))
+        {
+            storage.Delete(path);
+            storage.SyncDirectory(directory);
+        }
+    }
+
     /// <summary>Returns the sizes by base offset. There are none if Apache Kafka or an older release, which do not
     /// know this file, have compacted the log since.</summary>
     public SortedDictionary<long, long> Read()
@@ -50,8 +61,7 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
         catch (StorageException error) when (error.Kind == StorageErrorKind.NoSpace)
         {
             // Retention must work on a full disk. The next change of the segments writes the file.
-            storage.Delete(Path);
-            storage.SyncDirectory(directory);
+            Delete(storage, directory);
         }
     }
 

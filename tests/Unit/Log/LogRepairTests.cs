@@ -104,6 +104,23 @@ public sealed class LogRepairTests : IDisposable
         Assert.Equal(bytes.Length, Assert.Single(_node.Strays).SizeBytes);
     }
 
+    [Fact]
+    public async Task Segment_ExpiredUnderApacheKafkaWithoutALogStart_OnlyALaterLossIsDamage()
+    {
+        await _node.FillAsync(highWatermark: 60);
+
+        await _node.RestartAsync(isClean: true, () =>
+        {
+            Array.ForEach(Directory.GetFiles(Folder, $"{0:D20}.*"), File.Delete);
+            File.WriteAllText($"{_node.First}/{OffsetCheckpoint.LogStarts}", "0\n0\n");
+            File.WriteAllText($"{_node.First}/{OffsetCheckpoint.RecoveryPoints}", "0\n1\norders 0 60\n");
+        });
+        Assert.Empty(_node.Log.Damage);
+
+        await _node.RestartAsync(isClean: true, () => File.Delete($"{Folder}/{20:D20}.log"));
+        Assert.Equal(20, Assert.Single(_node.Log.Damage).FirstOffset);
+    }
+
     [Theory]
     [InlineData(OffsetCheckpoint.LogStarts)]
     [InlineData(OffsetCheckpoint.CleanedTo)]

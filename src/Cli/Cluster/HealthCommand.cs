@@ -29,7 +29,7 @@ internal static class HealthCommand
             try
             {
                 using JsonDocument document = JsonDocument.Parse(json);
-                return Print(context.Screen, document.RootElement);
+                return Print(context, document.RootElement);
             }
             catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException)
             {
@@ -72,8 +72,9 @@ internal static class HealthCommand
             "--admin takes the address of the console; an endpoint with tokens needs KRAFTSHARP_ADMIN_TOKEN");
     }
 
-    private static int Print(Screen screen, JsonElement health)
+    private static int Print(ToolContext context, JsonElement health)
     {
+        Screen screen = context.Screen;
         string? status = health.GetProperty("status").GetString();
         JsonElement[] reasons = [.. health.GetProperty("reasons").EnumerateArray()];
         if (screen.IsJson)
@@ -93,7 +94,9 @@ internal static class HealthCommand
         {
             screen.PrintNote(Headline(status, health));
             Array.ForEach(reasons, reason => PrintReason(screen, reason));
-            PrintScans(screen, health);
+
+            // Scripts take each line after the headline for a problem.
+            PrintScans(context.Configuration.IsOutputTerminal ? screen.PrintNote : context.Warn, health);
         }
 
         return status switch
@@ -125,7 +128,7 @@ internal static class HealthCommand
         Array.ForEach(details, detail => screen.PrintNote($"         {detail}"));
     }
 
-    private static void PrintScans(Screen screen, JsonElement health)
+    private static void PrintScans(Action<string> print, JsonElement health)
     {
         JsonElement[] scans = health.TryGetProperty("scans", out JsonElement list) ? [.. list.EnumerateArray()] : [];
         foreach (JsonElement scan in scans)
@@ -133,7 +136,7 @@ internal static class HealthCommand
             string completed = scan.GetProperty("completed_ms") is { ValueKind: JsonValueKind.Number } time
                 ? $"last complete scan {Cell.Time(time.GetInt64()).Text}"
                 : "no complete scan yet";
-            screen.PrintNote($"node {scan.GetProperty("node")}: {completed}"
+            print($"node {scan.GetProperty("node")}: {completed}"
                 + Count(scan, "damaged_logs", "logs found damaged")
                 + Count(scan, "repaired_logs", "logs repaired") + Count(scan, "rebuilt_indexes", "indexes rebuilt"));
         }

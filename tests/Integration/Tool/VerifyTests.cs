@@ -25,7 +25,8 @@ public sealed class VerifyTests
         Assert.Equal(1, damaged.Code);
         Assert.Matches(@"^orders\t0\t2\tdamaged\t.*0\.log is damaged at offsets 0 to 0\.\n$", damaged.Output);
         await Wait.UntilAsync(async () => (await RunAsync("cluster health")) is { Code: 0 } health
-            && health.Output.Contains("logs found damaged: 1; logs repaired: 1", StringComparison.Ordinal));
+            && health.Output.TrimEnd() == "health: Green"
+            && health.Error.Contains("logs found damaged: 1; logs repaired: 1", StringComparison.Ordinal));
         await Wait.UntilAsync(async () => (await RunAsync("partitions verify")).Code == 0);
 
         await cluster.Nodes[2].StopAsync();

@@ -1,6 +1,8 @@
 using KRaftSharp.Broker.ForeignLogs;
+using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Client;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Server.Backup.Running;
@@ -19,6 +21,7 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
     public async Task<T> RunAsync<T>(Func<Task<T>> call, CancellationToken cancellation)
     {
         long startMs = services.Time.MonotonicMs();
+        long failingSinceMs = startMs;
         for (int attempt = 1; ; attempt++)
         {
             try
@@ -33,8 +36,10 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
                 return result;
             }
             catch (Exception error) when (CanPass(error)
-                && services.Time.MonotonicMs() - startMs < (_hasSucceeded ? services.RetryMs : firstRetryMs))
+                && services.Time.MonotonicMs() - failingSinceMs < (_hasSucceeded ? services.RetryMs : firstRetryMs))
             {
+                // An operator can need hours to make room, so that time does not count.
+                failingSinceMs = IsDiskFull(error) ? services.Time.MonotonicMs() : failingSinceMs;
                 if (services.Time.MonotonicMs() - startMs >= WarnMs && Interlocked.Exchange(ref _hasWarned, 1) == 0)
                 {
                     services.Warn($"{error.Message.TrimEnd('.')}; trying again");
@@ -52,6 +57,9 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
             return true;
         },
         cancellation);
+
+    private static bool IsDiskFull(Exception error) => error is KafkaException { Code: ErrorCode.KafkaStorageError }
+        && error.Message.Contains(ReplicaSpace.FullWords, StringComparison.Ordinal);
 
     private static bool CanPass(Exception error) => error is KafkaException kafka
         ? ForeignLog.CanPass(kafka.Code)

@@ -76,8 +76,9 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
     {
         try
         {
+            // Release 0.2 took relative paths, so an existing folder may hold the history.
             return config.GetString(UrlKey) is { Length: > 0 } url
-                ? StoreUrl.Parse(url, allowsRelativePath: false)
+                ? StoreUrl.Parse(url, allowsRelativePath: Directory.Exists(url))
                 : null;
         }
         catch (FormatException error)

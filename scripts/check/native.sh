@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # Builds the native binary, and takes three nodes of it through kills, with TLS, the registry, a tier in S3, a mirror
-# and a backup: check.sh native
+# and a backup: check.sh native [--build]
+#   --build   only builds it
 # It needs a C linker and SeaweedFS, and installs them as test.sh installs its clients. Each passed step prints "ok".
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-no_options "$@"
+[ "$*" = --build ] || no_options "$@"
 "$root/scripts/lib/install-clients.sh"
 if [ "${CI:-}" = true ] && ! { command -v gcc >/dev/null && [ -f /usr/include/zlib.h ]; }; then
   install_debian_packages gcc libc6-dev zlib1g-dev
 fi
 is_current "$artifacts/native/.sources" || "$root/scripts/publish.sh"
-run_tests Interop native "$artifacts/native/kraftsharp"
+[ "$*" = --build ] || run_tests Interop native "$artifacts/native/kraftsharp"

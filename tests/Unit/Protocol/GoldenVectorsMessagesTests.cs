@@ -88,10 +88,12 @@ public sealed class GoldenVectorsMessagesTests
     [Fact]
     public void Vectors_NameEveryMessageOfKafka() => Assert.Equal(
         [
-            nameof(CopiedPartitionData), nameof(CopiedTopicData), nameof(CopyQueryData), nameof(CopyReportData),
+            nameof(AcceptLossData), nameof(AcceptLossResultData), nameof(CopiedPartitionData),
+            nameof(CopiedTopicData), nameof(CopyOriginData), nameof(CopyQueryData), nameof(CopyReportData),
             nameof(HandoverData), nameof(LogReportsData), nameof(MirrorChangeData), nameof(MirrorChangeResultData),
             nameof(MirrorData), nameof(OfflinePartitionsData), nameof(RestoreData), nameof(RestoreResultData),
-            nameof(UserLoginsData), nameof(UserRemovalData), nameof(WriteCheckData),
+            nameof(UserLoginsData), nameof(UserRemovalData), nameof(VerifyData), nameof(VerifyResultData),
+            nameof(WriteCheckData),
         ],
         MessageTypes.Names.Except(Vectors.Value.Keys).Order());
 

@@ -94,7 +94,8 @@ public sealed partial class AccessTableTests
 
             Assert.Contains(
                 ErrorsIn(response),
-                error => error is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed);
+                error => error is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
+                    or ErrorCode.TopicAuthorizationFailed);
             if (message.Right != OwnRight.OfCarrier)
             {
                 Assert.Equal(

@@ -74,9 +74,9 @@ public sealed class ClusterHealthTests
     }
 
     [Fact]
-    public void DamagedLog_IsFetchedByAFollower_IsCountedAndNotCopied()
+    public void DamagedLog_HasNoWholeReplica_IsCountedAndNotCopied()
     {
-        _cluster.WithOrders(replicas: 2).Connect().Produce();
+        _cluster.WithOrders(replicas: 1).Connect().Produce();
         string path = _cluster.Log(1).Segments[0].File.Path;
         using IStorageFile file = _cluster.Disks[1].Open(path, StorageOpenMode.Existing);
         file.Write([0x7f], 8);

@@ -72,12 +72,16 @@ public sealed class FullDiskTests
         await using (TestServer server = await TestServer.StartAsync(("log.dirs", disk.Path)))
         {
             Assert.Equal([0], await ReadAsync(server, 1));
-            Assert.False(File.Exists($"{disk.Path}/.ballast-7"));
+
+            // A start can do with the few blocks of the files that it deletes. New folders need the ballast.
+            await using KafkaAdmin admin = KafkaAdmin.Create(OptionsFor(server));
+            await admin.Topics.CreateAsync(new NewTopic("later") { Partitions = 16, ReplicationFactor = 1 });
+            await Wait.UntilAsync(() => !File.Exists($"{disk.Path}/.ballast-7"));
             Assert.Contains("The disk of broker 1 is full", (await FillAsync(server, [])).Message);
 
             disk.MakeRoom();
             await Wait.UntilAsync(() => Task.FromResult(File.Exists($"{disk.Path}/.ballast-7")));
-            await SendAsync(server, Topic, 1);
+            await Wait.UntilAsync(async () => await Record.ExceptionAsync(() => SendAsync(server, Topic, 1)) is null);
         }
     }
 

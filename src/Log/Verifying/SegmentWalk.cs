@@ -8,7 +8,8 @@ namespace KRaftSharp.Log.Verifying;
 /// removed or replaced. The log's owner can change the file meanwhile, so damage is only a suspicion.</remarks>
 internal sealed class SegmentWalk(LogState log, LogSegment segment)
 {
-    private const int SliceBytes = 1 << 20;
+    // On a small machine, a request can wait for the core during a whole slice.
+    private const int SliceBytes = 256 << 10;
     private const int ChunkBytes = 128 << 10;
     private const int MaxRanges = 32;
 

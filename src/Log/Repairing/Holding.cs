@@ -1,6 +1,6 @@
 namespace KRaftSharp.Log.Repairing;
 
-/// <summary>What a replica has at an offset.</summary>
+/// <summary>The content of a replica at an offset.</summary>
 internal enum Holding
 {
     /// <summary>An intact batch, perhaps after a gap.</summary>

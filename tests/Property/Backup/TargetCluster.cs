@@ -78,7 +78,7 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
 
     public (AclBinding[] Acls, SavedQuota[] Quotas) Rights { get; private set; } = ([], []);
 
-    /// <summary>What the last plan has found missing in the backup.</summary>
+    /// <summary>The gaps that the last plan has found in the backup.</summary>
     public IReadOnlyList<PlanItem> Gaps { get; private set; } = [];
 
     public bool IsFinished => _owners.Count > 0 && _owners.Values.All(owner => owner is null);

@@ -20,7 +20,7 @@ internal sealed record RestoreOptions(TopicPattern Topics)
     /// <summary>True to continue although the plan names a loss.</summary>
     public bool AcceptsLoss { get; init; }
 
-    /// <summary>What the archive is known to lack, with the saved names of the topics.</summary>
+    /// <summary>The known gaps of the archive, with the saved names of the topics.</summary>
     public IReadOnlyList<PlanItem> Gaps { get; init; } = [];
 
     public string NameOf(string topic) => Renames.GetValueOrDefault(topic, topic);

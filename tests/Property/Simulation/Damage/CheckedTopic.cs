@@ -23,7 +23,7 @@ internal sealed class CheckedTopic(SimClient client, string name, params string[
 
     public bool IsDraining { get; set; }
 
-    /// <summary>What the client waits for; empty when it is done.</summary>
+    /// <summary>The reason why the client waits; empty when it is done.</summary>
     public string Waiting { get; private set; } = $"{name} is not created";
 
     public async Task WriteAsync()

@@ -11,4 +11,7 @@ public enum DamageKind
 
     /// <summary>The records are missing at the log end, so their offsets will be written again.</summary>
     LostEnd,
+
+    /// <summary>A batch of the segment has a wrong offset inside a gap. Records and order are right.</summary>
+    Moved,
 }

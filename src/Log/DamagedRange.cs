@@ -22,12 +22,13 @@ public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffse
         {
             DamageKind.Unreadable => $"{file} is damaged at {offsets}.",
             DamageKind.Hole => $"{file} was damaged or removed: this replica has lost {offsets}.",
+            DamageKind.Moved => $"{file} is damaged: a batch among {offsets} has a wrong offset.",
             _ => $"{directory} is shorter than it was: this replica has lost {offsets}.",
         };
     }
 
     internal static DamagedRange? TryParse(string[] fields) =>
-        Enum.TryParse(fields[0], out DamageKind kind) && kind is DamageKind.Unreadable or DamageKind.Hole
+        Enum.TryParse(fields[0], out DamageKind kind) && Enum.IsDefined(kind) && kind != DamageKind.LostEnd
         && long.TryParse(fields[1], CultureInfo.InvariantCulture, out long segment)
         && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long first)
         && long.TryParse(fields[3], CultureInfo.InvariantCulture, out long end) && first < end

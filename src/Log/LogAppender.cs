@@ -318,6 +318,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             }
 
             int position = active.SizeBytes;
+            active.Fresh.OnAppended(position, log.NowMs());
             foreach (BatchInfo batch in _stagedBatches)
             {
                 active.IndexBatch(batch, position, log.Options.IndexIntervalBytes);

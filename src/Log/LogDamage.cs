@@ -47,23 +47,14 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
     public bool NoteUnreadable(LogSegment segment, int version, BatchLocation at)
     {
         long end = Math.Max(at.Offset + 1, SegmentReader.OffsetAfter(segment, at.Position));
-        lock (_gate)
-        {
-            if (int.IsOddInteger(version) || version != segment.Version || Log?.Segments.All.Contains(segment) == false)
-            {
-                return false;
-            }
-
-            DamagedRange range = new(DamageKind.Unreadable, segment.BaseOffset, at.Offset, end);
-            if (!Array.Exists(_ranges, known => known.Kind == range.Kind && known.Overlaps(at.Offset, at.Offset + 1)))
-            {
-                Store([.. _ranges, range], isDurable: false); // a reader must not wait for the disk
-                Report(range);
-            }
-
-            return true;
-        }
+        return Note(segment, version, new DamagedRange(DamageKind.Unreadable, segment.BaseOffset, at.Offset, end));
     }
+
+    /// <summary>Compares a walk through a whole closed segment with its <see cref="LogSegment.OffsetSum"/>. Returns
+    /// true if that shows damage.</summary>
+    public bool NoteIfMoved(LogSegment segment, int version, long offsetSum) =>
+        segment.OffsetSum is { } written && written != offsetSum
+        && Note(segment, version, new(DamageKind.Moved, segment.BaseOffset, segment.BaseOffset, segment.NextOffset));
 
     /// <summary>Notes records that are missing, or are about to be cut.</summary>
     public void NoteLoss(DamagedRange lost)
@@ -115,6 +106,26 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
         _ranges = [.. lines.Select(DamagedRange.TryParse).OfType<DamagedRange>()];
         Forget(isOver);
         Array.ForEach(Ranges, Report);
+    }
+
+    private bool Note(LogSegment segment, int version, DamagedRange range)
+    {
+        lock (_gate)
+        {
+            if (int.IsOddInteger(version) || version != segment.Version || Log?.Segments.All.Contains(segment) == false)
+            {
+                return false;
+            }
+
+            long first = range.FirstOffset;
+            if (!Array.Exists(_ranges, known => known.Kind == range.Kind && known.Overlaps(first, first + 1)))
+            {
+                Store([.. _ranges, range], isDurable: false); // a reader must not wait for the disk
+                Report(range);
+            }
+
+            return true;
+        }
     }
 
     private void Report(DamagedRange range) => openOptions.Damaged?.Invoke(range.Describe(openOptions.Directory));

@@ -216,6 +216,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             {
                 segment.AddFinalTimeEntry();
                 segment.MarkSealed(limit);
+                Losses.RestoreOffsetSum(segment);
             }
         }
     }
@@ -299,7 +300,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             Losses.CheckScanned(segment, limitOffset, indexedOffset);
         }
 
-        _damage.Forget(range => range.Segment == segment.BaseOffset && range.FirstOffset < expected);
+        _damage.Forget(range =>
+            range.Segment == segment.BaseOffset && range.FirstOffset < expected && range.Kind != DamageKind.Moved);
         bool isTorn = scanner.Position < length;
         if (!isTorn && !EndsEarly(segment, limitOffset))
         {

@@ -11,9 +11,8 @@ internal sealed class LogReader(LogState log)
 {
     private const int PreloadPieceBytes = 256 * 1024;
 
-    // Each read compares the checksums of this many bytes. All of them would cost CPU time, and rule out sendfile.
-    // A client that fetches again at a damaged batch thus makes it known.
-    private const int CheckedBytes = 16 * 1024;
+    // Even of fresh bytes, the first ones are checked. A client that fetches again at a damaged batch makes it known.
+    private const int CheckedFreshBytes = 16 * 1024;
 
     public LogReadResult Read(
         long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch, int deferFromBytes, bool checksAll)
@@ -28,14 +27,14 @@ internal sealed class LogReader(LogState log)
         try
         {
             checksAll |= log.Damage.Find(DamageKind.Unreadable, startOffset, segment.NextOffset) is not null;
-            if (!checksAll && slice.Length >= deferFromBytes && slice.File is IOsFile && StartsIntact(slice)
+            if (!checksAll && slice.Length >= deferFromBytes && MaySendFromFile(slice)
                 && FileBytes.TryCreate(slice, log.OpenOptions.Buffers) is { } deferred)
             {
                 segment = null; // the result owns it
                 return Result(ErrorCode.None, deferred.Memory, deferred, slice);
             }
 
-            return ReadIntact(slice, checksAll ? int.MaxValue : CheckedBytes);
+            return ReadIntact(slice, checksAll);
         }
         catch (StorageException error)
         {
@@ -143,9 +142,6 @@ internal sealed class LogReader(LogState log)
         }
     });
 
-    private static BatchLocation? FindDamage(in LogSlice slice, ReadOnlySpan<byte> bytes, int length, int checkedTo) =>
-        SegmentCheck.FindDamage(slice.Lease!, new((int)slice.Position, slice.FirstOffset), bytes, length, checkedTo);
-
     private TimestampedOffset? FindByTime(LogSegment segment, long timestampMs, long firstOffset)
     {
         int version = segment.Version;
@@ -159,33 +155,35 @@ internal sealed class LogReader(LogState log)
     private ErrorCode NoteDamage(LogSegment segment, int version, BatchLocation at) =>
         log.Damage.NoteUnreadable(segment, version, at) ? ErrorCode.CorruptMessage : ErrorCode.None;
 
-    /// <summary>Checks the length of the file and the first bytes of a slice that is to be sent unread.</summary>
-    private bool StartsIntact(in LogSlice slice)
+    private bool MaySendFromFile(in LogSlice slice)
     {
-        using ReadBuffer buffer = log.OpenOptions.Buffers.Rent(Math.Min(slice.Length, CheckedBytes), slice.Position);
-        Span<byte> bytes = buffer.Memory.Span;
-        return slice.File!.Length >= slice.Position + slice.Length
-            && FindDamage(slice, bytes[..slice.File.Read(bytes, slice.Position)], slice.Length, CheckedBytes) is null
-            && !LegacyMessage.MayStart(bytes);
+        if (slice is not { File: IOsFile file, Lease: { } segment }
+            || slice.File.Length < slice.Position + slice.Length)
+        {
+            return false;
+        }
+
+        int length = segment.Fresh.Cover(slice.Position, log.NowMs(), file.WrittenMs)
+            ? Math.Min(slice.Length, CheckedFreshBytes)
+            : slice.Length;
+        return SegmentCheck.IsIntact(segment, slice.Start, length, slice.Length);
     }
 
     /// <summary>Reads the batches before the first damaged one. Fails if there are none.</summary>
-    private LogReadResult ReadIntact(in LogSlice slice, int checkedTo)
+    private LogReadResult ReadIntact(in LogSlice slice, bool checksEpochs)
     {
         LogReadResult read = ReadAll(slice);
         ReadOnlySpan<byte> bytes = read.Records.Span;
-        if (checkedTo == int.MaxValue)
+        if (checksEpochs)
         {
             NoteFutureEpoch(slice, bytes);
         }
 
-        if (read.Error != ErrorCode.None || FindDamage(slice, bytes, bytes.Length, checkedTo) is not { } damage)
+        if (read.Error != ErrorCode.None || SegmentCheck.FindDamage(slice.Lease!, slice.Start, bytes) is not { } damage)
         {
             return read;
         }
 
-        // The cause can be a wrong length or offset in an earlier batch, which only its checksum shows.
-        damage = FindDamage(slice, bytes, bytes.Length, int.MaxValue) ?? damage;
         ErrorCode error = NoteDamage(slice.Lease!, slice.Version, damage);
         if (damage.Position > slice.Position)
         {

@@ -32,6 +32,8 @@ public readonly struct LogSlice : IDisposable
     /// <summary>The base offset that the first batch must have.</summary>
     internal long FirstOffset { get; init; }
 
+    internal BatchLocation Start => new((int)Position, FirstOffset);
+
     /// <summary>Reads the slice into memory of at least <see cref="Length"/> bytes.</summary>
     public int ReadTo(Span<byte> target) => File is null ? 0 : File.Read(target[..Length], Position);
 

@@ -7,14 +7,13 @@ namespace KRaftSharp.Log;
 /// <remarks>Compaction, mirrors and restores leave gaps, so a gap counts only with a second sign of a loss.</remarks>
 internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
 {
-    private SortedDictionary<long, long> _listedSizes = [];
+    private SortedDictionary<long, (long Size, long? OffsetSum)> _listed = [];
 
     /// <summary>Puts an empty segment in the place of each one that only the manifest still has.</summary>
     public void RestoreListed(List<LogSegment> segments, Func<long, LogSegment> create)
     {
-        _listedSizes =
-            new SegmentManifest(openOptions.Storage, openOptions.Directory, () => openOptions.CleanedTo).Read();
-        foreach (long offset in _listedSizes.Keys.Except(segments.ConvertAll(static one => one.BaseOffset)).Reverse())
+        _listed = new SegmentManifest(openOptions.Storage, openOptions.Directory, () => openOptions.CleanedTo).Read();
+        foreach (long offset in _listed.Keys.Except(segments.ConvertAll(static one => one.BaseOffset)).Reverse())
         {
             if (segments.FindIndex(segment => segment.BaseOffset > offset) is >= 0 and int next
                 && segments[next].BaseOffset > openOptions.LogStartOffset && !HasBatchFrom(segments, offset))
@@ -32,7 +31,16 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
             && expected + batch.LastOffset - batch.BaseOffset + 1 == openOptions.RecoveryPoint);
 
     public bool IsShortened(LogSegment segment) =>
-        segment.SizeBytes < _listedSizes.GetValueOrDefault(segment.BaseOffset);
+        segment.SizeBytes < _listed.GetValueOrDefault(segment.BaseOffset).Size;
+
+    /// <summary>Gives a closed segment the sum that it had when it was written.</summary>
+    public void RestoreOffsetSum(LogSegment segment)
+    {
+        if (_listed.GetValueOrDefault(segment.BaseOffset) is (long size, long sum) && size == segment.SizeBytes)
+        {
+            segment.OffsetSum = sum;
+        }
+    }
 
     /// <summary>Loads the known damage, without the holes whose records an operator has put back.</summary>
     public void LoadKnown(List<LogSegment> segments) => damage.Load(range =>

@@ -183,8 +183,7 @@ public sealed class PartitionLog : IDisposable
         long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch, int deferFromBytes = int.MaxValue) =>
         _reader.Read(startOffset, maxBytes, upperBoundOffset, minOneBatch, deferFromBytes, checksAll: false);
 
-    /// <summary>Like <see cref="Read"/>, but compares the checksums of all batches, and not only of the first ones.
-    /// </summary>
+    /// <summary>Like <see cref="Read"/>, but also notes leader epochs that a follower would reject.</summary>
     public LogReadResult ReadChecked(long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch) =>
         _reader.Read(startOffset, maxBytes, upperBoundOffset, minOneBatch, int.MaxValue, checksAll: true);
 

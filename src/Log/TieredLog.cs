@@ -1,5 +1,4 @@
 using KRaftSharp.Log.Epochs;
-using KRaftSharp.Log.Indexes;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
@@ -45,7 +44,7 @@ public static class TieredLog
         (LogSegment segment, long next, int truncations) = (segments[at], segments[at + 1].BaseOffset, log.Truncations);
         EpochEntry[] epochs = [.. log.Epochs.Entries.Where(entry => entry.StartOffset < next)];
         byte[] snapshot = SnapshotAt(log.State, next);
-        (byte[] offsets, byte[] times) = (BytesOf(segment.Offsets.File), BytesOf(segment.Times.File));
+        (byte[] offsets, byte[] times) = (segment.Offsets.File.ToBytes(), segment.Times.File.ToBytes());
         int version = segment.Version;
         return !segment.TryAcquire() ? null : new SealedSegment(segment, () => log.Truncations != truncations)
         {
@@ -56,7 +55,9 @@ public static class TieredLog
             TransactionIndex = segment.Aborted.ToBytes(),
             ProducerSnapshot = snapshot,
             EpochFile = LeaderEpochCache.Format(epochs),
-            EndsInHole = log.State.Damage.Find(DamageKind.Hole, segment.BaseOffset, next) is not null,
+            HasUnseenDamage = log.Damage.Any(range =>
+                range.Kind is DamageKind.Hole or DamageKind.Moved && range.Overlaps(segment.BaseOffset, next)),
+            Indexer = new(log.State.OpenOptions.Storage, segment, log.Options.IndexIntervalBytes),
             Damaged = place => log.State.Damage.NoteUnreadable(segment, version, place),
         };
     });
@@ -110,6 +111,4 @@ public static class TieredLog
         log.Snapshots.Write(offset, rebuilt);
         return rebuilt;
     }
-
-    private static byte[] BytesOf(IndexFile index) => index.Entries(index.Count).ToArray();
 }

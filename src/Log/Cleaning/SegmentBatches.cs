@@ -17,6 +17,7 @@ internal sealed class SegmentBatches : IDisposable
     private byte[] _buffer;
     private long _filePosition;
     private long _nextOffset;
+    private long? _offsetSum;
     private int _at;
     private int _held;
     private int _size;
@@ -29,6 +30,7 @@ internal sealed class SegmentBatches : IDisposable
             ? SegmentReader.Find(segment, fromOffset, (int)_end)
             : new BatchLocation(0, segment.BaseOffset);
         (_filePosition, _nextOffset) = (start.Position, start.Offset);
+        _offsetSum = start.Position == 0 && segment.IsSealed ? 0 : null;
         _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(bufferBytes, HeaderSize));
     }
 
@@ -51,6 +53,7 @@ internal sealed class SegmentBatches : IDisposable
         _size = 0;
         if (IsCorrupt || (_at == _held && _filePosition >= _end))
         {
+            IsCorrupt = IsCorrupt || (_offsetSum is { } sum && _damage.NoteIfMoved(_segment, _version, sum));
             return false;
         }
 
@@ -69,6 +72,7 @@ internal sealed class SegmentBatches : IDisposable
         }
 
         (_size, _nextOffset) = ((int)size, batch.NextOffset);
+        _offsetSum += batch.LastOffset;
         return true;
     }
 

@@ -85,6 +85,8 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         return stored.AsSpan(0, Math.Min(length, stored.Length / entrySize * entrySize));
     }
 
+    public byte[] ToBytes() => Entries(Count).ToArray();
+
     public void Append(ReadOnlySpan<byte> entry)
     {
         byte[] memory = MakeWritable((_count + 1) * entrySize);

@@ -84,7 +84,7 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
             orderby _planned.Contains(pair.First)
             select new SegmentRewrite(log, pair.First, pair.Second, _others)
             {
-                PrefersOthers = CopiesAll,
+                PrefersOthers = CopiesAll || HasMovedBatch(pair.Second - 1),
                 Accepted = _accepted,
             });
         return true;
@@ -148,8 +148,10 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
     private bool IsUnreadable(long offset)
     {
         using LogReadResult read = log.ReadChecked(offset, 1, long.MaxValue, minOneBatch: true);
-        return read.Error == ErrorCode.CorruptMessage;
+        return read.Error == ErrorCode.CorruptMessage || HasMovedBatch(offset);
     }
+
+    private bool HasMovedBatch(long offset) => log.State.Damage.Find(DamageKind.Moved, offset, offset + 1) is not null;
 
     private void NoteUnavailable(long offset) => Obstacle = _others.Silent is { } silent
         ? $"broker {silent.Source.Broker} may have offset {offset}, but the fetch fails with {silent.Failure}"

@@ -18,6 +18,7 @@ internal sealed class LogSegment : IDisposable
     private long _nextOffset;
     private long _maxTimestampMs = RecordBatchLayout.NoTimestamp;
     private long _offsetOfMaxTimestamp = -1;
+    private long _offsetSum;
     private int _bytesSinceIndexEntry;
 
     public LogSegment(IStorage storage, string directory, long baseOffset, IStorageFile file, long createdMs)
@@ -61,6 +62,16 @@ internal sealed class LogSegment : IDisposable
     public AbortedIndex Aborted { get; } = new();
 
     public RecentBatches Recent { get; } = new();
+
+    public FreshBytes Fresh { get; } = new();
+
+    /// <summary>The sum of the last offsets of all batches, or null if it is unknown. No checksum covers an offset, and
+    /// one that moves inside a gap contradicts no neighbor.</summary>
+    public long? OffsetSum
+    {
+        get => Volatile.Read(ref _offsetSum) is not long.MinValue and var sum ? sum : null;
+        set => Volatile.Write(ref _offsetSum, value ?? long.MinValue);
+    }
 
     /// <summary>Grows before and after each truncation, and so is odd during one.</summary>
     public int Version => Volatile.Read(ref _version);
@@ -141,6 +152,7 @@ internal sealed class LogSegment : IDisposable
             _bytesSinceIndexEntry = 0;
         }
 
+        OffsetSum += batch.LastOffset;
         _bytesSinceIndexEntry += batch.SizeBytes;
         Recent.Add(batch.BaseOffset, position);
     }
@@ -207,6 +219,7 @@ internal sealed class LogSegment : IDisposable
         _times.Clear();
         Recent.Clear();
         FirstTimestampMs = null;
+        OffsetSum = 0;
         _bytesSinceIndexEntry = 0;
         ResetMaxTimestamp(RecordBatchLayout.NoTimestamp, -1);
         Publish(0, BaseOffset);
@@ -222,6 +235,7 @@ internal sealed class LogSegment : IDisposable
         int start = _offsets.Last?.Position ?? 0;
         int size = _sizeBytes;
         long nextOffset = BaseOffset;
+        OffsetSum = size == 0 ? 0 : null;
         FirstTimestampMs = null;
         using var scanner = new BatchScanner(File, start, size, chunkBytes: 4096);
         bool isOrdered = true;

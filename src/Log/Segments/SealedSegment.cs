@@ -31,9 +31,9 @@ public sealed class SealedSegment : IDisposable
     /// <summary>The leader epochs with their first offsets in this segment.</summary>
     public required IReadOnlyList<EpochEntry> Epochs { get; init; }
 
-    public required byte[] OffsetIndex { get; init; }
+    public required byte[] OffsetIndex { get; set; }
 
-    public required byte[] TimeIndex { get; init; }
+    public required byte[] TimeIndex { get; set; }
 
     /// <summary>Empty if no transaction is aborted in this segment.</summary>
     public required byte[] TransactionIndex { get; init; }
@@ -44,8 +44,11 @@ public sealed class SealedSegment : IDisposable
     /// <summary>The leader epoch file from the log start to the end of this segment.</summary>
     public required byte[] EpochFile { get; init; }
 
-    /// <summary>True if records are known to be missing after its last batch.</summary>
-    internal bool EndsInHole { get; init; }
+    /// <summary>True if it has known damage that its batches do not show.</summary>
+    internal bool HasUnseenDamage { get; init; }
+
+    /// <summary>Takes the batches for new indexes, because no checksum covers the stored ones.</summary>
+    internal SegmentIndexer? Indexer { get; init; }
 
     /// <summary>Tells the log of a damaged batch.</summary>
     internal Action<BatchLocation>? Damaged { get; init; }
@@ -66,8 +69,8 @@ public sealed class SealedSegment : IDisposable
         ThrowIfTruncated();
         if (count < buffer.Length)
         {
-            throw new StorageException(
-                StorageErrorKind.Io, segment.File.Path, new EndOfStreamException("the file was truncated"));
+            // The check before the next copy notes the damage.
+            throw new OperationCanceledException("The file was shortened during its copy.");
         }
     }
 

@@ -33,27 +33,20 @@ internal static class SegmentCheck
             && BinaryPrimitives.ReadInt64BigEndian(next) <= last;
     }
 
-    /// <summary>Returns the first damaged batch among the leading bytes of a read, or null.</summary>
+    /// <summary>Returns the first damaged batch of a read, which must hold its first batch. Otherwise null.</summary>
     /// <param name="start">The place of the bytes.</param>
-    /// <param name="length">The size of the whole read, which must hold its first batch.</param>
-    /// <param name="checksumBytes">The batches that end within this many bytes have their checksums compared.</param>
-    public static BatchLocation? FindDamage(
-        LogSegment segment, BatchLocation start, ReadOnlySpan<byte> bytes, int length, int checksumBytes)
+    public static BatchLocation? FindDamage(LogSegment segment, BatchLocation start, ReadOnlySpan<byte> bytes)
     {
         long expected = start.Offset;
         for (int at = 0; at == 0 || at <= bytes.Length - HeaderSize;)
         {
             ReadOnlySpan<byte> rest = bytes[at..];
             int position = start.Position + at;
-
-            // Only its checksum tells an old message from a batch with a damaged magic.
-            (int minSize, int checkedTo) = LegacyMessage.MayStart(rest)
-                ? (LogOverhead + MinLength, bytes.Length)
-                : (HeaderSize, Math.Min(checksumBytes, bytes.Length));
+            int minSize = LegacyMessage.MayStart(rest) ? LogOverhead + MinLength : HeaderSize;
             (_, long last, long size) = rest.Length < minSize ? default : Parse(rest);
-            if (size < minSize || size > (at == 0 ? length : segment.SizeBytes - position)
+            if (size < minSize || size > (at == 0 ? bytes.Length : segment.SizeBytes - position)
                 || rest[MagicAt] > CurrentMagic || !IsInOrder(segment, rest, position, expected)
-                || (at + size <= checkedTo && !HasValidChecksum(rest[..(int)size])))
+                || (size <= rest.Length && !HasValidChecksum(rest[..(int)size])))
             {
                 return new BatchLocation(position, expected, IsDamaged: true);
             }
@@ -62,6 +55,17 @@ internal static class SegmentCheck
         }
 
         return null;
+    }
+
+    /// <summary>Tests that the whole batches in the leading bytes of a read are intact, and of format 2. It reads them
+    /// through a buffer that fits the CPU's cache.</summary>
+    public static bool IsIntact(LogSegment segment, BatchLocation start, int checkedBytes, int readBytes)
+    {
+        int end = start.Position + checkedBytes;
+        int stop = Walk(segment, start, end, static batch => batch.IsLegacy).Position;
+        using BatchScanner last = new(segment.File, stop, segment.SizeBytes, chunkBytes: HeaderSize);
+        return stop == end || (last.MoveNext() && !last.IsLegacy && last.Position > end
+            && (stop > start.Position || last.SizeBytes <= readBytes));
     }
 
     /// <summary>Checks whole batches up to the first wanted one, the first damaged one, or the end.</summary>

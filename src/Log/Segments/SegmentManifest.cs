@@ -12,7 +12,7 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
 {
     public const string FileName = "kraftsharp-segments";
 
-    private const int FieldCount = 3;
+    private const int FieldCount = 4;
 
     public bool Exists => storage.FileExists(Path);
 
@@ -29,22 +29,23 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
         }
     }
 
-    /// <summary>Returns the sizes by base offset. There are none if Apache Kafka or an older release, which do not
+    /// <summary>Returns the lines by base offset. There are none if Apache Kafka or an older release, which do not
     /// know this file, have compacted the log since.</summary>
-    public SortedDictionary<long, long> Read()
+    public SortedDictionary<long, (long Size, long? OffsetSum)> Read()
     {
-        SortedDictionary<long, long> sizes = [];
+        SortedDictionary<long, (long, long?)> lines = [];
         foreach (string[] fields in CheckpointText.TryRead(storage, Path, FieldCount) ?? [])
         {
             if (long.TryParse(fields[0], NumberStyles.None, CultureInfo.InvariantCulture, out long baseOffset)
                 && long.TryParse(fields[1], NumberStyles.None, CultureInfo.InvariantCulture, out long size)
                 && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long cleaned) && cleaned >= cleanedTo())
             {
-                sizes[baseOffset] = size;
+                lines[baseOffset] =
+                    (size, long.TryParse(fields[3], CultureInfo.InvariantCulture, out long sum) ? sum : null);
             }
         }
 
-        return sizes;
+        return lines;
     }
 
     /// <summary>Replaces the file durably, unless it lists exactly these segments.</summary>
@@ -66,5 +67,6 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
     }
 
     private byte[] Format(LogSegment[] closed) => CheckpointSeal.Add(CheckpointText.Format(closed, (text, segment) =>
-        text.Append(CultureInfo.InvariantCulture, $"{segment.BaseOffset} {segment.SizeBytes} {cleanedTo()}")));
+        text.Append(CultureInfo.InvariantCulture, $"{segment.BaseOffset} {segment.SizeBytes} {cleanedTo()} ")
+            .Append(segment.OffsetSum?.ToString(CultureInfo.InvariantCulture) ?? "?")));
 }

@@ -47,6 +47,8 @@ internal class GuardedFile(IStorageFile inner, DirectorySpace space) : IStorageF
     private sealed class WithHandle(IStorageFile file, DirectorySpace space, IOsFile handle)
         : GuardedFile(file, space), IOsFile
     {
+        public long WrittenMs => handle.WrittenMs;
+
         public SafeFileHandle Hold() => handle.Hold();
 
         public void Release() => handle.Release();

@@ -43,6 +43,9 @@ internal sealed class DiskFile : IStorageFile, IOsFile
 
     public long Length => Use(static (handle, _) => RandomAccess.GetLength(handle), 0);
 
+    public long WrittenMs =>
+        Use(static (handle, _) => new DateTimeOffset(File.GetLastWriteTimeUtc(handle)).ToUnixTimeMilliseconds(), 0);
+
     public int Read(Span<byte> target, long position)
     {
         SafeFileHandle handle = Hold();
@@ -267,7 +270,7 @@ internal sealed class DiskFile : IStorageFile, IOsFile
         string path = CurrentPath!;
         try
         {
-            SafeFileHandle handle = OpenHandle(path, FileMode.Open, _access);
+            SafeFileHandle handle = OpenAgain(path);
             if (!_files.TryReopen(this, path, handle))
             {
                 handle.Dispose();
@@ -280,6 +283,22 @@ internal sealed class DiskFile : IStorageFile, IOsFile
             {
                 throw DiskErrors.Translate(error, path);
             }
+        }
+    }
+
+    /// <summary>Brings a segment that someone has removed back as an empty file. Its readers then find damage, which is
+    /// repaired. An error would take the whole directory offline.</summary>
+    private SafeFileHandle OpenAgain(string path)
+    {
+        try
+        {
+            return OpenHandle(path, FileMode.Open, _access);
+        }
+        catch (FileNotFoundException) when (_access == FileAccess.ReadWrite && !_isDisposed
+            && Volatile.Read(ref _users) == Closed && path == CurrentPath
+            && path.EndsWith(SegmentFiles.Log, StringComparison.Ordinal))
+        {
+            return OpenHandle(path, FileMode.OpenOrCreate, _access);
         }
     }
 

@@ -4,7 +4,7 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Verifying;
 
-/// <summary>Checks the segments that a log has now, in steps of about one MiB, while the log is in use.</summary>
+/// <summary>Checks the segments that a log has now, in small steps, while the log is in use.</summary>
 /// <remarks>It skips a segment that is deleted or compacted meanwhile: the cleaner checks what it reads.</remarks>
 /// <param name="fromOffset">The <see cref="Offset"/> of an earlier check to continue, or 0.</param>
 /// <param name="report">Receives each finding once, including the damage that was already known.</param>

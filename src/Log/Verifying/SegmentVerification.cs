@@ -17,7 +17,7 @@ internal sealed class SegmentVerification
     private readonly Action<FindingKind, string> _found;
     private SegmentWalk _walk;
     private IndexComparison? _indexes;
-    private LogSegment? _reindexed;
+    private SegmentIndexer? _reindexed;
     private bool _isDamaged;
 
     public SegmentVerification(CleanerTarget target, LogSegment segment, Action<FindingKind, string> found)
@@ -49,9 +49,14 @@ internal sealed class SegmentVerification
         int start = _walk.Position;
         _indexes ??= _isSealed ? new IndexComparison(Storage, Segment) : null;
         SegmentWalk.BatchVisitor? compare = _indexes is null ? null : _indexes.Add;
-        if (_walk.ReadSlice(_reindexed is null ? compare : Reindex) is { } damage)
+        if (_walk.ReadSlice(_reindexed is null ? compare : _reindexed.Add) is { } damage)
         {
             await IfUnchangedAsync(() => NoteDamage(damage));
+        }
+
+        if (_walk.IsAtEnd && _isSealed && !_isDamaged && Segment.OffsetSum != _walk.OffsetSum)
+        {
+            await IfUnchangedAsync(CompareOffsets);
         }
 
         int bytes = _walk.Position - start;
@@ -59,17 +64,28 @@ internal sealed class SegmentVerification
         return bytes;
     }
 
-    private void Reindex(in BatchInfo batch, int position) =>
-        _reindexed!.IndexBatch(batch, position, _log.Options.IndexIntervalBytes);
-
     private void NoteDamage(BatchLocation damage)
     {
-        _isDamaged = true;
         _log.Damage.NoteUnreadable(Segment, _version, damage);
-
-        // A repair may remove the note before the next step.
-        Array.ForEach(_log.Damage.Ranges, range => _found(FindingKind.Damaged, range.Describe(_log.Directory)));
+        ReportDamage();
         _walk.SkipDamage(damage);
+    }
+
+    private void CompareOffsets()
+    {
+        // A segment of Apache Kafka, or one that was active at a restart, gets its sum from the first scan.
+        Segment.OffsetSum ??= _walk.OffsetSum;
+        if (_log.Damage.NoteIfMoved(Segment, _version, _walk.OffsetSum))
+        {
+            ReportDamage();
+        }
+    }
+
+    // At once, because a repair may remove the note before the next step.
+    private void ReportDamage()
+    {
+        _isDamaged = true;
+        Array.ForEach(_log.Damage.Ranges, range => _found(FindingKind.Damaged, range.Describe(_log.Directory)));
     }
 
     /// <summary>Returns false if the batches must be read again, to index them.</summary>
@@ -77,8 +93,7 @@ internal sealed class SegmentVerification
     {
         if (_reindexed is null && _indexes is { IsOffsetIndexIntact: false } or { IsTimeIndexIntact: false })
         {
-            // This segment only collects entries in memory. It owns no file.
-            _reindexed = new LogSegment(Storage, _log.Directory, Segment.BaseOffset, Segment.File, Segment.CreatedMs);
+            _reindexed = new SegmentIndexer(Storage, Segment, _log.Options.IndexIntervalBytes);
             _walk = new SegmentWalk(_log, Segment);
             return false;
         }
@@ -96,9 +111,9 @@ internal sealed class SegmentVerification
         if (_reindexed is not null)
         {
             // Both, because a truncation relies on their entries being made together.
-            _reindexed.AddFinalTimeEntry();
-            Replace(Segment.Offsets.File, _reindexed.Offsets.File, _indexes!.IsOffsetIndexIntact);
-            Replace(Segment.Times.File, _reindexed.Times.File, _indexes.IsTimeIndexIntact);
+            (byte[] offsets, byte[] times) = _reindexed.Finish();
+            Replace(Segment.Offsets.File, offsets, _indexes!.IsOffsetIndexIntact);
+            Replace(Segment.Times.File, times, _indexes.IsTimeIndexIntact);
         }
 
         bool isFlushed = _target.Log.PendingFlush.IsCompleted || _log.Recovery.Point > Segment.NextOffset;
@@ -109,9 +124,9 @@ internal sealed class SegmentVerification
         }
     }
 
-    private void Replace(IndexFile index, IndexFile rebuilt, bool wasIntact)
+    private void Replace(IndexFile index, byte[] rebuilt, bool wasIntact)
     {
-        index.Replace(rebuilt.Entries(rebuilt.Count).ToArray());
+        index.Replace(rebuilt);
         if (!wasIntact)
         {
             ReportRebuilt(index.Path);

@@ -25,6 +25,8 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
 
     public int Position => _next.Position;
 
+    public long OffsetSum { get; private set; }
+
     public bool IsAtEnd => _next.Position >= _end;
 
     /// <summary>Returns the place of the damage at which the slice has ended, or null.</summary>
@@ -46,6 +48,7 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
                 return Suspect(damage);
             }
 
+            OffsetSum += batch.LastOffset;
             visit?.Invoke(batch, _next.Position);
             _previous = new(_next, batch.BaseOffset > _next.Offset, batch.LeaderEpoch, _previous?.Epoch ?? -1);
             _next = new BatchLocation((int)scanner.Position, batch.LastOffset + 1);

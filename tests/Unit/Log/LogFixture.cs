@@ -17,7 +17,7 @@ internal sealed class LogFixture : IDisposable
 
     public ManualTime Clock { get; } = new(1_700_000_000_000);
 
-    public DiskStorage Storage { get; } = new();
+    public DiskStorage Storage { get; set; } = new();
 
     public LogOptions Options { get; set; } = new() { IndexIntervalBytes = 200 };
 

@@ -1,6 +1,9 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Repairing;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Log.Verifying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;
@@ -84,6 +87,50 @@ public sealed class LogRepairTests : IDisposable
         Assert.True(await RepairAsync([Source([10, 30, 40])]));
 
         await AssertHasAsync([10, 30, 40, 50]);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task Offset_MovesInsideAGap_IsFoundAndCopiedOrAccepted(bool byCleaner, bool hasSource)
+    {
+        await LoseAsync(20);
+        Assert.True(await RepairAsync([Source([20, 40])]));
+        string path = $"{Folder}/{20:D20}.log";
+        byte[] bytes = await File.ReadAllBytesAsync(path);
+        bytes[7] ^= 1;
+        await _node.RestartAsync(isClean: true, () => File.WriteAllBytes(path, bytes));
+
+        using SegmentBatches batches = new(_node.Log.Segments[1], _node.Log.State.Damage, 20, 1000);
+        LogVerification scan = new(new CleanerTarget(_node.Log, static action => action()), 0, static _ => { });
+        while (byCleaner ? batches.MoveNext() : !scan.IsDone)
+        {
+            await (byCleaner ? Task.CompletedTask : scan.StepAsync());
+        }
+
+        await _node.RestartAsync(isClean: true);
+        Assert.Equal([new DamagedRange(DamageKind.Moved, 20, 20, 40)], _node.Log.Damage);
+        Assert.False(await RepairAsync([]));
+        Assert.True(await RepairAsync(hasSource ? [Source([20, 40])] : [], acceptsLoss: !hasSource));
+        await AssertHasAsync([0, 10, hasSource ? 20 : 21, 40, 50]);
+    }
+
+    [Fact]
+    public async Task Segment_IsRemovedWhileItsDescriptorIsClosed_IsCopied()
+    {
+        _node.Files.Storage = new DiskStorage(maxOpenFiles: 1);
+        await _node.RestartAsync(isClean: true);
+        await _node.FillAsync(highWatermark: 60);
+        Assert.Equal([0, 10], LogFixture.Offsets(_node.Log, 0));
+        Assert.Equal([40, 50], LogFixture.Offsets(_node.Log, 40));
+        Remove(20);
+
+        using LogReadResult read = _node.Log.Read(20, 9999, 60, minOneBatch: true);
+
+        Assert.Equal((ErrorCode.CorruptMessage, false), (read.Error, _node.Log.IsOffline));
+        Assert.True(await RepairAsync([Source(All)]));
+        await AssertHasAsync(All);
     }
 
     [Fact]

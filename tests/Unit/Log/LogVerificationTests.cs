@@ -1,5 +1,8 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Reading;
+using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Log.Verifying;
 using KRaftSharp.Protocol.Records;
@@ -121,6 +124,61 @@ public sealed class LogVerificationTests : IDisposable
         Assert.Empty(_findings);
         Assert.Empty(_node.Warnings);
         Assert.Equal(change != "deletion", check.IsDone);
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(2)]
+    [InlineData(RecordBatchLayout.LengthAt)]
+    public void Read_DamageIsFarInsideIt_EndsBeforeIt(int position)
+    {
+        Overwrite(SegmentFiles.Log, (200 * _batchBytes) + position);
+
+        using LogReadResult before = Log.Read(0, (199 * _batchBytes) + 9, Batches, true, deferFromBytes: 1);
+        using LogReadResult across = Log.Read(0, 300 * _batchBytes, Batches, true, deferFromBytes: 1);
+
+        Assert.IsType<FileBytes>(before.Lease);
+        Assert.Equal(200 * _batchBytes, across.Records.Length);
+        Assert.Equal(200, Assert.Single(Log.Damage).FirstOffset);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(30_001, true)]
+    public void Read_RotKeepsTheTimeOfTheFile_IsCheckedUnlessFresh(int ageMs, bool isChecked)
+    {
+        Overwrite(SegmentFiles.Log, (200 * _batchBytes) + 100);
+        File.SetLastWriteTimeUtc(PathOf(SegmentFiles.Log), _node.Files.Clock.GetUtcNow().UtcDateTime);
+        _node.Files.Clock.Advance(ageMs);
+
+        Log.Read(0, 300 * _batchBytes, Batches, true, deferFromBytes: 1).Dispose();
+
+        Assert.Equal(isChecked, Log.Damage.Count > 0);
+    }
+
+    [Fact]
+    public async Task Upload_TimeIndexIsDamaged_TakesARebuiltOne()
+    {
+        byte[] intact = Log.Segments[0].Times.File.ToBytes();
+        Overwrite(SegmentFiles.TimeIndex, 125);
+        await _node.RestartAsync(isClean: true);
+        using SealedSegment source = Log.TakeSealed(0)!;
+        Assert.NotEqual(intact, source.TimeIndex);
+        RemoteSegment copy = new()
+        {
+            Partition = new("orders", ManagerFixture.OrdersId, 0),
+            Id = new(3, 4),
+            StartOffset = 0,
+            EndOffset = source.EndOffset,
+            MaxTimestampMs = source.MaxTimestampMs,
+            SizeBytes = source.SizeBytes,
+            Epochs = source.Epochs,
+            State = RemoteSegmentState.CopyStarted,
+        };
+
+        Assert.Null(await CopyCheck.FindDamageAsync(source, copy, default));
+
+        Assert.Equal(intact, source.TimeIndex);
     }
 
     [Fact]

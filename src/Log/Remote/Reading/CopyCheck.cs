@@ -2,7 +2,8 @@ using KRaftSharp.Log.Segments;
 
 namespace KRaftSharp.Log.Remote.Reading;
 
-/// <summary>Checks a local segment before its copy replaces the segments of all replicas.</summary>
+/// <summary>Checks a local segment before its copy replaces the segments of all replicas, and renews its indexes.
+/// </summary>
 public static class CopyCheck
 {
     /// <summary>Returns the position of the first batch that a remote read would reject or miss, or null.</summary>
@@ -30,6 +31,7 @@ public static class CopyCheck
                 break;
             }
 
+            source.Indexer?.Add(scanner.Info, (int)scanner.BatchPosition);
             nextOffset = batch.LastOffset + 1;
             if (scanner.Position >= turnEnd)
             {
@@ -45,7 +47,11 @@ public static class CopyCheck
         {
             source.Damaged?.Invoke(new BatchLocation((int)scanner.Position, nextOffset));
         }
+        else if (source.Indexer is { } indexer)
+        {
+            (source.OffsetIndex, source.TimeIndex) = indexer.Finish();
+        }
 
-        return scanner.IsTorn || source.EndsInHole ? scanner.Position : null;
+        return scanner.IsTorn || source.HasUnseenDamage ? scanner.Position : null;
     }
 }

@@ -5,7 +5,7 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>One log directory of a broker.</summary>
+/// <summary>One directory of a node.</summary>
 /// <param name="TotalBytes">The size of the volume, or 0 if the directory is offline.</param>
 /// <param name="FreeBytes">The usable space on the volume.</param>
 /// <param name="IsFull">True if the directory is offline for lack of space.</param>
@@ -17,25 +17,26 @@ internal sealed record DiskState(
     /// <summary>True while the directory is online, but refuses new records for lack of space.</summary>
     public bool IsBelowReserve { get; init; }
 
-    public static DiskState Of(LogDirectory directory, LogManager logs, IStorage storage)
-    {
-        if (directory.IsOnline)
-        {
-            try
-            {
-                (long total, long free) = storage.SpaceOf(directory.Path);
-                return new DiskState(directory.Path, true, total, free, Damaged: DamagedIn(directory, logs))
-                {
-                    IsBelowReserve = (storage as GuardedStorage)?.Find(directory.Path)?.IsLow == true,
-                };
-            }
-            catch (StorageException)
-            {
-                // The next write takes the directory offline.
-            }
-        }
+    public static DiskState Of(LogDirectory directory, LogManager logs, IStorage storage) =>
+        directory.IsOnline && Of(directory.Path, storage) is { } state
+            ? state with { Damaged = DamagedIn(directory, logs) }
+            : new DiskState(directory.Path, false, 0, 0, directory.IsFull);
 
-        return new DiskState(directory.Path, false, 0, 0, directory.IsFull);
+    /// <summary>Returns null if the disk has failed. The next write takes the directory offline.</summary>
+    public static DiskState? Of(string path, IStorage storage)
+    {
+        try
+        {
+            (long total, long free) = storage.SpaceOf(path);
+            return new DiskState(path, true, total, free)
+            {
+                IsBelowReserve = (storage as GuardedStorage)?.Find(path)?.IsLow == true,
+            };
+        }
+        catch (StorageException)
+        {
+            return null;
+        }
     }
 
     private static List<DamagedLog>? DamagedIn(LogDirectory directory, LogManager logs)

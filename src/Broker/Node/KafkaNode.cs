@@ -184,6 +184,10 @@ public sealed class KafkaNode
     internal IEnumerable<DiskState> Disks =>
         _broker?.Logs.Directories.Select(one => DiskState.Of(one, _broker.Logs, _core.Environment.Storage)) ?? [];
 
+    /// <summary>The state of the metadata directory.</summary>
+    internal DiskState? MetadataDisk =>
+        DiskState.Of(StorageDirectory.Absolute(Config.MetadataDirectory), _core.Environment.Storage);
+
     /// <summary>True while an operator keeps this broker fenced. Any thread.</summary>
     public bool IsOperatorFenced => _broker?.Lifecycle.IsOperatorFenced ?? false;
 

@@ -71,8 +71,12 @@ internal sealed class AdminPart(
         OwnHandlers own = node.OwnHandlers;
         own.Serve(ListenerKind.Broker, OwnMessages.Outage, (_, _) => ReportAsync(isFull: false));
         own.Serve(ListenerKind.Broker, OwnMessages.Health, (_, _) => ReportAsync(isFull: true));
-        own.Serve(ListenerKind.Broker, OwnMessages.NodeSample, (_, _) => Task.Run<byte[]?>(
-            () => JsonSerializer.SerializeToUtf8Bytes(_services.Value.Sample(), AdminJson.Default.NodeSample)));
+        foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
+        {
+            own.Serve(kind, OwnMessages.NodeSample, (_, _) => Task.Run<byte[]?>(
+                () => JsonSerializer.SerializeToUtf8Bytes(_services.Value.Sample(), AdminJson.Default.NodeSample)));
+        }
+
         foreach (var one in new[] { OwnMessages.MirrorStatus, OwnMessages.MirrorCommand, OwnMessages.MirrorForward })
         {
             own.Serve(ListenerKind.Broker, one, (json, context) => _mirrors.RespondAsync(one, json, context));

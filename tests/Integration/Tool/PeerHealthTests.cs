@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
@@ -27,7 +28,7 @@ public sealed class PeerHealthTests
         await ExpectAsync("The disk of /data on node 2 has failed");
 
         Report("{");
-        await ExpectAsync("Broker 2 runs, but did not report");
+        await ExpectAsync("Node 2 runs, but did not report");
 
         // Apache Kafka responds without the field.
         Report(null);
@@ -44,6 +45,24 @@ public sealed class PeerHealthTests
                 async () => (health = await HealthOfAsync(asked)).Contains(text, StringComparison.Ordinal),
                 () => health);
         }
+    }
+
+    [Fact]
+    public async Task Health_DiskOfADedicatedControllerIsFull_ABrokerSaysSo()
+    {
+        int port = TestServer.FreePort();
+        (string, string) voters = ("controller.quorum.voters", $"1@127.0.0.1:{port}");
+        await using TestServer controller = await TestServer.StartAsync(
+            ("process.roles", "controller"), ("listeners", $"CONTROLLER://127.0.0.1:{port}"), voters,
+            (OwnConfigs.DiskReserve, $"{1L << 60}"));
+        await using TestServer broker = await TestServer.StartBrokerAsync(
+            2, controller, voters, ("kraftsharp.admin.listeners", "http://127.0.0.1:0"));
+        using HttpClient http = new() { BaseAddress = broker.AdminAddress };
+
+        string health = "";
+        await Wait.UntilAsync(
+            async () => (health = await http.GetStringAsync("/v1/health")).Contains("metadata-disk-full"), () => health);
+        Assert.Contains("[\"1:", health);
     }
 
     private static async Task<string> HealthOfAsync(KafkaNode node)

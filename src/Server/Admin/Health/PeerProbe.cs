@@ -23,6 +23,9 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
     private long _heardMs = time.WallClockMs();
     private Failure? _failure;
 
+    /// <summary>A second channel to the node, which is closed with the probe. It connects at its first use.</summary>
+    public IRpcChannel? SlowChannel { get; init; }
+
     public PeerEndpoint Target => channel.Target;
 
     /// <summary>The timestamp of the first request that has failed since the last response, or null.</summary>
@@ -62,7 +65,11 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
         }
     }
 
-    public void Dispose() => channel.Dispose();
+    public void Dispose()
+    {
+        channel.Dispose();
+        SlowChannel?.Dispose();
+    }
 
     private Task Send()
     {

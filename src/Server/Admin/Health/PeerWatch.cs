@@ -50,6 +50,15 @@ internal sealed class PeerWatch(KafkaNode node, ITransport toControllers, ITrans
         return Judge(probes);
     }
 
+    /// <summary>Returns a connection to a probed node for requests that would delay the probes, or null.</summary>
+    public IRpcChannel? SlowChannelTo(int id)
+    {
+        lock (_lock)
+        {
+            return _probes.GetValueOrDefault(id)?.SlowChannel;
+        }
+    }
+
     /// <summary>Returns null if a controller listener responds at an address.</summary>
     public async Task<UnreachableNode?> ProbeControllerAsync(PeerEndpoint endpoint)
     {
@@ -140,7 +149,10 @@ internal sealed class PeerWatch(KafkaNode node, ITransport toControllers, ITrans
         {
             if (!_probes.ContainsKey(id))
             {
-                _probes.Add(id, new PeerProbe(transport.Open(endpoint, "health"), time));
+                _probes.Add(id, new PeerProbe(transport.Open(endpoint, "health"), time)
+                {
+                    SlowChannel = transport.Open(endpoint, "samples"),
+                });
             }
         }
     }

@@ -11,7 +11,7 @@ internal static class SpaceHealth
 
     public static IEnumerable<HealthReason> Reasons(IReadOnlyList<NodeSample> samples)
     {
-        if (Describe(samples, static disk => disk.IsBelowReserve) is [_, ..] full)
+        if (Describe(samples, static one => one.Disks.Where(disk => disk.IsBelowReserve)) is [_, ..] full)
         {
             bool hasRoom = samples.Any(one => one.Disks.Any(disk => disk is { IsOnline: true, IsBelowReserve: false }));
             yield return new HealthReason(
@@ -22,7 +22,7 @@ internal static class SpaceHealth
             };
         }
 
-        if (Describe(samples, static disk => !disk.IsBelowReserve && disk.FreeBytes < MinFreeRatio * disk.TotalBytes)
+        if (Describe(samples, static one => one.Disks.Where(disk => !disk.IsBelowReserve && IsNearlyFull(disk)))
             is [_, ..] near)
         {
             yield return new HealthReason(HealthStatus.Yellow, "disk-nearly-full", $"{Subject(near)} nearly full", near)
@@ -30,13 +30,31 @@ internal static class SpaceHealth
                 Details = [.. near, "Enlarge the disk, or lower the retention of large topics, before it is full."],
             };
         }
+
+        if (Describe(samples, FullMetadataDisk) is [_, ..] metadata)
+        {
+            yield return new HealthReason(
+                HealthStatus.Yellow, "metadata-disk-full", $"{Subject(metadata)} too full for the metadata", metadata)
+            {
+                Details = [.. metadata, "Enlarge the disk or remove other files. Without space, the node exits."],
+            };
+        }
     }
 
-    private static List<string> Describe(IReadOnlyList<NodeSample> samples, Func<DiskState, bool> isWanted) =>
+    private static bool IsNearlyFull(DiskState disk) => disk.FreeBytes < MinFreeRatio * disk.TotalBytes;
+
+    private static DiskState[] FullMetadataDisk(NodeSample sample) =>
+        sample.MetadataDisk is { } own && (own.IsBelowReserve || IsNearlyFull(own))
+        && !sample.Disks.Any(disk => disk.Path == own.Path)
+            ? [own]
+            : [];
+
+    private static List<string> Describe(
+        IReadOnlyList<NodeSample> samples, Func<NodeSample, IEnumerable<DiskState>> choose) =>
     [
         .. from sample in samples
-           from disk in sample.Disks
-           where disk.IsOnline && isWanted(disk)
+           from disk in choose(sample)
+           where disk.IsOnline
            select string.Create(
                CultureInfo.InvariantCulture,
                $"{sample.Node}:{disk.Path} {100.0 * disk.FreeBytes / Math.Max(1, disk.TotalBytes):0.0}% free"),

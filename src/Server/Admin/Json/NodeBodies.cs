@@ -22,6 +22,10 @@ internal sealed record NodeSample(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScanStatus? Scan { get; init; }
 
+    /// <summary>It can be one of <see cref="Disks"/>. Null on an older release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DiskState? MetadataDisk { get; init; }
+
     /// <summary>Null without tiered storage.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoreState? Store { get; init; }

@@ -16,7 +16,7 @@ internal sealed class Overview(AdminServices services)
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMilliseconds(1700);
     private static readonly TimeSpan OutageLimit = TimeSpan.FromMilliseconds(500);
 
-    private readonly PeerSamples _peers = new(services.Node, services.Peers, services.Time);
+    private readonly PeerSamples _peers = new(services.Node, services.Peers, services.Watch, services.Time);
 
     public async Task<OverviewData> TakeAsync()
     {
@@ -54,7 +54,9 @@ internal sealed class Overview(AdminServices services)
             new CensusData(
                 census.Topics, census.Partitions, census.Offline.Count, census.UnderReplicated.Count,
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
-            health with { Scans = ScanHealth.Scans(samples) }, samples, services.Node.Quorum.KRaftVersion > 0);
+            health with { Scans = ScanHealth.Scans(samples) },
+            [.. samples.Where(one => one.Node == reach.Self || image.Cluster.Broker(one.Node) is not null)],
+            services.Node.Quorum.KRaftVersion > 0);
     }
 
     /// <summary>Returns the result of a call, or null if the time limit ends first.</summary>

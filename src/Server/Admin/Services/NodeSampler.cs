@@ -45,6 +45,7 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
         {
             MirrorFaults = MirrorHealth.FaultsOf(node.Mirrors.DescribeLocal(), time.GetUtcNow()),
             Scan = node.Scan,
+            MetadataDisk = node.MetadataDisk,
         };
         (_at, _last, _cpu) = (now, totals, cpu);
         return _taken;

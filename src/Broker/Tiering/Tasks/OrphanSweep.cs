@@ -16,7 +16,7 @@ internal sealed class OrphanSweep(
 {
     private volatile string[] _unlistedTopics = [];
 
-    /// <summary>The topics with whole segments that the catalog lacks, at the last run. Any thread.</summary>
+    /// <summary>The topics with records that the catalog lacks, at the last run. Any thread.</summary>
     public IReadOnlyList<string> UnlistedTopics => _unlistedTopics;
 
     private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(services.Time.ExpiryClockMs());
@@ -77,13 +77,14 @@ internal sealed class OrphanSweep(
         {
             // An upload writes the manifest last. With it and the log, a restore can read the records.
             StoredObject last = objects.MinBy(static one => one.Age.Ticks)!;
-            bool isWhole = objects.Any(static one => one.Key.EndsWith(ObjectNames.Log, StringComparison.Ordinal))
+            bool hasRecords = objects.Any(static one => one.Key.EndsWith(ObjectNames.Log, StringComparison.Ordinal));
+            bool isWhole = hasRecords
                 && objects.Any(static one => one.Key.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal));
             if (isWhole ? await IsReplacedAsync(last.Name) : await IsFailedUploadAsync(last, objects.Count()))
             {
                 orphans.AddRange(objects.Select(static one => one.Key));
             }
-            else if (isWhole)
+            else if (isWhole || (hasRecords && last.Age > OrphanRule.MaxUploadTime))
             {
                 kept.AddRange(objects);
             }
@@ -105,9 +106,11 @@ internal sealed class OrphanSweep(
     private RemoteSegmentList ListOf(ObjectName name) =>
         services.Catalog.SegmentsOf(name.TopicId, name.Partition) ?? RemoteSegmentList.Empty;
 
+    // Under a hold, a log without its manifest can be the only copy of its records, however old it is.
     private async Task<bool> IsFailedUploadAsync(StoredObject last, int count) => services.Catalog.IsComplete
-        && (OrphanRule.IsFragment(count, last.Age) || (await LogStartAsync(last.Name) is { } start
-            && OrphanRule.IsReplaced(last.Name.StartOffset, ListOf(last.Name), start)));
+        && await LogStartAsync(last.Name) is { } start
+        && (OrphanRule.IsFragment(count, last.Age)
+            || OrphanRule.IsReplaced(last.Name.StartOffset, ListOf(last.Name), start));
 
     // If this node has missed records, other nodes may use the segment. Then only the log start counts.
     private async Task<bool> IsReplacedAsync(ObjectName name) => await LogStartAsync(name) is { } start

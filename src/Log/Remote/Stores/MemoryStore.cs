@@ -37,16 +37,18 @@ internal sealed class MemoryStore(TimeProvider time) : IObjectStore
                 return _objects.GetValueOrDefault(key).Bytes;
             }
         }
-        set
+        set => Put(key, value, time.GetUtcNow());
+    }
+
+    /// <param name="bytes">Null deletes the object.</param>
+    public void Put(string key, byte[]? bytes, DateTimeOffset writtenAt)
+    {
+        lock (_gate)
         {
-            DateTimeOffset now = time.GetUtcNow();
-            lock (_gate)
+            _objects.Remove(key);
+            if (bytes is not null)
             {
-                _objects.Remove(key);
-                if (value is not null)
-                {
-                    _objects.Add(key, (value, now));
-                }
+                _objects.Add(key, (bytes, writtenAt));
             }
         }
     }

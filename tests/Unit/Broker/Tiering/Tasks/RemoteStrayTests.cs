@@ -65,6 +65,21 @@ public sealed class RemoteStrayTests : TieredCase
     }
 
     [Fact]
+    public void OldLog_WithoutItsManifest_StaysAndIsNamedUntilTheHoldEnds()
+    {
+        Fill();
+        string key = RemoteDeletionTests.KeyOf(Orders.Name, First.TopicId, 99, ObjectNames.Log);
+        Cluster.Store[Own.HoldOf(First)] = [];
+        Cluster.Store.Put(key, [1], Cluster.Time.GetUtcNow().AddDays(-2));
+
+        Cluster.AdvanceUntil(() => Strays.Contains(new(Orders.Name, StrayKind.Unlisted)));
+        Assert.NotNull(Cluster.Store[key]);
+
+        Cluster.Store[Own.HoldOf(First)] = null;
+        Cluster.AdvanceUntil(() => Cluster.Store[key] is null);
+    }
+
+    [Fact]
     public void Tiering_EndsWithoutTheWishToDelete_KeepsTheHistoryAlsoWhenItIsOnAgain()
     {
         Fill();

@@ -14,7 +14,7 @@ internal static class CopyOrigins
         UnknownTags = OwnMessages.CopyOrigin.ToFields(true),
     };
 
-    /// <summary>Returns null for an original, and for a copy that has become writable.</summary>
+    /// <summary>Returns null for an original, and for a copy that has become writable without holes.</summary>
     public static CopyOriginData? Of(MetadataResponse.MetadataResponseTopic topic) =>
         OwnMessages.CopyOrigin.Response.Read(topic.UnknownTags);
 

@@ -77,23 +77,33 @@ internal sealed class MirrorLeaders(MirrorServices services, ReplicaManager repl
     public List<CopyReportData.Report> Describe(Uuid topicId) =>
         [.. LeadersOf(topicId).Select(partition => Describe(partition, inspected: null))];
 
-    /// <summary>Returns null unless the topic is a mirror's, and not writable.</summary>
+    /// <summary>Returns null unless the topic is a mirror's, and is not writable or has holes.</summary>
     public CopyOriginData? OriginOf(string topic)
     {
         MetadataImage image = services.Image;
-        if (image.ClosedCopy(topic) is not { Owner.IsRestore: false } copy
+        if (!image.Topics.ByName.TryGetValue(topic, out Uuid id)
+            || image.Mirrors.Topics.GetValueOrDefault(id) is not { Owner.IsRestore: false } copy
             || !image.Mirrors.Definitions.TryGetValue(copy.Owner.Name, out MirrorDefinition? mirror))
         {
             return null;
         }
 
+        CopyHoles holes = CopyHoles.Of(image.Mirrors, copy);
         CopyOriginData origin = new()
         {
             Mirror = mirror.Name,
-            Clusters = [.. copy.Upstream.Prepend(mirror.SourceClusterId).Distinct()],
-            Lost = copy.Lost,
-            MayLackTombstones = copy.MayLackTombstones,
+            Lost = holes.Lost,
+            MayLackTombstones = holes.MayLackTombstones,
+            IsAccepted = holes.IsAccepted,
         };
+        if (!copy.IsClosed)
+        {
+            // The topic is the original now, so it has no lag, and may be copied back to its source.
+            origin.LedPartitions = LeadersOf(id).Count();
+            return holes.IsEmpty ? null : origin;
+        }
+
+        origin.Clusters = [.. copy.Upstream.Prepend(mirror.SourceClusterId).Distinct()];
         foreach (Partition partition in LeadersOf(copy.TopicId))
         {
             CopyReportData.Report report = Describe(partition, inspected: null);

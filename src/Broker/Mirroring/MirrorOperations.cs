@@ -25,9 +25,8 @@ internal sealed class MirrorOperations(MirrorServices services, MirrorLeaders? l
             List<TopicCopy> topics = services.TopicsOf(new(services.Find(mirror).Name));
             ILookup<Uuid, CopyReportData.Report> reports = await new LeaderReports(services).AskAsync(
                 CopyQuery.Status, topics.Where(static one => one.Copy.IsClosed).Select(static one => one.Topic), 0);
-            rows = topics.ConvertAll(one => TopicStatusRules.Of(
-                one.Topic.Name, one.Copy, [.. reports[one.Topic.Id]],
-                one.Topic.Partitions.Count - reports[one.Topic.Id].Count()));
+            rows = topics.ConvertAll(one => StatusOf(
+                one, [.. reports[one.Topic.Id]], one.Topic.Partitions.Count - reports[one.Topic.Id].Count()));
         }
         while (rows.Exists(static row => row is { State: MirrorState.Mirroring, IsLagKnown: false })
             && await backoff.WaitAsync());
@@ -41,7 +40,7 @@ internal sealed class MirrorOperations(MirrorServices services, MirrorLeaders? l
            from one in services.TopicsOf(new CopyOwner(mirror))
            let reports = local?.Describe(one.Topic.Id) ?? []
            where reports.Count > 0
-           select TopicStatusRules.Of(one.Topic.Name, one.Copy, reports, missing: 0),
+           select StatusOf(one, reports, missing: 0),
     ];
 
     /// <inheritdoc cref="Promotion.RunAsync"/>
@@ -50,7 +49,18 @@ internal sealed class MirrorOperations(MirrorServices services, MirrorLeaders? l
         string mirror, Func<string, bool> selects, Func<Task> sync, int timeoutMs) =>
         await new Promotion(services.Find(mirror), selects, sync, services, new(services)).RunAsync(timeoutMs);
 
+    /// <inheritdoc cref="Promotion.RehearseAsync"/>
+    public Task RehearseAsync(string mirror, Func<string, bool> selects, int timeoutMs) =>
+        new Promotion(services.Find(mirror), selects, static () => Task.CompletedTask, services, new(services))
+            .RehearseAsync(timeoutMs);
+
     /// <inheritdoc cref="Failover.RunAsync"/>
     public Task<SwitchResult> FailoverAsync(string mirror, Func<string, bool> selects, int timeoutMs) =>
         new Failover(new CopyOwner(mirror), services, new(services)).RunAsync(selects, timeoutMs);
+
+    private MirroredTopicStatus StatusOf(TopicCopy topic, List<CopyReportData.Report> reports, int missing) =>
+        TopicStatusRules.Of(topic.Topic.Name, topic.Copy, reports, missing) with
+        {
+            Lost = CopyHoles.Of(services.Image.Mirrors, topic.Copy).Lost,
+        };
 }

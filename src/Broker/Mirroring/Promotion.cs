@@ -49,6 +49,21 @@ internal sealed class Promotion(
         return [.. services.TopicsOf(_owner).Select(static one => one.Topic.Name).Where(_seen.Contains)];
     }
 
+    /// <summary>Waits as a promotion does until the topics have all of the source, and changes nothing.</summary>
+    /// <exception cref="MirrorException">A promotion would fail now.</exception>
+    public async Task RehearseAsync(int timeoutMs)
+    {
+        Backoff backoff = new(services.Time, 50, 500) { TimeoutMs = timeoutMs };
+        using SourceComparison source = new(await services.OpenSourceAsync(mirror));
+        while (await CompareAsync(source, Closed(), metadataOffset: 0) is { } obstacle)
+        {
+            if (!await backoff.WaitAsync())
+            {
+                throw new MirrorException(ErrorCode.RequestTimedOut, $"A promotion would fail now. {obstacle}");
+            }
+        }
+    }
+
     private static MirrorException Stopped(string topic, string? reason) => new(
         ErrorCode.PolicyViolation,
         $"No topic was promoted: topic {topic} is stopped. {reason ?? "Its failover has not finished."}");

@@ -19,7 +19,7 @@ internal static class TopicStatusRules
     public static MirroredTopicStatus Of(
         string topic, CopiedTopic copy, IReadOnlyList<CopyReportData.Report> reports, int missing)
     {
-        MirroredTopicStatus status = new(copy.Owner.Name, topic, MirrorState.Writable) { Lost = copy.Lost };
+        MirroredTopicStatus status = new(copy.Owner.Name, topic, MirrorState.Writable);
         if (!copy.IsClosed)
         {
             return status with { Reason = copy.MayLackTombstones ? TombstoneWarning : null };

@@ -67,6 +67,14 @@ internal sealed class BackupCreateCommand
                 hasAdded = true;
                 Print(context, session, point);
                 MetricsFile.Write(context.Value(_metrics), session.Archive.Name, point);
+                if (every is null && point.Unmatched + point.IncompleteTopics > 0)
+                {
+                    throw new ToolException(
+                        "the point was added, but it lacks a part of what you chose",
+                        point.Unmatched > 0
+                            ? "correct --topics, or give the login DESCRIBE on the missing topics"
+                            : "remove the cause that the warnings name, and add another point");
+                }
             }
 
             async Task<PointSummary> CreateAsync(CancellationToken token)
@@ -148,6 +156,6 @@ internal sealed class BackupCreateCommand
             + $"records {session.Display.Speed(point.Bytes)}"
             + (point.Lost > 0 ? $"; {Amounts.Of(point.Lost, "offset")} lost" : ""),
             ("time", time), ("topics", point.Topics), ("bytes", point.Bytes), ("lost", point.Lost),
-            ("missing topics", point.MissingTopics));
+            ("missing topics", point.MissingTopics), ("incomplete topics", point.IncompleteTopics));
     }
 }

@@ -53,21 +53,27 @@ internal static class BackupListCommand
         ToolContext context, BackupArchive archive, TopicPattern pattern, CancellationToken cancellation)
     {
         List<Cell[]> rows = [];
+        HashSet<string> found = [];
         PointList points = await archive.ListPointsAsync(cancellation);
         bool isComplete = await PointList.ReadEachAsync(archive, points.Numbers, Add, cancellation);
-        if (rows.Count == 0)
+        if (rows.Count > 0)
+        {
+            context.Screen.Show(new Report([.. BackupCommand.Columns, "matching"]).AddRange(rows));
+        }
+
+        if ((rows.Count > 0 ? pattern.Unmatched(found) : [pattern.Text!]) is [_, ..] unmatched)
         {
             throw new ToolException(
-                $"no point of {archive.Name} has a topic that matches '{pattern.Text}'",
+                $"no point of {archive.Name} has a topic that matches '{string.Join(',', unmatched)}'",
                 "--topics must match whole names; '.*' shows all");
         }
 
-        context.Screen.Show(new Report([.. BackupCommand.Columns, "matching"]).AddRange(rows));
         return isComplete ? 0 : CommandErrors.Failed;
 
         void Add(BackupPoint point)
         {
             string[] names = [.. point.Topics.Select(topic => topic.Name).Where(pattern.Matches)];
+            found.UnionWith(names);
             if (names.Length > 0)
             {
                 rows.Add([.. BackupCommand.RowOf(point.Summary), string.Join(',', names)]);

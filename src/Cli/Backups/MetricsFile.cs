@@ -15,6 +15,7 @@ internal static class MetricsFile
     private const string LostMetric = "kraftsharp_backup_newest_point_lost_offsets";
     private const string TopicsMetric = "kraftsharp_backup_newest_point_topics";
     private const string MissingMetric = "kraftsharp_backup_newest_point_missing_topics";
+    private const string IncompleteMetric = "kraftsharp_backup_newest_point_incomplete_topics";
 
     public static Option<FileInfo?> Option() => new("--metrics-file")
     {
@@ -64,6 +65,8 @@ internal static class MetricsFile
         text.Sample(TopicsMetric, newest?.Topics ?? 0, "backup", backup);
         text.Metric(MissingMetric, "gauge", "The topics that it lacks, although they were asked for or saved before.");
         text.Sample(MissingMetric, newest?.MissingTopics ?? 0, "backup", backup);
+        text.Metric(IncompleteMetric, "gauge", "Its topics that are behind their original, or may have wrong keys.");
+        text.Sample(IncompleteMetric, newest?.IncompleteTopics ?? 0, "backup", backup);
 
         // The exporter must never read half of the file.
         string temporary = $"{file.FullName}.{Environment.ProcessId}.new";

@@ -12,6 +12,9 @@ internal sealed class CopyProgress
     // Under load the lag is seldom 0. The copy has caught up if it was complete a moment ago.
     private const long CaughtUpMs = 1000;
 
+    // New topics and group offsets arrive within this time, so their absence means nothing before it.
+    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(10);
+
     private readonly Queue<(TimeSpan Time, long Lag)> _samples = [];
 
     /// <summary>The copied part, from 0 to 1.</summary>
@@ -21,7 +24,11 @@ internal sealed class CopyProgress
 
     public bool IsDone { get; private set; }
 
-    public void Add(TimeSpan time, List<TopicStatus> topics)
+    /// <summary>True if the copy lacks more than its lag.</summary>
+    public bool IsIncomplete { get; private set; }
+
+    /// <param name="hasErrors">True if a mirror has errors besides the states of its topics.</param>
+    public void Add(TimeSpan time, List<TopicStatus> topics, bool hasErrors = false)
     {
         List<TopicStatus> active = topics.FindAll(one => one.State is TopicStates.Mirroring or TopicStates.Unreachable);
         (long lag, long copied) = (active.Sum(one => one.Lag), active.Sum(one => one.Copied));
@@ -40,18 +47,21 @@ internal sealed class CopyProgress
         IsDone = isReachable && active.TrueForAll(
             topic => topic.Lag == 0 || (topic.LagAgeMs < CaughtUpMs && _samples.Count > 2));
         string[] stopped = [.. topics.Where(one => one.State == TopicStates.Stopped).Select(one => one.Topic)];
-        Part = (IsDone ? 1 : (double)copied / Math.Max(copied + lag, 1))
+        IsIncomplete = hasErrors || topics.Count == 0 || stopped.Length > 0;
+        Part = (IsDone && topics.Count > 0 ? 1 : (double)copied / Math.Max(copied + lag, 1))
             * (1 - ((double)stopped.Length / Math.Max(active.Count + stopped.Length, 1)));
         string outlook = rate switch
         {
             _ when active.Count == 0 => "no topic is being copied",
             _ when IsDone && stopped.Length > 0 => $"but these topics are stopped: {string.Join(", ", stopped)}",
+            _ when IsDone && hasErrors => "but the mirror has errors",
             _ when IsDone => "caught up",
             _ when !isReachable => "the source is unreachable",
             > 0 => $"{Quantities.Count(rate)}/s, {Quantities.Duration(TimeLeft(lag, rate))} left",
             _ => "time left unknown",
         };
         Words = $"copied {Quantities.Count(copied)} offsets, lag {Quantities.Count(lag)}, {outlook}";
+        IsDone &= !hasErrors || stopped.Length > 0 || time >= RoundTime;
     }
 
     private static TimeSpan TimeLeft(long lag, double rate) => TimeSpan.FromSeconds(Math.Min(lag / rate, int.MaxValue));

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using KRaftSharp.Server.Mirroring.Commands;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Mirrors;
 
@@ -26,15 +25,20 @@ internal static class MirrorAlterCommand
             HelpName = "regex",
         };
         Option<bool> acls = new("--acls") { Description = "Copy ACLs from now on; '--acls false' ends that" };
+        Option<bool> dryRun = MirrorCommands.DryRunOption();
+        Option<bool> loss = new("--accept-loss")
+        {
+            Description = "Accept what the mirror has lost so far, and parts of --topics that match no topic yet",
+        };
         Command command = new("alter", "Change the login, the addresses or the topics, without a new copy")
         {
-            name, source, file, topics, acls,
+            name, source, file, topics, acls, dryRun, loss,
         };
         return command.Run(options, async (context, cancellation) =>
         {
             Usage.RejectIf(
-                !Array.Exists<Option>([source, file, topics, acls], context.IsGiven),
-                "give --source, --source-config, --topics or --acls");
+                !Array.Exists<Option>([source, file, topics, acls, loss], context.IsGiven),
+                "give --source, --source-config, --topics, --acls or --accept-loss");
             MirrorCommand alter = new(MirrorAction.Alter, context.Required(name))
             {
                 Source = context.Value(source),
@@ -42,11 +46,14 @@ internal static class MirrorAlterCommand
                 Topics = context.Value(topics),
                 CopiesAcls = context.Value(acls),
                 ChangesAcls = context.IsGiven(acls),
+                IsDryRun = context.Value(dryRun),
+                AcceptsLoss = context.Value(loss),
             };
-            await using MirrorCalls calls = new(context);
-            ChangedMirror change = (await calls.RunAsync(alter, cancellation)).Change!;
-            return MirrorCommands.Print(
-                context, change, $"altered mirror {change.Mirror}; it has {Amounts.Of(change.Topics.Count, "topic")}");
+            return await new MirrorChangeRun(context).RunAsync(alter, Sentence, cancellation);
+
+            string Sentence(ChangedMirror change) => alter.IsDryRun
+                ? $"nothing was changed: mirror {change.Mirror} would have {MirrorCommands.Count(change)}"
+                : $"altered mirror {change.Mirror}; it has {MirrorCommands.Count(change)}";
         });
     }
 }

@@ -1,12 +1,10 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Input;
-using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Configuration;
-using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Properties;
-using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Mirroring.Commands;
 using KRaftSharp.Server.Mirroring.Source;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Mirrors;
 
@@ -34,7 +32,7 @@ internal static class MirrorCommands
         HelpName = "regex",
     };
 
-    private static Option<bool> DryRunOption() =>
+    public static Option<bool> DryRunOption() =>
         new("--dry-run") { Description = "Show the plan, and change nothing" };
 
     private static Command NewMirror(ClusterOptions options)
@@ -53,9 +51,10 @@ internal static class MirrorCommands
         };
         Option<bool> acls = new("--acls") { Description = "Copy ACLs too, except those of the cluster resource" };
         Option<bool> dryRun = DryRunOption();
+        Option<bool> loss = new("--accept-loss") { Description = "Allow parts of --topics that match no topic yet" };
         Command command = new("create", "Log in to a source, and start to copy its topics and group offsets")
         {
-            name, source, file, topics, acls, dryRun,
+            name, source, file, topics, acls, dryRun, loss,
         };
         return command.Run(options, async (context, cancellation) =>
         {
@@ -66,12 +65,14 @@ internal static class MirrorCommands
                 Topics = context.Value(topics),
                 CopiesAcls = context.Value(acls),
                 IsDryRun = context.Value(dryRun),
+                AcceptsLoss = context.Value(loss),
             };
-            ChangedMirror change = await ChangeAsync(context, create, cancellation);
-            return Print(context, change, create.IsDryRun
+            return await new MirrorChangeRun(context).RunAsync(create, Sentence, cancellation);
+
+            string Sentence(ChangedMirror change) => create.IsDryRun
                 ? $"nothing was changed: mirror {change.Mirror} would have {Count(change)}"
                 : $"created mirror {change.Mirror} with {Count(change)}; "
-                    + $"'kraftsharp mirror status {change.Mirror} --watch' shows the progress");
+                    + $"'kraftsharp mirror status {change.Mirror} --watch' shows the progress";
         });
     }
 
@@ -90,27 +91,17 @@ internal static class MirrorCommands
 
         return command.Run(options, async (context, cancellation) =>
         {
-            await using MirrorCalls calls = new(context);
             MirrorCommand request = new(action, context.Required(name))
             {
                 Topics = context.Value(topics),
                 IsDryRun = context.Value(dryRun),
                 AcceptsLoss = action == MirrorAction.Promote && context.Value(loss),
             };
-            MirrorResult result = await calls.RunAsync(request, cancellation);
-            ChangedMirror change = result.Change!;
-            if (result.Error == ErrorCode.PolicyViolation)
-            {
-                Print(context, change, "nothing was changed");
-                throw new ToolException(result.Message ?? "", "follow its remedy, or add --accept-loss");
-            }
+            return await new MirrorChangeRun(context).RunAsync(request, Sentence, cancellation);
 
-            string names = change.Topics.Count > 0 ? $": {string.Join(", ", change.Topics)}" : "";
-            string verb = request.IsDryRun ? "would make" : "made";
-            Print(context, change, $"mirror {change.Mirror}: {verb} {Count(change)} writable{names}");
-            return result.Message is { } error
-                ? throw new ToolException(error, "the command is safe to repeat, and then finishes the failover")
-                : 0;
+            string Sentence(ChangedMirror change) =>
+                $"mirror {change.Mirror}: {(request.IsDryRun ? "would make" : "made")} {Count(change)} writable"
+                + (change.Topics.Count > 0 ? $": {string.Join(", ", change.Topics)}" : "");
         });
     }
 
@@ -118,12 +109,9 @@ internal static class MirrorCommands
     {
         Argument<string> name = NameArgument();
         Command command = new("delete", "Forget a mirror whose topics are writable. The topics stay") { name };
-        return command.Run(options, async (context, cancellation) =>
-        {
-            ChangedMirror change =
-                await ChangeAsync(context, new(MirrorAction.Delete, context.Required(name)), cancellation);
-            return Print(context, change, $"deleted mirror {change.Mirror}, and kept {Count(change)}");
-        });
+        return command.Run(options, (context, cancellation) => new MirrorChangeRun(context).RunAsync(
+            new(MirrorAction.Delete, context.Required(name)),
+            change => $"deleted mirror {change.Mirror}, and kept {Count(change)}", cancellation));
     }
 
     public static SourceLogin ReadLogin(ToolContext context, string path)
@@ -138,35 +126,5 @@ internal static class MirrorCommands
         }
     }
 
-    private static async Task<ChangedMirror> ChangeAsync(
-        ToolContext context, MirrorCommand command, CancellationToken cancellation)
-    {
-        await using MirrorCalls calls = new(context);
-        return (await calls.RunAsync(command, cancellation)).Change!;
-    }
-
-    private static string Count(ChangedMirror change) =>
-        change.Topics.Count == 1 ? "1 topic" : $"{change.Topics.Count} topics";
-
-    public static int Print(ToolContext context, ChangedMirror change, string sentence)
-    {
-        List<PlanItem> plan = change.Plan ?? [];
-        PlanText.Lines(plan.Where(item => item.Result == PlanResults.Copied)).ForEach(context.Screen.PrintNote);
-        change.Warnings.ForEach(warning => context.Warn($"warning: {warning}"));
-        if (context.Screen.IsJson || context.Screen.IsTsv)
-        {
-            Report aborted = new Report("topic", "partition", "producer id", "first offset").AddRange(
-                change.Aborted.Select(Cell[] (one) => [one.Topic, one.Partition, one.ProducerId, one.FirstOffset]));
-            Page page = new Page("mirror", change.Mirror)
-                .Add("topics", new Report("topic").AddRange(change.Topics.Select(Cell[] (topic) => [topic])))
-                .Add("aborted", aborted);
-            context.Screen.Show(context.Screen.IsJson ? page.Add("plan", PlanOutput.ReportOf(plan)) : page);
-            return 0;
-        }
-
-        change.Aborted.ForEach(one => context.Screen.PrintNote($"aborted the transaction of producer {one.ProducerId} "
-            + $"in {one.Topic}-{one.Partition}, open since offset {one.FirstOffset}"));
-        context.Screen.PrintNote(sentence);
-        return 0;
-    }
+    public static string Count(ChangedMirror change) => Amounts.Of(change.Topics.Count, "topic");
 }

@@ -19,15 +19,16 @@ internal static class MirrorStatusCommand
         };
         Option<bool> watch = new("--watch")
         {
-            Description = "Show the progress and the time left, until the copy has caught up",
+            Description = "Show the progress until the copy has caught up. Fails if it is incomplete",
         };
         Command command = new("status", "Show the state and the lag of each topic") { name, watch };
         return command.Run(options, async (context, cancellation) =>
         {
             await using MirrorCalls calls = new(context);
             MirrorCommand status = new(MirrorAction.Status, context.Value(name));
+            CopyProgress progress = new();
             List<MirrorStatus> mirrors = context.Value(watch)
-                ? await WatchAsync(context, AskAsync, cancellation)
+                ? await WatchAsync(context, progress, AskAsync, cancellation)
                 : await AskAsync();
             foreach (MirrorStatus mirror in mirrors)
             {
@@ -43,22 +44,27 @@ internal static class MirrorStatusCommand
                 context.Screen.Show(PageOf(mirrors[0]));
             }
 
-            return 0;
+            return !progress.IsIncomplete ? 0 : throw new ToolException(
+                mirrors.Count == 0 ? "this cluster has no mirror" : "the copy is empty or incomplete",
+                mirrors.Count == 0
+                    ? "-b names the cluster that gets the copy"
+                    : "'kraftsharp cluster health' names the causes");
 
             async Task<List<MirrorStatus>> AskAsync() => (await calls.RunAsync(status, cancellation)).Mirrors!;
         });
     }
 
     private static async Task<List<MirrorStatus>> WatchAsync(
-        ToolContext context, Func<Task<List<MirrorStatus>>> ask, CancellationToken cancellation)
+        ToolContext context, CopyProgress progress, Func<Task<List<MirrorStatus>>> ask, CancellationToken cancellation)
     {
         using ProgressLine line = new(context.Configuration);
-        CopyProgress progress = new();
         long start = Stopwatch.GetTimestamp();
         while (true)
         {
             List<MirrorStatus> mirrors = await ask();
-            progress.Add(Stopwatch.GetElapsedTime(start), [.. mirrors.SelectMany(mirror => mirror.Topics)]);
+            progress.Add(
+                Stopwatch.GetElapsedTime(start), [.. mirrors.SelectMany(mirror => mirror.Topics)],
+                mirrors.Exists(mirror => mirror.Errors > 0));
             if (context.Configuration.IsErrorTerminal && !progress.IsDone)
             {
                 line.Update(0, 0, $"{ProgressLine.Bar(progress.Part)}  {progress.Words}");

@@ -57,8 +57,8 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
             }
 
             // Records that were gone before the first response are not lost: the copy begins after them.
-            CopiedPartitionData before = _image.Mirrors.Partition(report.TopicId, report.PartitionIndex)
-                ?? new() { SkippedTo = report.SkippedTo };
+            CopiedPartitionData? known = _image.Mirrors.Partition(report.TopicId, report.PartitionIndex);
+            CopiedPartitionData before = known ?? new() { SkippedTo = report.SkippedTo };
             long lost = Math.Max(0, report.SkippedTo - Math.Max(report.SkippedFrom, before.SkippedTo));
             CopiedPartitionData after = new()
             {
@@ -67,6 +67,9 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
             };
             records.Add(Record(MirrorKeys.Partition(report.TopicId, report.PartitionIndex), MirrorKeys.Encode(after)));
             CopiedTopic copy = changed.GetValueOrDefault(report.TopicId, stored);
+
+            // A copy begins with the losses of the mirrors before it. Their later ones are skips here too.
+            lost += known is null ? Math.Max(0, report.UpstreamLost - copy.Lost) : 0;
             bool getsId = copy.SourceTopicId.IsZero && !report.SourceTopicId.IsZero;
             if (lost > 0 || report.MayLackTombstones || getsId || !copy.Upstream.SequenceEqual(report.Upstream))
             {

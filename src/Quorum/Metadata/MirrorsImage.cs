@@ -67,6 +67,10 @@ public sealed record MirrorsImage
         return [.. login];
     }
 
+    public string? NoteOf(string mirror, string key) => Values.TryGetValue(MirrorKeys.Notes(mirror) + key, out var text)
+        ? Encoding.UTF8.GetString(MirrorKeys.BytesOf(text))
+        : null;
+
     /// <summary>Returns the texts that are stored with a mirror, by their keys.</summary>
     public SortedDictionary<string, string> NotesOf(string mirror)
     {

@@ -14,24 +14,27 @@ internal sealed record AclScope(
 /// <param name="Named">The ACLs that are narrowed or left out.</param>
 internal sealed record CopiedAcls(List<AclBinding> Wanted, List<PlanItem> Named)
 {
+    private const string Everyone = "User:*";
     private const string Remedy = "If it shall apply here as it is, add it with 'kraftsharp acls add'";
 
     public static CopiedAcls Of(IReadOnlyCollection<AclBinding> source, IEnumerable<AclBinding> here, AclScope scope)
     {
-        bool isWhole = scope.Pattern.Text is null or ".*" && scope.Topics.All(topic => topic.Key == topic.Value);
+        bool hasAll = scope.Pattern.Text is null or ".*";
+        bool isWhole = hasAll && scope.Topics.All(topic => topic.Key == topic.Value);
         HashSet<AclBinding> present = [.. here];
 
         // All or none, because a wide ALLOW must not come without the wide DENY that limits it.
         bool staysWide = isWhole && !source.Any(
             acl => IsWide(acl) && !present.Contains(acl) && scope.Others.Any(topic => Covers(acl, topic)));
         Dictionary<string, string> names = NamesOf(source, scope);
+        HashSet<AclBinding> ofUsers = hasAll ? [] : OfUsers(source, names);
         (List<AclBinding> wanted, List<PlanItem> named) = ([], []);
         foreach (AclBinding acl in source)
         {
             bool isKept = acl.ResourceType switch
             {
                 AclResourceType.Topic => IsWide(acl) && isWhole && (staysWide || present.Contains(acl)),
-                AclResourceType.Group or AclResourceType.TransactionalId => true,
+                _ when IsOfClient(acl) => hasAll || ofUsers.Contains(acl),
                 AclResourceType.Cluster => isWhole && scope.TakesCluster,
                 _ => isWhole,
             };
@@ -41,7 +44,7 @@ internal sealed record CopiedAcls(List<AclBinding> Wanted, List<PlanItem> Named)
             }
             else if (acl.ResourceType != AclResourceType.Topic)
             {
-                Name(acl, "it applies to the whole cluster");
+                Name(acl, IsOfClient(acl) ? "no user of a copied topic needs it" : "it applies to the whole cluster");
             }
             else if (!IsWide(acl))
             {
@@ -64,10 +67,12 @@ internal sealed record CopiedAcls(List<AclBinding> Wanted, List<PlanItem> Named)
     public static bool IsWide(AclBinding acl) => acl.ResourceType == AclResourceType.Topic
         && (acl.PatternType == AclPatternType.Prefixed || acl.ResourceName == "*");
 
-    public static bool Covers(AclBinding acl, string topic) => acl.ResourceType == AclResourceType.Topic
-        && (acl.PatternType == AclPatternType.Prefixed
-            ? topic.StartsWith(acl.ResourceName, StringComparison.Ordinal)
-            : acl.ResourceName == "*" || acl.ResourceName == topic);
+    /// <summary>True for an ACL of groups or of transactional ids.</summary>
+    public static bool IsOfClient(AclBinding acl) =>
+        acl.ResourceType is AclResourceType.Group or AclResourceType.TransactionalId;
+
+    public static bool Covers(AclBinding acl, string topic) =>
+        acl.ResourceType == AclResourceType.Topic && Matches(acl, topic);
 
     /// <summary>Returns the same rule for one topic.</summary>
     public static AclBinding For(AclBinding acl, string topic) =>
@@ -76,6 +81,33 @@ internal sealed record CopiedAcls(List<AclBinding> Wanted, List<PlanItem> Named)
     public static string TextOf(AclBinding acl) =>
         $"{acl.Permission} {acl.Principal} {acl.Operation} on {acl.ResourceType} {acl.ResourceName}"
         + (acl.PatternType == AclPatternType.Prefixed ? "*" : "") + (acl.Host == "*" ? "" : $" from {acl.Host}");
+
+    private static bool Matches(AclBinding acl, string name) => acl.PatternType == AclPatternType.Prefixed
+        ? name.StartsWith(acl.ResourceName, StringComparison.Ordinal)
+        : acl.ResourceName == "*" || acl.ResourceName == name;
+
+    private static bool Overlap(AclBinding one, AclBinding other) => one.ResourceType == other.ResourceType
+        && (one.Principal == other.Principal || one.Principal == Everyone || other.Principal == Everyone)
+        && (Matches(one, other.ResourceName) || Matches(other, one.ResourceName));
+
+    /// <summary>Returns the rights on groups and transactional ids of those who may use a copied topic, and the DENYs
+    /// that limit them. A cluster does not know which topics such a name will use, so the principal decides.</summary>
+    private static HashSet<AclBinding> OfUsers(IReadOnlyCollection<AclBinding> source, Dictionary<string, string> names)
+    {
+        ILookup<bool, AclBinding> allows = source.ToLookup(acl => acl.Permission == AclPermission.Allow);
+        HashSet<string> users =
+        [
+            .. from acl in allows[true]
+               where acl.ResourceType == AclResourceType.Topic
+               where IsWide(acl) ? names.Keys.Any(topic => Matches(acl, topic)) : names.ContainsKey(acl.ResourceName)
+               select acl.Principal,
+        ];
+        List<AclBinding> rights = [.. allows[true].Where(acl => IsOfClient(acl) && IsUser(acl.Principal))];
+        return [.. rights, .. allows[false].Where(denial => rights.Exists(right => Overlap(right, denial)))];
+
+        bool IsUser(string principal) =>
+            principal == Everyone ? users.Count > 0 : users.Contains(principal) || users.Contains(Everyone);
+    }
 
     /// <summary>Adds the chosen names that have an ACL and no topic yet.</summary>
     private static Dictionary<string, string> NamesOf(IEnumerable<AclBinding> source, AclScope scope)

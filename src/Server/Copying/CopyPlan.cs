@@ -49,8 +49,11 @@ internal sealed class CopyPlan
     private void AddTopic(OriginalTopic topic)
     {
         string name = topic.NewName;
-        _items.Add(PlanItem.Copied(PlanKinds.Topic, name, $"records of {Amounts.Of(topic.Partitions, "partition")}"));
-        CopiedConfigs configs = CopiedConfigs.Of(topic.Configs, _here.Defaults);
+        int replicas = _here.ReplicasOf(topic);
+        string each = replicas > 0 ? $", with {Amounts.Of(replicas, "replica")}" : "";
+        _items.Add(
+            PlanItem.Copied(PlanKinds.Topic, name, $"records of {Amounts.Of(topic.Partitions, "partition")}{each}"));
+        CopiedConfigs configs = _here.ConfigsOf(topic);
         AddConfigs(PlanKinds.Topic, ConfigResource.Topic(name), configs);
         if (configs.LacksStore)
         {
@@ -61,12 +64,12 @@ internal sealed class CopyPlan
                 "Set up tiered storage, and give the topic remote.storage.enable=true and a local retention"));
         }
 
-        if (_here.ReplicasOf(name) is > 0 and var replicas && replicas < topic.Replicas)
+        if (replicas > 0 && replicas < topic.Replicas)
         {
             _items.Add(PlanItem.LeftOut(
                 PlanKinds.Topic, name, $"{Amounts.Of(replicas, "replica")} here, and {topic.Replicas} in the original",
-                "Raise default.replication.factor first, or use 'kraftsharp partitions reassign --replication-factor "
-                + $"{topic.Replicas}' later"));
+                "With enough brokers and room, use 'kraftsharp partitions reassign --replication-factor "
+                + $"{topic.Replicas}'"));
         }
     }
 

@@ -9,10 +9,13 @@ internal sealed record Destination
 {
     public ClusterDefaults Defaults { get; init; } = ClusterDefaults.BuiltIn;
 
-    /// <summary>The replication factor of a new topic; below 1 if it is unknown.</summary>
+    /// <summary>The default replication factor; below 1 if it is unknown.</summary>
     public int Replicas { get; init; }
 
-    /// <summary>The replication factors of the topics that have another one.</summary>
+    /// <summary>The number of replicas that the running brokers can take of a new topic; 0 if it is unknown.</summary>
+    public int MaxReplicas { get; init; }
+
+    /// <summary>The replication factors of the topics that have theirs already.</summary>
     public Dictionary<string, int> TopicReplicas { get; init; } = [];
 
     /// <summary>The configs of copies and groups that were decided here. They stay.</summary>
@@ -37,5 +40,15 @@ internal sealed record Destination
     /// <summary>The parts that could not be read.</summary>
     public IReadOnlyList<PlanItem> Gaps { get; init; } = [];
 
-    public int ReplicasOf(string topic) => TopicReplicas.GetValueOrDefault(topic, Replicas);
+    /// <summary>Returns the original's replication factor, as far as the brokers allow, and never less than the
+    /// default.</summary>
+    public int ReplicasOf(OriginalTopic topic) =>
+        TopicReplicas.GetValueOrDefault(topic.NewName, Math.Max(Replicas, Math.Min(topic.Replicas, MaxReplicas)));
+
+    /// <summary>Returns the replication factor for CreateTopics, in which -1 stands for the default.</summary>
+    public short FactorOf(OriginalTopic topic) => (short)(ReplicasOf(topic) > Replicas ? ReplicasOf(topic) : -1);
+
+    /// <remarks>A copy with fewer replicas than its original must still take writes while a broker restarts.</remarks>
+    public CopiedConfigs ConfigsOf(OriginalTopic topic) => CopiedConfigs.Of(
+        topic.Configs, Defaults, maxInSync: ReplicasOf(topic) - (ReplicasOf(topic) < topic.Replicas ? 1 : 0));
 }

@@ -33,7 +33,7 @@ internal static class DiskRoom
             .. from topic in topics
                let limit = LocalLimit(configs[ConfigResource.Topic(topic.NewName)], here.Defaults)
                from size in topic.Sizes
-               select (Math.Min(size, limit), Math.Max(here.ReplicasOf(topic.NewName), 1)),
+               select (Math.Min(size, limit), Math.Max(here.ReplicasOf(topic), 1)),
         ];
         if (logs.Length == 0 || here.Room.Count == 0)
         {

@@ -1,3 +1,5 @@
+using KRaftSharp.Server.Operations;
+
 namespace KRaftSharp.Server.Copying;
 
 /// <summary>One thing that belongs to the chosen topics, and what a copy does with it.</summary>
@@ -15,6 +17,11 @@ internal sealed record PlanItem(string Kind, string Name, string Result, string 
     public static PlanItem Lost(string kind, string name, string detail, string remedy) =>
         new(kind, name, PlanResults.Lost, detail, remedy);
 
+    /// <summary>Returns a loss for each part of a choice that matches nothing, because a mistyped name leaves a whole
+    /// topic behind.</summary>
+    public static List<PlanItem> Unmatched(TopicPattern choice, IReadOnlyCollection<string> topics, string remedy) =>
+        choice.Unmatched(topics).ConvertAll(part => Lost(PlanKinds.Pattern, part, "no topic matches", remedy));
+
     /// <summary>Returns the item for a part of a cluster that could not be read, and so is not known to be empty.
     /// </summary>
     public static PlanItem Unread(string part, string error) => LeftOut(
@@ -28,6 +35,9 @@ internal static class PlanKinds
     public const string Schema = "schema";
     public const string Acl = "ACL";
     public const string Cluster = "cluster";
+
+    /// <summary>A part of the choice of topics.</summary>
+    public const string Pattern = "pattern";
 }
 
 internal static class PlanResults

@@ -29,6 +29,9 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
             Topics = command.Topics == AllTopics ? null : command.Topics ?? mirror.TopicPattern,
             CopiesAcls = command.ChangesAcls ? command.CopiesAcls : mirror.CopiesAcls,
             IsDryRun = true,
+
+            // A new password must not fail because of an old choice.
+            AcceptsLoss = command.AcceptsLoss || command.Topics is null,
         };
         CheckCopies(mirror, new TopicPattern(whole.Topics));
         byte[] login = MirrorJson.Encode(whole.Login);
@@ -39,20 +42,22 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
             CopiesAcls = whole.CopiesAcls,
             Revision = mirror.Revision + 1,
         };
-        ChangedMirror change = await new MirrorCreation(node, logins, lead, time).RunAsync(mirror.Name, whole);
+        MirrorFindings findings = new(node.Image, mirror.Name);
+        MirrorResult result = await new MirrorCreation(node, logins, lead, time).RunAsync(mirror.Name, whole);
         if (mirror.CopiesAcls && !altered.CopiesAcls)
         {
-            change.Warnings.Add("The copied ACLs stay, and no longer follow the source");
+            result.Change!.Warnings.Add("The copied ACLs stay, and no longer follow the source");
         }
 
-        if (!command.IsDryRun)
+        if (!command.IsDryRun && result.Error == ErrorCode.None)
         {
             await node.Mirrors.Store.AlterAsync(altered, login);
+            await (command.AcceptsLoss ? findings.AcceptAsync(node.Mirrors.Store) : Task.CompletedTask);
             Task round = lead.SyncOf(altered)?.FirstRound ?? Task.CompletedTask;
             await Task.WhenAny(round, Task.Delay(FirstRoundWait, time));
         }
 
-        return new MirrorResult { Change = change };
+        return result;
     }
 
     private static MirrorException Refused(string message) => new(ErrorCode.PolicyViolation, message);

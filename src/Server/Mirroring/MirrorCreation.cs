@@ -17,13 +17,12 @@ namespace KRaftSharp.Server.Mirroring;
 internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, MirrorLead lead, TimeProvider time)
 {
     private const int MaxTextLength = 8000;
-    private const int MaxWarnings = 20;
 
     private static readonly TimeSpan FirstRoundWait = TimeSpan.FromSeconds(5);
 
     /// <exception cref="MirrorException">Nothing is stored.</exception>
     /// <exception cref="ArgumentException">The addresses, the login or the pattern are invalid.</exception>
-    public async Task<ChangedMirror> RunAsync(string name, MirrorCommand command)
+    public async Task<MirrorResult> RunAsync(string name, MirrorCommand command)
     {
         byte[] login = MirrorJson.Encode(command.Login ?? new SourceLogin([], []));
         Check(name, command, login);
@@ -38,12 +37,7 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         }
 
         await CheckClusterRightAsync(source, command.CopiesAcls);
-        (List<string> topics, List<string> warnings) = CheckTopics(found, pattern);
-        if (node.Image.Cluster.Brokers.Count > 1 && node.Config.GetInt("default.replication.factor") == 1)
-        {
-            warnings.Insert(0, "Each copy gets only one replica, because default.replication.factor is 1 here");
-        }
-
+        (List<string> topics, List<PlanItem> forbidden) = CheckTopics(found, pattern);
         MirrorDefinition mirror = new(name, node.Environment.Random.NextUuid(), source.Servers, found.ClusterId ?? "")
         {
             TopicPattern = command.Topics,
@@ -51,7 +45,29 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         };
         (Original original, Destination here) =
             await new MirrorSurvey(SyncRound.Of(node, mirror, source, default)).ReadAsync(isNew: true);
-        CopyPlan plan = CopyPlan.Of(original, here);
+        original = original with
+        {
+            Topics = [.. original.Topics.ExceptBy(forbidden.Select(item => item.Name), topic => topic.Name)],
+        };
+        List<string> warnings = topics.Count > 0
+            ? []
+            : ["The source shows no matching topic yet. It hides those on which the login lacks READ"];
+        if (here.MaxReplicas > 1 && original.Topics.Any(topic => here.ReplicasOf(topic) == 1))
+        {
+            warnings.Add("A topic with one replica gets only one replica here too, because "
+                + "default.replication.factor is 1");
+        }
+
+        CopyPlan plan = Plan();
+        bool isRefused = !command.AcceptsLoss && plan.Items.Any(item => item.Kind == PlanKinds.Pattern);
+        if (isRefused && !command.IsDryRun)
+        {
+            // The tool of release 0.2 takes each result with a plan for a new mirror.
+            IEnumerable<string> parts = plan.Items.Where(one => one.Kind == PlanKinds.Pattern).Select(one => one.Name);
+            throw new MirrorException(
+                ErrorCode.PolicyViolation, $"No mirror was created: no topic matches '{string.Join(',', parts)}'");
+        }
+
         if (!command.IsDryRun)
         {
             await node.Mirrors.Store.CreateAsync(mirror, login);
@@ -61,11 +77,17 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await Task.WhenAny(lead.SyncOf(mirror)?.FirstRound ?? Task.CompletedTask, Task.Delay(FirstRoundWait, time));
             warnings.AddRange(new MirrorNotes(node.Image.Mirrors, name).Of(MirrorNotes.Warning).Values);
-            plan = CopyPlan.Of(original with { Gaps = MirrorGaps.Of(node.Image, name, pattern.Matches) }, here);
+            plan = Plan();
         }
 
-        return new ChangedMirror(
-            name, topics, [], [.. warnings.Take(MaxWarnings), .. PlanText.Lines(plan.Named)], [.. plan.Items]);
+        MirrorResult result = isRefused ? new(ErrorCode.PolicyViolation, MirrorGaps.UnmatchedChoice) : new();
+        return result with
+        {
+            Change = new(name, topics, [], [.. warnings, .. PlanText.Lines(plan.Named)], [.. plan.Items]),
+        };
+
+        CopyPlan Plan() => CopyPlan.Of(
+            original with { Gaps = [.. forbidden, .. MirrorGaps.Of(node.Image, name, pattern.Matches)] }, here);
     }
 
     private static MirrorException Invalid(string message) => new(ErrorCode.InvalidRequest, message);
@@ -89,28 +111,25 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         }
     }
 
-    private static (List<string> Topics, List<string> Warnings) CheckTopics(
+    private static (List<string> Topics, List<PlanItem> Forbidden) CheckTopics(
         MetadataResponse source, TopicPattern pattern)
     {
         var topics = source.Topics.FindAll(topic => topic.Name is not null && pattern.Matches(topic.Name));
-        List<string> warnings =
+        List<(string Topic, string Cause)> forbidden =
         [
             .. from topic in topics
                let right = SourceReader.FindMissingRight(topic)
                where right is not null
-               select $"The login is not authorized: it lacks {right} on the source's topic {topic.Name} "
-                   + "(TOPIC_AUTHORIZATION_FAILED)",
+               select (topic.Name!, $"The login is not authorized: it lacks {right} on the source's topic {topic.Name} "
+                   + "(TOPIC_AUTHORIZATION_FAILED)"),
         ];
-        if (topics.Count == 0)
+        if (topics.Count > 0 && forbidden.Count == topics.Count)
         {
-            warnings.Add("The source shows no matching topic yet. It hides those on which the login lacks READ");
-        }
-        else if (warnings.Count == topics.Count)
-        {
-            throw Invalid(warnings[0] + (topics.Count > 1 ? ", and no other topic can be copied" : ""));
+            throw Invalid(forbidden[0].Cause + (topics.Count > 1 ? ", and no other topic can be copied" : ""));
         }
 
-        return ([.. topics.Select(topic => topic.Name!).Order(StringComparer.Ordinal)], warnings);
+        return ([.. topics.Select(topic => topic.Name!).Order(StringComparer.Ordinal)],
+            forbidden.ConvertAll(one => MirrorGaps.NoCopy(one.Topic, one.Cause)));
     }
 
     private void Check(string name, MirrorCommand command, byte[] login)

@@ -138,7 +138,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
         string name = command.Name ?? "";
         if (command.Action == MirrorAction.Create)
         {
-            return new() { Change = await new MirrorCreation(node, logins, _lead, time).RunAsync(name, command) };
+            return await new MirrorCreation(node, logins, _lead, time).RunAsync(name, command);
         }
 
         MirrorDefinition mirror = await FindAsync(name);

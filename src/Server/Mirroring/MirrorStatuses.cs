@@ -16,6 +16,7 @@ internal static class MirrorStatuses
         SortedDictionary<string, TopicStatus> topics = new(StringComparer.Ordinal);
         Dictionary<string, string> blocked = notes.Of(MirrorNotes.Blocked);
         Dictionary<string, string> configs = notes.Of(MirrorNotes.Configs);
+        Dictionary<string, string> left = notes.Of(MirrorNotes.Left);
         foreach ((string name, string reason) in notes.Of(MirrorNotes.Foreign).Concat(blocked))
         {
             string text = notes.HasEnded ? "The mirror has ended without a copy of this topic" : reason;
@@ -25,7 +26,7 @@ internal static class MirrorStatuses
         foreach (MirroredTopicStatus copy in copies)
         {
             string?[] reasons = copy.State == MirrorState.Writable
-                ? [copy.Reason]
+                ? [copy.Reason, left.GetValueOrDefault($"{node.Image.Topics.ByName.GetValueOrDefault(copy.Topic)}")]
                 : [copy.Reason, blocked.GetValueOrDefault(copy.Topic), configs.GetValueOrDefault(copy.Topic)];
             string reason = string.Join(". ", reasons.OfType<string>().Select(one => one.TrimEnd('.')));
             long lag = copy.IsLagKnown ? copy.Lag : TopicStatus.UnknownLag;
@@ -34,9 +35,11 @@ internal static class MirrorStatuses
                 copy.Copied);
         }
 
+        MirrorFindings findings = new(node.Image, mirror.Name);
         return new MirrorStatus(
             mirror.Name, mirror.Servers, mirror.SourceClusterId, mirror.TopicPattern, mirror.CopiesAcls,
-            [.. topics.Values], notes.HasEnded ? [] : [.. notes.Of(MirrorNotes.Warning).Values]);
+            [.. topics.Values], notes.HasEnded ? [] : [.. notes.Of(MirrorNotes.Warning).Values, .. findings.Open()],
+            findings.Errors().Count);
     }
 
     public static string NameOf(MirrorState state) => state switch

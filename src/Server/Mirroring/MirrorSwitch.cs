@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Copying;
@@ -16,7 +17,9 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
 {
     // The last round may begin just before the deadline.
     private const int LastRoundMs = 2000;
-    private const string Refusal = "No topic was promoted, because the plan names a loss.";
+
+    private readonly MirrorException _refusal =
+        new(ErrorCode.PolicyViolation, "No topic was promoted, because the plan names a loss.");
 
     private readonly TopicPattern _pattern = new(command.Topics);
     private (Original Original, Destination Here)? _facts;
@@ -46,14 +49,20 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
             }
             else if (topics.Count > 0)
             {
+                _facts = await SurveyAsync(sync, limit.Token);
                 await PlanAsync();
+                await (command.IsPlanOnly
+                    ? Task.CompletedTask
+                    : node.Mirrors.RehearseAsync(mirror.Name, _pattern.Matches, command.TimeoutMs));
+                plan = Plan();
             }
 
             Check(plan); // without a closed topic, no round has run
         }
-        catch (MirrorException error) when (error.Message == Refusal)
+        catch (MirrorException error)
+            when (error == _refusal || (command.IsDryRun && _facts is not null && ErrorCodes.IsRetriable(error.Error)))
         {
-            return Changed([], [], plan) with { Error = error.Error, Message = Refusal };
+            return Changed([], [], plan) with { Error = error.Error, Message = error.Message };
         }
 
         MirrorResult result = Changed([.. topics], [], plan);
@@ -78,32 +87,40 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
     {
         CheckPattern();
         HashSet<string> closed = [.. Closed];
-        CopyPlan plan = Plan(
+        PlanItem[] ends =
         [
             .. (await node.Mirrors.DescribeAsync(mirror.Name)).Where(one => closed.Contains(one.Topic))
                 .Select(MirrorGaps.AtFailover),
-            .. MirrorGaps.Stored(Notes, closed.Contains),
-        ]);
+        ];
+        CopyPlan plan = Plan([.. ends, .. MirrorGaps.Stored(Notes, closed.Contains)]);
         if (command.IsDryRun)
         {
-            return Changed(Closed, [], plan);
+            return CheckChoice(Changed(Closed, [], plan));
         }
 
         // First, so that a source that returns brings no new topic.
         await EndIfWholeAsync();
+        await RememberAsync(ends);
         SwitchResult result = await node.Mirrors.FailoverAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
         List<AbortedPart> aborted = result.Aborted
             .Select(one => new AbortedPart(one.Topic, one.Partition, one.ProducerId, one.FirstOffset)).ToList();
-        return Changed([.. result.Topics], aborted, plan) with
-        {
-            Error = result.Error is null ? ErrorCode.None : ErrorCode.RequestTimedOut,
-            Message = result.Error,
-        };
+        MirrorResult changed = Changed([.. result.Topics], aborted, plan);
+        return result.Error is null
+            ? CheckChoice(changed)
+            : changed with { Error = ErrorCode.RequestTimedOut, Message = result.Error };
+
+        // A mistyped name must not delay the other topics, and must not look like a success.
+        MirrorResult CheckChoice(MirrorResult done) =>
+            command.Topics is not null && plan.Items.Any(item => item.Kind == PlanKinds.Pattern)
+                ? done with { Error = ErrorCode.InvalidRequest, Message = MirrorGaps.UnmatchedChoice }
+                : done;
     }
 
     public async Task<MirrorResult> DeleteAsync()
     {
         List<string> topics = [.. Topics.Select(topic => topic.Name)];
+        MirrorFindings findings = new(node.Image, mirror.Name);
+        List<string> forgotten = PlanText.Lines(Topics.SelectMany(topic => findings.HolesOf(topic.Name, topic.State)));
         if (!command.IsDryRun)
         {
             await node.Mirrors.Store.DeleteAsync(mirror.Name);
@@ -114,7 +131,39 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
                 ErrorCode.PolicyViolation, $"Topic {closed} is not writable. Promote the mirror or fail over first");
         }
 
-        return new MirrorResult { Change = new ChangedMirror(mirror.Name, topics, [], []) };
+        return new MirrorResult { Change = new ChangedMirror(mirror.Name, topics, [], forgotten) };
+    }
+
+    // The tool asks for the plan before each promotion, so it must outlast the same outages.
+    private async Task<(Original, Destination)> SurveyAsync(MirrorSync sync, CancellationToken cancellation)
+    {
+        Backoff backoff = new(time, firstMs: 50, maxMs: 500) { TimeoutMs = command.TimeoutMs };
+        while (true)
+        {
+            try
+            {
+                return await sync.SurveyAsync(_pattern.Matches, cancellation);
+            }
+            catch (MirrorException error)
+            {
+                if (!ErrorCodes.IsRetriable(error.Error) || !await backoff.WaitAsync())
+                {
+                    throw new MirrorException(error.Error, $"No topic was promoted. {error.Message}");
+                }
+            }
+        }
+    }
+
+    /// <summary>Keeps the last lags for the status. A repeated failover no longer knows them.</summary>
+    private Task RememberAsync(PlanItem[] ends)
+    {
+        Dictionary<string, string> left = Notes.Of(MirrorNotes.Left);
+        foreach (PlanItem end in ends.Where(end => end.Result != PlanResults.Copied))
+        {
+            left.TryAdd($"{node.Image.Topics.ByName.GetValueOrDefault(end.Name)}", $"At the failover: {end.Detail}");
+        }
+
+        return Notes.ReplaceAsync(node.Mirrors.Store, MirrorNotes.Left, left);
     }
 
     // A mistyped pattern must not look like a switch.
@@ -139,9 +188,9 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         }
 
         // Without a choice of its own, a switch stands for all that the mirror was asked to copy.
-        IEnumerable<PlanItem> unmatched = new TopicPattern(command.Topics ?? mirror.TopicPattern)
-            .Unmatched([.. Topics.Select(topic => topic.Name), .. gaps.Select(gap => gap.Name)]).Select(part =>
-                PlanItem.LeftOut(PlanKinds.Topic, part, "no topic of the mirror matches", MirrorGaps.CheckChoice));
+        List<PlanItem> unmatched = PlanItem.Unmatched(
+            new(command.Topics ?? (Notes.HasEnded ? null : mirror.TopicPattern)),
+            [.. Topics.Select(topic => topic.Name), .. gaps.Select(gap => gap.Name)], MirrorGaps.CheckChoice);
         return CopyPlan.Of(original with { Gaps = [.. gaps, .. unmatched, .. known] }, here);
     }
 
@@ -149,7 +198,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
     {
         if (!command.AcceptsLoss && plan.With(PlanResults.Lost).Any())
         {
-            throw new MirrorException(ErrorCode.PolicyViolation, Refusal);
+            throw _refusal;
         }
     }
 

@@ -8,6 +8,7 @@ namespace KRaftSharp.Server.Operations;
 /// <summary>The configs that the copy of a topic or a group takes from its original in another cluster.</summary>
 public sealed class CopiedConfigs
 {
+    private const string MinInSync = "min.insync.replicas";
     private const string OldTimestampLimit = "message.timestamp.difference.max.ms";
 
     // Our defaults must not delete what the original keeps. These values stand in for one that it does not report.
@@ -45,7 +46,8 @@ public sealed class CopiedConfigs
     public bool LacksStore { get; private init; }
 
     /// <summary>Chooses from the configs of a topic, as DescribeConfigs lists them.</summary>
-    public static CopiedConfigs Of(IEnumerable<ConfigEntry> original, ClusterDefaults here)
+    /// <param name="maxInSync">The highest <c>min.insync.replicas</c> that the copy's replicas can serve.</param>
+    public static CopiedConfigs Of(IEnumerable<ConfigEntry> original, ClusterDefaults here, int maxInSync = 0)
     {
         Dictionary<string, ConfigEntry> entries = Completed(original);
         bool isTiered = entries.GetValueOrDefault(TieredTopics.EnableKey)?.Value == "true";
@@ -53,7 +55,7 @@ public sealed class CopiedConfigs
         AlwaysSet.ToList().ForEach(one => copy.Values.Add(one.Key, one.Value));
         foreach (ConfigEntry entry in entries.Values.Where(one => !IsTiering(one.Name) || (isTiered && here.HasStore)))
         {
-            copy.Add(entry, here.Of(ConfigResourceType.Topic, entry.Name));
+            copy.Add(entry, here.Of(ConfigResourceType.Topic, entry.Name), maxInSync);
         }
 
         return copy;
@@ -93,9 +95,9 @@ public sealed class CopiedConfigs
 
     public static bool IsTiering(string key) => Tiering.Contains(key);
 
-    /// <summary>True for a key of durability or placement, which each cluster sets for itself.</summary>
+    /// <summary>True for a key of durability or placement, which depends on the brokers of a cluster.</summary>
     public static bool IsOwn(string key) =>
-        key is "min.insync.replicas" or "unclean.leader.election.enable" or "replication.factor"
+        key is MinInSync or "unclean.leader.election.enable" or "replication.factor"
         || IsThrottle(key) || (key.StartsWith("remote.", StringComparison.Ordinal) && !IsTiering(key));
 
     // Its value names the brokers of a running reassignment.
@@ -128,12 +130,13 @@ public sealed class CopiedConfigs
         return entries;
     }
 
-    private void Add(ConfigEntry entry, string? ours)
+    private void Add(ConfigEntry entry, string? ours, int maxInSync)
     {
         (string name, string value) = (entry.Name, entry.Value!);
         bool differs = ours is not null && ours != value;
         bool isWanted = name switch
         {
+            MinInSync => differs && IsAbove(value, ours!) && !IsAbove(value, $"{maxInSync}"),
             _ when IsOwn(name) => false,
             _ when entry.Source == (sbyte)ConfigSource.DynamicTopic || AlwaysSet.ContainsKey(name) => true,
             _ when Limits.Contains(name) => differs && IsAbove(value, ours!),

@@ -197,6 +197,8 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         Assert.Equal(0, points[^1].GetProperty("bytes").GetInt64());
         Assert.Contains($"/again\"}} {times[^1] / 1000}", await File.ReadAllTextAsync(metrics));
         Succeeded(await RunAsync(Source, "backup", "prune", folder, "--before", $"{times[1]}", "--execute"));
+        ToolRun broken = await clusters.RestoreAsync("again", "--until", $"{times[1] + 1}");
+        Assert.True(broken.Code == 1 && broken.Error.Contains("lost: topic again"), broken.Error);
         Succeeded(await clusters.RestoreAsync("again", "--until", $"{times[1]}"));
         Assert.Equal(old, await ReadAsync(Target, "again"));
         Assert.Contains("3 points", Succeeded(await RunAsync(Source, "backup", "verify", folder)).Output);
@@ -215,8 +217,13 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         Assert.Contains("new backup in file://", Succeeded(await CreateAsync("less,__less")).Output);
         Assert.Contains("restored 2 topics", Succeeded(await clusters.RestoreAsync("less")).Output);
 
-        Assert.Matches("(?s)topic __less is in the previous.*'_les'", Succeeded(await CreateAsync("less,_les")).Error);
+        ToolRun mistyped = await CreateAsync("less,_les");
+        ToolRun restore = await clusters.RestoreAsync("less", "--topics", "less,_les", "--rename", "less=least");
 
+        Assert.Equal((1, 1), (mistyped.Code, restore.Code));
+        Assert.Matches("(?s)topic __less is in the previous.*'_les'", mistyped.Error);
+        Assert.Contains("lost: pattern _les", restore.Error);
+        Assert.Equal(1, (await RunAsync(Source, "backup", "list", folder, "--topics", "less,_les")).Code);
         Assert.Matches("missing_topics.*} 2\n", await File.ReadAllTextAsync(metrics));
         ToolRun list = await RunAsync(Source, "backup", "list", folder, "--topics", "_.*", "--output", "json");
         Assert.Equal("__less", Assert.Single(list.Json.EnumerateArray()).GetProperty("matching").GetString());

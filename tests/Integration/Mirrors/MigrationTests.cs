@@ -86,7 +86,7 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
         await _source.CreateTopicAsync("late");
         await CommitAsync(_there, "stays", 14);
         await _tool.RefusesAsync("promote old --timeout-ms 60000", "lost: topic taken", "--accept-loss");
-        Assert.DoesNotContain("caught up", (await _tool.DoAsync("status old --watch")).Output);
+        await _tool.RefusesAsync("status old --watch --timeout-ms 60000", "incomplete");
         ToolRun promoted = await _tool.DoAsync("promote old --accept-loss");
 
         Assert.Contains("made 3 topics writable: _schemas, late, orders", promoted.Output);

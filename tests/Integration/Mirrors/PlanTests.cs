@@ -51,14 +51,22 @@ public sealed class PlanTests(BackupClusters clusters) : IClassFixture<BackupClu
     }
 
     [Fact]
-    public async Task Promote_MirrorWithAMistypedTopic_NamesItAndNeedsConsent()
+    public async Task Commands_WithAMistypedTopic_NameItAndFail()
     {
         using MirrorTool tool = new(clusters.Target);
-        await tool.DoAsync($"create typo --source {clusters.Source.BootstrapServers} --topics jbos");
+        await clusters.Source.CreateTopicAsync("right");
+        string create = $"create typo --source {clusters.Source.BootstrapServers} --topics right,jbos";
+        await RefusesAsync(create);
+        await tool.DoAsync($"{create} --accept-loss");
+        await tool.ShowsAsync("typo", "right", "mirroring");
 
-        await tool.RefusesAsync("promote typo --timeout-ms 60000", "has copied no topic", "left out: topic jbos");
+        await RefusesAsync("alter typo --topics jbos|right");
+        await RefusesAsync("promote typo");
+        await RefusesAsync("failover typo --topics right,jbos");
 
-        await tool.DoAsync("promote typo --accept-loss");
+        await tool.ShowsAsync("typo", "right", "writable");
+
+        Task RefusesAsync(string line) => tool.RefusesAsync($"{line} --timeout-ms 60000", "lost: pattern jbos");
     }
 
     private static void AssertSchemas(JsonElement output) => Assert.Equal(

@@ -38,6 +38,15 @@ tests:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 40m
         exp_samples: [{labels: '{}', value: 24}]
+  # A point has each topic, but not all of one.
+  - interval: 1m
+    input_series:
+      - {series: 'kraftsharp_backup_newest_point_missing_topics', values: 0+0x5}
+      - {series: 'kraftsharp_backup_newest_point_incomplete_topics', values: 1+0x5}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="KafkaBackupLacksTopics"})
+        eval_time: 5m
+        exp_samples: [{labels: '{}', value: 1}]
   # Of two old CronJobs, one has never succeeded.
   - interval: 1m
     input_series:

@@ -18,7 +18,8 @@ public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<C
         await using ConsolePage page = await console.OpenAsync("mirrors");
 
         await page.BeginAsync("Create mirror", "Name", "old", "Brokers of the source", "no-port");
-        await page.SubmitAsync("no-port", "dialog [role=status]");
+        await page.Page.GetByText("Show the plan").ClickAsync();
+        await page.ShowsAsync("no-port", "dialog [role=status]");
         await page.AuditAsync("create mirror");
         await page.FillAsync("Brokers of the source", source.BootstrapServers);
         await page.Page.GetByText("Show the plan").ClickAsync();

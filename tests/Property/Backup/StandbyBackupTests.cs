@@ -20,6 +20,7 @@ public sealed class StandbyBackupTests
 
             world.Warnings.Clear();
             world.Create();
+            Assert.Equal(ageMs > 0, world.Points[^1].Point.Summary.IncompleteTopics > 0);
             Assert.Equal(ageMs > 0, world.Warnings.Exists(one => one.Contains("'east'", StringComparison.Ordinal)));
         }
 

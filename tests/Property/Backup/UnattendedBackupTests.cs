@@ -1,6 +1,7 @@
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Server.Backup.Archive;
+using KRaftSharp.Server.Backup.Creating;
 using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Server.Backup.Restoring;
 using KRaftSharp.Server.Backup.Upkeep;
@@ -39,6 +40,17 @@ public sealed class UnattendedBackupTests
 
         Assert.True(mended > 0);
     }
+
+    [Theory]
+    [InlineData("my-shop-customer-repartition", 100, true)]
+    [InlineData("my-shop-join-subscription-response-topic", 101, true)]
+    [InlineData("my-shop-customer-repartition", 99, false)]
+    [InlineData("my-shops-customer-repartition", 100, false)]
+    [InlineData("my-shop-topic", 100, false)]
+    [InlineData("my-shop-orders", 100, false)]
+    public void MissedOffsets_AreNoLossOnlyIfTheirApplicationHasPurgedThem(string topic, long offset, bool isPurged) =>
+        Assert.Equal(
+            isPurged, new MissedRange(new(topic, 0), 100, 40).IsPurged([new("my-shop", [new(topic, 0, offset, "")])]));
 
     [Fact]
     public void Prune_LaterPointsAreEmpty_KeepsTheLastWithATopic()

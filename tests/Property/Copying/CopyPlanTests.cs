@@ -100,6 +100,25 @@ public sealed class CopyPlanTests
         Assert.All(plan.Named, item => Assert.NotEmpty(item.Remedy!));
     });
 
+    [Theory]
+    [InlineData(3, 1, 5, 3, "2")]
+    [InlineData(5, 1, 3, 3, "2")]
+    [InlineData(3, 1, 2, 2, null)]
+    [InlineData(3, 1, 1, -1, null)]
+    [InlineData(2, 3, 3, -1, "2")]
+    public void Replicas_AndTheirMinimum_AreCopiedWhereTheBrokersHoldThem(
+        int original, int byDefault, int brokers, int factor, string? minimum)
+    {
+        OriginalTopic topic = new("a", 1, original, [Entry("min.insync.replicas", "2", OnBroker)]);
+        Destination here = new() { Replicas = byDefault, MaxReplicas = brokers };
+
+        CopyPlan plan = CopyPlan.Of(new(new TopicPattern(null), [topic]), here);
+
+        Assert.Equal(factor, here.FactorOf(topic));
+        Assert.Equal(minimum, plan.Configs[ConfigResource.Topic("a")].GetValueOrDefault("min.insync.replicas"));
+        Assert.Equal((brokers < original ? 1 : 0) + (minimum is null ? 1 : 0), plan.Named.Count());
+    }
+
     /// <param name="room">The gigabytes of each disk, for two replicas of two partitions of 10 gigabytes.</param>
     [Theory]
     [InlineData(new[] { 20, 20 }, false, true)]

@@ -25,6 +25,18 @@ public sealed class CopyProgressTests
     }
 
     [Fact]
+    public void Progress_OfAnEmptyMirror_WaitsForARoundAndIsIncomplete()
+    {
+        CopyProgress progress = new();
+        progress.Add(TimeSpan.Zero, [], hasErrors: true);
+        Assert.False(progress.IsDone);
+
+        progress.Add(TimeSpan.FromSeconds(10), [], hasErrors: true);
+
+        Assert.Equal((true, true, 0), (progress.IsDone, progress.IsIncomplete, progress.Part));
+    }
+
+    [Fact]
     public void Progress_WhileALagIsUnknown_StaysAtZeroAndTakesNoSample()
     {
         CopyProgress progress = new();

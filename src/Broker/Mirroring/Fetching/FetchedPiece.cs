@@ -33,5 +33,6 @@ internal sealed class FetchedPiece(MirroredPartition partition, ForeignRead read
         MayLackTombstones = MayLackTombstones || Partition.Upstream is { MayLackTombstones: true },
         SourceTopicId = Partition.RepeatsLastBatch ? default : Partition.FetchId,
         Upstream = Partition.Upstream?.Clusters ?? [],
+        UpstreamLost = Partition.Upstream?.Lost ?? 0,
     };
 }

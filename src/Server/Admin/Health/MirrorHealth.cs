@@ -32,34 +32,11 @@ internal static class MirrorHealth
         return faults.Count > 0 ? faults : null;
     }
 
-    /// <summary>Returns the errors that keep a mirror from copying whole topics, group offsets or ACLs.</summary>
-    public static List<string> ErrorsOf(MetadataImage image, string mirror)
-    {
-        MirrorNotes notes = new(image.Mirrors, mirror);
-        if (notes.HasEnded)
-        {
-            return [];
-        }
-
-        MirroredTopics topics = new(image, mirror);
-        List<string> errors =
-        [
-            .. notes.Errors,
-            .. from topic in topics.Own
-               where topic.State is { IsClosed: true, MayLackTombstones: true }
-               let gap = MirrorGaps.NoTombstones(topic.Name)
-               select $"Topic {gap.Name}: {gap.Detail}. {gap.Remedy}",
-        ];
-        return errors.Count > 0 || topics.Own.Any()
-            ? errors
-            : ["It has no topic: none matches, or the source hides them from the login"];
-    }
-
     /// <param name="faults">The faults of all nodes.</param>
     public static IEnumerable<HealthReason> Reasons(MetadataImage image, IEnumerable<MirrorFault> faults) =>
         from fault in faults.Concat(
             from mirror in image.Mirrors.Definitions.Keys
-            from error in ErrorsOf(image, mirror)
+            from error in new MirrorFindings(image, mirror).Errors()
             select new MirrorFault(mirror, Incomplete, [], error))
         group fault by (fault.Mirror, fault.Code) into same
         select ReasonOf(same.Key.Mirror, same.Key.Code, [.. same]);

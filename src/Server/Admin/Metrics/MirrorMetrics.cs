@@ -1,7 +1,7 @@
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
-using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Mirroring;
+using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Server.Admin.Metrics;
 
@@ -31,7 +31,7 @@ internal sealed class MirrorMetrics(KafkaNode node) : IMetricsSource
         sink.Metric(Prefix + "errors", "gauge", "Errors that keep topics, offsets or ACLs from being copied.");
         foreach (string mirror in node.Image.Mirrors.Definitions.Keys)
         {
-            sink.Sample(Prefix + "errors", MirrorHealth.ErrorsOf(node.Image, mirror).Count, "mirror", mirror);
+            sink.Sample(Prefix + "errors", new MirrorFindings(node.Image, mirror).Errors().Count, "mirror", mirror);
         }
 
         void Gauge(string name, string help, Func<MirroredTopicStatus, double> value)

@@ -30,10 +30,12 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
         bool hasStore = broker.TryGetValue(TieringKeys.Enable, out string? enabled)
             ? enabled == "true"
             : await TrialAsync(plain with { Configs = tiered }) is not null;
+        int replicas = Math.Max(0, (int)((await TrialAsync(plain))?.ReplicationFactor ?? 0));
         return new Destination
         {
             Defaults = new ClusterDefaults(broker, hasStore),
-            Replicas = (await TrialAsync(plain))?.ReplicationFactor ?? 0,
+            Replicas = replicas,
+            MaxReplicas = await MaxReplicasAsync(plain, replicas, original.Topics.Max(topic => topic.Replicas)),
             TopicReplicas = (await link.ListTopicsAsync(cancellation)).Where(topic => topic.Partitions.Count > 0)
                 .ToDictionary(topic => topic.Name, topic => topic.Partitions[0].Replicas.Count),
             OtherTopics = others.Where(new TopicPattern(null).Matches).ToHashSet(),
@@ -74,6 +76,18 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
             group => group.Key,
             group => group.Value.Value.Where(entry => entry is { Source: (sbyte)ConfigSource.Group, Value: not null })
                 .ToDictionary(entry => entry.Name, entry => entry.Value!));
+    }
+
+    // Only a trial shows the cordoned brokers and the cluster's policy.
+    private async Task<int> MaxReplicasAsync(NewTopic topic, int byDefault, int wanted)
+    {
+        int most = byDefault > 0 ? Math.Min(wanted, (await link.RetryAsync(BrokersAsync, cancellation)).Length) : 0;
+        while (most > byDefault && await TrialAsync(topic with { ReplicationFactor = (short)most }) is null)
+        {
+            most--;
+        }
+
+        return most;
     }
 
     private Task<CreatedTopic?> TrialAsync(NewTopic topic) => link.RetryAsync(

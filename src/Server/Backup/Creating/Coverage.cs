@@ -33,11 +33,12 @@ internal static class Coverage
             $"check that its volume is mounted. To begin a new backup there, {way}");
     }
 
-    /// <summary>Names the topics that a point lacks, and returns their number.</summary>
+    /// <summary>Names the topics that a point lacks, and returns its summary with their numbers.</summary>
     /// <exception cref="NoPointException">The point would be empty.</exception>
-    public static int CheckTopics(SavedTopic[] saved, TopicPattern pattern, BackupPoint? previous, Action<string> warn)
+    public static PointSummary CheckTopics(
+        BackupPoint point, TopicPattern pattern, BackupPoint? previous, Action<string> warn)
     {
-        string[] names = Array.ConvertAll(saved, topic => topic.Name);
+        string[] names = Array.ConvertAll(point.Topics, topic => topic.Name);
         string[] dropped = [.. (previous?.Topics ?? []).Select(topic => topic.Name).Except(names)];
         foreach (string topic in dropped)
         {
@@ -55,7 +56,14 @@ internal static class Coverage
 
         List<string> unmatched = pattern.Unmatched([.. names, .. dropped]);
         unmatched.ForEach(part => warn($"no topic matches '{part}' of --topics, so nothing is saved for it"));
-        return dropped.Length + unmatched.Count;
+        List<PointLack> lacks = [.. PointLack.Of(point, next: null, point.Time)];
+        lacks.ForEach(lack => warn($"topic {lack.Topic}: {lack.Detail}"));
+        return point.Summary with
+        {
+            MissingTopics = dropped.Length + unmatched.Count,
+            Unmatched = pattern.Unmatched(names).Count,
+            IncompleteTopics = lacks.Where(lack => lack.IsLoss).DistinctBy(lack => lack.Topic).Count(),
+        };
     }
 
     /// <summary>Replaces the plans that would continue a file which the store no longer has.</summary>

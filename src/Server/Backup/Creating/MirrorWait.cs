@@ -45,7 +45,7 @@ internal sealed class MirrorWait(IBackupSource source, BackupServices services)
             {
                 origins[topic] = new SavedOrigin(
                     one.Mirror, one.Clusters.FirstOrDefault(""), nowMs - one.CompleteAgeMs,
-                    IsBehind: one.CompleteAgeMs > waitedMs - MarginMs, one.Lost, one.MayLackTombstones);
+                    IsBehind: one.CompleteAgeMs > waitedMs - MarginMs, one.Lost, one.MayLackTombstones, one.IsAccepted);
             }
 
             topics = waitedMs < MaxWaitMs ? [.. found.Keys.Where(topic => origins[topic].IsBehind)] : [];

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Backup.Archive;
@@ -16,15 +17,15 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
     private const int MaxAttempts = 50;
 
     private readonly List<DataFile> _files = [];
+    private readonly ConcurrentQueue<MissedRange> _missed = [];
 
     // For each partition, the copies that continue each other.
     private OrderedDictionary<TopicPartition, PartitionCopy[]> _chains = [];
     private int _attempts;
-    private long _lost;
 
     public long Bytes => _chains.Values.SelectMany(chain => chain).Sum(copy => copy.Pieces.Bytes);
 
-    public long Lost => _lost;
+    public IEnumerable<MissedRange> Missed => _missed;
 
     private IEnumerable<PartitionCopy> Newest => _chains.Values.Select(chain => chain[^1]);
 
@@ -174,10 +175,7 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
 
             if (plan.Start - reached is > 0 and long lost)
             {
-                Interlocked.Add(ref _lost, lost);
-                archive.Services.Warn($"{plan.Partition} starts at offset {plan.Start} now: "
-                    + $"{Amounts.Of(lost, "offset")} before it can no longer be saved. Add points more often, or keep "
-                    + "the records longer");
+                _missed.Enqueue(new(plan.Partition, plan.Start, lost));
                 reached = plan.Start;
             }
 

@@ -45,11 +45,11 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
                 }));
             if (isLast)
             {
-                int missing = Coverage.CheckTopics(point.Topics, pattern, previous, _warn);
-                Warn(point, previous);
+                long lost = await CountLostAsync(copy, state, pattern, cancellation);
+                WarnOfGroups(point, previous);
                 return point with
                 {
-                    Summary = point.Summary with { MissingTopics = missing },
+                    Summary = Coverage.CheckTopics(point, pattern, previous, _warn) with { Lost = lost },
                     Listing = files.ChecksumBefore(point.Number),
                 };
             }
@@ -69,17 +69,29 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
         IEnumerable<SavedGroup> groups = state.Groups.Select(
             group => group with { Offsets = Array.FindAll(group.Offsets, offset => names.Contains(offset.Topic)) });
         return new BackupPoint(
-            new PointSummary(BackupKeys.NumberOf(run), time, clusterId, names.Count, copy.Bytes, copy.Lost), run,
+            new PointSummary(BackupKeys.NumberOf(run), time, clusterId, names.Count, copy.Bytes, Lost: 0), run,
             topics, [.. groups.Where(group => group.Offsets.Length > 0)], state.Acls, state.Quotas);
     }
 
-    private void Warn(BackupPoint point, BackupPoint? previous)
+    private async Task<long> CountLostAsync(
+        PointCopy copy, SourceState state, TopicPattern pattern, CancellationToken cancellation)
     {
-        foreach (PointLack lack in PointLack.Of(point, next: null, point.Time))
+        List<MissedRange> lost = [.. copy.Missed.Where(range => !range.IsPurged(state.Groups))];
+        if (lost.Exists(range => range.Owners.Any()))
         {
-            _warn($"topic {lack.Topic}: {lack.Detail}");
+            // An application commits and purges during the run too.
+            SourceState later = await source.ReadStateAsync(pattern, cancellation);
+            lost.RemoveAll(range => range.IsPurged(later.Groups));
         }
 
+        lost.ForEach(range => _warn(
+            $"{range.Partition} starts at offset {range.End} now: {Amounts.Of(range.Count, "offset")} before it can no "
+            + "longer be saved. Add points more often, or keep the records longer"));
+        return lost.Sum(range => range.Count);
+    }
+
+    private void WarnOfGroups(BackupPoint point, BackupPoint? previous)
+    {
         // A group that nobody uses any more is named once.
         if (GroupsBeforeStart(point).Except(GroupsBeforeStart(previous)).ToArray() is [_, ..] groups)
         {

@@ -30,13 +30,19 @@ internal sealed record PointSummary(int Number, long Time, string ClusterId, int
 {
     /// <summary>The number of topics that it lacks, although they were asked for or in the previous point.</summary>
     public int MissingTopics { get; init; }
+
+    /// <summary>The number of parts of the choice of topics that matched nothing.</summary>
+    public int Unmatched { get; init; }
+
+    /// <summary>The number of topics whose restore would name a loss.</summary>
+    public int IncompleteTopics { get; init; }
 }
 
 /// <param name="Id">The topic id as text. A source without ids has the id zero.</param>
 internal sealed record SavedTopic(
     string Name, string Id, int Replicas, SavedConfig[] Configs, SavedPartition[] Partitions)
 {
-    /// <summary>Null unless a mirror was writing the topic.</summary>
+    /// <summary>Null unless a mirror was writing the topic, or has left holes in it.</summary>
     public SavedOrigin? Origin { get; init; }
 
     /// <summary>True if the cleaner can have removed a key's value because of a newer one after the point.</summary>
@@ -48,8 +54,10 @@ internal sealed record SavedTopic(
 /// <param name="CompleteUntil">The time up to which the point has all records of the original.</param>
 /// <param name="IsBehind">True if the mirror did not keep up with the run, so that transactions can be split.</param>
 /// <param name="Lost">The number of offsets that the mirror's source deleted before they were copied.</param>
+/// <param name="IsAccepted">True if an operator has accepted these holes, or has made the topic writable.</param>
 internal sealed record SavedOrigin(
-    string Mirror, string ClusterId, long CompleteUntil, bool IsBehind, long Lost, bool MayLackTombstones);
+    string Mirror, string ClusterId, long CompleteUntil, bool IsBehind, long Lost, bool MayLackTombstones,
+    bool IsAccepted = false);
 
 /// <param name="Source">The source as DescribeConfigs numbers it.</param>
 internal sealed record SavedConfig(string Name, string Value, int Source);

@@ -35,7 +35,10 @@ internal sealed record PointLack(string Topic, string Detail, string Remedy, boo
         {
             yield return new(
                 topic.Name, $"its mirror '{origin.Mirror}' may have missed tombstones, so it can have deleted keys",
-                "Delete the mirror's topic, so that it is copied again, and add a point", IsLoss: true);
+                origin.IsAccepted
+                    ? "Delete such keys again"
+                    : "Delete the mirror's topic, so that it is copied again, and add a point",
+                IsLoss: !origin.IsAccepted);
         }
 
         if (Array.Exists(topic.Partitions, partition => partition.MayLackTombstones))

@@ -57,13 +57,13 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
             .. choice.Lacks.Select(lack => lack.IsLoss
                 ? PlanItem.Lost(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)
                 : PlanItem.LeftOut(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)),
-            .. options.Topics.Unmatched(Array.ConvertAll(point.Topics, topic => topic.Name)).Select(part =>
-                PlanItem.LeftOut(PlanKinds.Topic, part, "no topic of the point matches", "Check --topics and --until")),
-            .. (cut?.Broken ?? []).Select(topic => PlanItem.LeftOut(
-                PlanKinds.Topic, topic,
+            .. PlanItem.Unmatched(
+                options.Topics, Array.ConvertAll(point.Topics, topic => topic.Name), "Check --topics and --until"),
+            .. (cut?.Broken ?? []).Select(topic => new PlanItem(
+                PlanKinds.Topic, topic, IsRefilled(topic) ? PlanResults.LeftOut : PlanResults.Lost,
                 "the records end at the point, since the next point does not continue them. A transaction after the "
                 + "point can lack its part there", earlier)),
-            .. (cut?.Newer ?? []).Select(topic => PlanItem.LeftOut(
+            .. (cut?.Newer ?? []).Select(topic => PlanItem.Lost(
                 PlanKinds.Topic, topic, "partitions that were created after the point are not restored",
                 "To get them, give --until the time of the next point")),
             .. (cut?.Compacted ?? []).Select(topic => PlanItem.Lost(
@@ -79,6 +79,10 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
 
         return gaps;
     }
+
+    // Its application continues at the offsets of the point, and so writes the later records again.
+    private bool IsRefilled(string topic) => choice.Point.Groups.IntersectBy(StreamsTopics.OwnersOf(topic), g => g.Id)
+        .Any(group => Array.Exists(group.Offsets, offset => offset.Topic == topic));
 
     private async Task<SchemaIds?> ReadSchemasAsync(CancellationToken cancellation)
     {

@@ -36,14 +36,22 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         Original original =
             await new RestoreFacts(archive, choice, options).ReadAsync(saved, partitions, groups, cancellation);
         long?[] lifted = [.. original.Topics.Zip(partitions, RetentionToLift)];
-        CopyPlan copy = CopyPlan.Of(
-            original with { Topics = [.. original.Topics.Zip(lifted, Lift)] },
-            await target.DescribeAsync(original, choice.Foreign, cancellation));
+        original = original with { Topics = [.. original.Topics.Zip(lifted, Lift)] };
+        Destination here = await target.DescribeAsync(original, choice.Foreign, cancellation);
+        CopyPlan copy = CopyPlan.Of(original, here);
+        if (copy.With(PlanResults.NoRoom).Any())
+        {
+            // The records matter more than the original's number of replicas.
+            here = here with { MaxReplicas = 0 };
+            copy = CopyPlan.Of(original, here);
+        }
+
         NewTopic[] creations =
         [
             .. original.Topics.Select(topic => new NewTopic(topic.NewName)
             {
                 Partitions = topic.Partitions,
+                ReplicationFactor = here.FactorOf(topic),
                 Configs = copy.Configs[ConfigResource.Topic(topic.NewName)],
             }),
         ];

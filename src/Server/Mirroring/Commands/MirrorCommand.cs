@@ -28,10 +28,13 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
 
     public int TimeoutMs { get; init; } = DefaultTimeoutMs;
 
-    /// <summary>True to promote although the plan names a loss.</summary>
+    /// <summary>True to continue although the plan names a loss.</summary>
     public bool AcceptsLoss { get; init; }
 
     public bool IsDryRun { get; init; }
+
+    /// <summary>True if a dry run only makes the plan, and does not wait for the last records.</summary>
+    public bool IsPlanOnly { get; init; }
 
     internal OwnMessage<byte[], byte[]> Message =>
         Action == MirrorAction.Status ? OwnMessages.MirrorStatus : OwnMessages.MirrorCommand;

@@ -44,12 +44,12 @@ internal sealed partial class MirrorJson : JsonSerializerContext
 /// <param name="Files">The content of each file that the properties name, by its path.</param>
 internal sealed record CreateMirrorBody(
     string Name, string Source, string? SourceConfig = null, Dictionary<string, byte[]>? Files = null,
-    string? Topics = null, bool Acls = false);
+    string? Topics = null, bool Acls = false, bool AcceptLoss = false);
 
 /// <summary>The body of the route that changes a mirror. A null member stays as it is.</summary>
 internal sealed record AlterMirrorBody(
     string? Source = null, string? SourceConfig = null, Dictionary<string, byte[]>? Files = null,
-    string? Topics = null, bool? Acls = null);
+    string? Topics = null, bool? Acls = null, bool AcceptLoss = false);
 
 /// <param name="Topics">A regular expression. Null selects all topics.</param>
 /// <param name="AcceptLoss">True to promote although the plan names a loss.</param>

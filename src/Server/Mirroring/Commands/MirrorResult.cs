@@ -3,7 +3,7 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Server.Mirroring.Commands;
 
 /// <summary>The result of a command: an error, a status or a change. An unfinished failover has an error and a
-/// change, and so has a promotion that its plan refuses.</summary>
+/// change, and so has a command that its plan refuses.</summary>
 internal sealed record MirrorResult(ErrorCode Error = ErrorCode.None, string? Message = null)
 {
     public List<MirrorStatus>? Mirrors { get; init; }

@@ -2,10 +2,11 @@ namespace KRaftSharp.Server.Mirroring.Commands;
 
 /// <summary>A mirror as users see it. It has no part of the login.</summary>
 /// <param name="Pattern">The regular expression of the topics, or null for all.</param>
-/// <param name="Warnings">The errors that belong to no single topic.</param>
+/// <param name="Warnings">The errors of the rounds, and the losses that nobody has accepted.</param>
+/// <param name="Errors">The number of causes for which it is no whole copy, apart from its lag.</param>
 internal sealed record MirrorStatus(
     string Mirror, string Source, string SourceClusterId, string? Pattern, bool Acls, List<TopicStatus> Topics,
-    List<string> Warnings);
+    List<string> Warnings, int Errors = 0);
 
 /// <param name="State">One of <see cref="TopicStates"/>.</param>
 /// <param name="Lag">The offsets of the source that consumers cannot read here yet; -1 if unknown.</param>

@@ -16,6 +16,9 @@ internal sealed record AclPlan(List<AclBinding> Add, List<AclBinding> Remove, Ha
     {
         List<AclBinding> wanted = CopiedAcls.Of(source, here, scope).Wanted;
         AclBinding[] own = [.. here.Where(acl => made.Contains(KeyOf(acl)))];
+
+        // The users of a detached topic still need their groups and transactional ids.
+        wanted.AddRange(own.Where(CopiedAcls.IsOfClient).Intersect(source));
         List<AclBinding> remove = [.. own.Except(wanted).Where(
             acl => !CoversAny(acl, detached) || CoversAny(acl, scope.Topics.Keys))];
         IEnumerable<AclBinding> narrowed =

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Coordination;
@@ -9,6 +10,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Registry;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Registry.Storage;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 using KRaftSharp.Server.SchemaRegistry;
 using EffectiveConfigs = KRaftSharp.Quorum.Configs.EffectiveConfigs;
@@ -32,6 +34,21 @@ internal sealed class LocalCluster(KafkaNode node)
             .Broker(node.Image.Configs).Where(entry => entry.Value is not null)
             .ToDictionary(entry => entry.Name, entry => entry.Value!);
         return new ClusterDefaults(broker, broker[TieringKeys.Enable] == "true");
+    }
+
+    /// <summary>Returns the facts that decide the replicas and the configs of a copy.</summary>
+    public Destination Describe()
+    {
+        Dictionary<string, int> replicas = node.Image.Topics.ById.Values
+            .ToDictionary(topic => topic.Name, topic => topic.Partitions.Values.Min(one => one.Replicas.Length));
+        replicas.TryAdd(SchemasTopic.Name, SchemaTopicLog.NewTopic(node).ReplicationFactor);
+        return new Destination
+        {
+            Defaults = Defaults(),
+            Replicas = node.Config.GetInt("default.replication.factor"),
+            MaxReplicas = node.Image.Cluster.Brokers.Values.Count(broker => broker.IsActive && broker.TakesReplicas),
+            TopicReplicas = replicas,
+        };
     }
 
     /// <summary>Returns the error of each topic or group whose changes were rejected.</summary>

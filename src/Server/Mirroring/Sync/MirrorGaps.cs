@@ -10,15 +10,12 @@ namespace KRaftSharp.Server.Mirroring.Sync;
 internal static class MirrorGaps
 {
     public const string CheckChoice = "Check --topics, and the rights of the login: a source hides forbidden topics";
+    public const string UnmatchedChoice = "A part of the chosen topics matches nothing.";
 
     private const int MaxStoredItems = 2000;
-    private const string CopyAgain = "To be sure, delete the topic here before the switch; it is copied again";
 
     public static PlanItem NoTopic { get; } =
         PlanItem.Lost(PlanKinds.Cluster, "", "the mirror has copied no topic", CheckChoice);
-
-    public static PlanItem NoTombstones(string topic) => PlanItem.Lost(
-        PlanKinds.Topic, topic, "tombstones may be missing, so deleted keys may still be here", CopyAgain);
 
     public static PlanItem NoCopy(string topic, string reason) => PlanItem.Lost(
         PlanKinds.Topic, topic, $"it has no complete copy. {reason}",
@@ -36,19 +33,7 @@ internal static class MirrorGaps
         foreach ((string name, CopiedTopic state) in
             new MirroredTopics(image, mirror).Own.Where(topic => topic.State.IsClosed))
         {
-            if (state.Lost > 0)
-            {
-                gaps.Add(PlanItem.Lost(
-                    PlanKinds.Topic, name,
-                    $"the source deleted {Amounts.Of(state.Lost, "offset")} before the mirror could copy them",
-                    "Only a backup can have them"));
-            }
-
-            if (state.MayLackTombstones)
-            {
-                gaps.Add(NoTombstones(name));
-            }
-
+            gaps.AddRange(new MirrorFindings(image, mirror).HolesOf(name, state));
             if (configs.TryGetValue(name, out string? note))
             {
                 gaps.Add(PlanItem.LeftOut(PlanKinds.Topic, name, note, "Compare the configs of both topics"));
@@ -81,7 +66,8 @@ internal static class MirrorGaps
         List<PlanItem> items =
         [
             .. plan.Named.Where(item => item is not
-                ({ Kind: PlanKinds.Topic, Result: PlanResults.Lost } or { Result: PlanResults.NoRoom }))
+                ({ Kind: PlanKinds.Topic or PlanKinds.Pattern, Result: PlanResults.Lost }
+                    or { Result: PlanResults.NoRoom }))
                 .OrderBy(item => (item.Result != PlanResults.Lost, item.Kind != PlanKinds.Cluster)),
         ];
         if (items.Count > MaxStoredItems)

@@ -33,6 +33,9 @@ internal sealed class MirrorNotes(MirrorsImage image, string mirror)
     /// <summary>By hash: an item that the last plan has named.</summary>
     public const string Plan = "plan/";
 
+    /// <summary>By topic id: the records that a failover has left in the source.</summary>
+    public const string Left = "left/";
+
     /// <summary>Set when all topics were promoted or failed over. The source then has no more influence.</summary>
     public const string Ended = "ended";
 

@@ -5,7 +5,6 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Copying;
-using KRaftSharp.Server.SchemaRegistry;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 
@@ -19,13 +18,16 @@ internal sealed class MirrorSurvey(SyncRound round)
 
     private KafkaNode Node => round.Node;
 
+    public static OriginalTopic OriginalOf(SourceTopic topic, IReadOnlyList<ConfigEntry> configs) =>
+        new(topic.Name!, topic.Partitions.Count, topic.Partitions.Min(one => one.ReplicaNodes.Count), configs);
+
     /// <param name="isNew">True to check the choice of topics and the room too, as a new copy needs it.</param>
     /// <exception cref="MirrorException">The source does not tell its topics.</exception>
     public async Task<(Original Original, Destination Here)> ReadAsync(bool isNew)
     {
         List<SourceTopic> source = await round.ReadSourceAsync(null);
-        _gaps.AddRange(round.Pattern.Unmatched(source.ConvertAll(topic => topic.Name!)).Where(_ => isNew).Select(part =>
-            PlanItem.LeftOut(PlanKinds.Topic, part, "no topic of the source matches", "Check --topics")));
+        string[] known = [.. source.Select(topic => topic.Name!), .. round.Topics.Own.Select(topic => topic.Name)];
+        _gaps.AddRange(isNew ? PlanItem.Unmatched(round.Pattern, known, MirrorGaps.CheckChoice) : []);
         Dictionary<string, string> foreign = [];
         List<SourceTopic> followed = round.Choose(source, foreign);
         _gaps.AddRange(foreign.Where(one => Selects(one.Key)).Select(one => MirrorGaps.NoCopy(one.Key, one.Value)));
@@ -56,9 +58,7 @@ internal sealed class MirrorSurvey(SyncRound round)
         return
         [
             .. chosen.Where(topic => configs[topic.Name!].IsOk).OrderBy(topic => topic.Name, StringComparer.Ordinal)
-                .Select(topic => new OriginalTopic(
-                    topic.Name!, topic.Partitions.Count, topic.Partitions.Min(one => one.ReplicaNodes.Count),
-                    configs[topic.Name!].Value)
+                .Select(topic => OriginalOf(topic, configs[topic.Name!].Value) with
                 {
                     Sizes = sizes is null
                         ? []
@@ -82,9 +82,7 @@ internal sealed class MirrorSurvey(SyncRound round)
     {
         MirroredTopics ours = round.Topics;
         FollowedConfigs configs = round.Configs();
-        Dictionary<string, int> replicas = Node.Image.Topics.ById.Values
-            .ToDictionary(topic => topic.Name, topic => topic.Partitions.Values.Min(one => one.Replicas.Length));
-        var own = original.Topics.Where(topic => replicas.ContainsKey(topic.Name))
+        var own = original.Topics.Where(topic => Node.Image.Topics.ByName.ContainsKey(topic.Name))
             .Select(topic => ConfigResource.Topic(topic.Name)).ToDictionary(topic => topic, configs.OwnOf);
         own.Values.ToList().ForEach(values => values.TryAdd(TieredTopics.EnableKey, "false"));
         foreach (ConfigResource group in original.Groups.Select(group => ConfigResource.Group(group.Id)))
@@ -92,13 +90,9 @@ internal sealed class MirrorSurvey(SyncRound round)
             own[group] = configs.OwnOf(group);
         }
 
-        replicas.TryAdd(SchemasTopic.Name, SchemaTopicLog.NewTopic(Node).ReplicationFactor);
         LocalCluster local = round.Local;
-        return new Destination
+        return local.Describe() with
         {
-            Defaults = local.Defaults(),
-            Replicas = Node.Config.GetInt("default.replication.factor"),
-            TopicReplicas = replicas,
             OwnConfigs = own,
             OtherTopics = ours.Others(),
             Groups = original.Groups.Count > 0 ? await TryAsync("its groups", local.GroupsAsync()) ?? [] : [],

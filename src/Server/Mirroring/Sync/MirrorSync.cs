@@ -173,7 +173,8 @@ internal sealed partial class MirrorSync(
             }
         });
         MirrorException? acls = mirror.CopiesAcls ? await StepAsync("acls", AclSync.RunAsync) : null;
-        return topics ?? groups ?? acls;
+        MirrorException? purges = await StepAsync("purges", PurgeSync.RunAsync);
+        return topics ?? groups ?? acls ?? purges;
 
         async Task<MirrorException?> StepAsync(string name, Func<SyncRound, Task> step)
         {

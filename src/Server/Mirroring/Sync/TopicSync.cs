@@ -5,6 +5,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 using KRaftSharp.Server.SchemaRegistry;
 using ConfigResource = KRaftSharp.Client.Admin.ConfigResource;
@@ -22,6 +23,7 @@ internal sealed class TopicSync(SyncRound round)
     private readonly Dictionary<string, string> _foreign = [];
     private readonly Dictionary<string, string> _blocked = [];
     private readonly Dictionary<string, string> _configNotes = [];
+    private readonly Destination _here = round.Local.Describe();
 
     /// <exception cref="MirrorException">The source or the controller does not respond.</exception>
     public async Task RunAsync()
@@ -72,13 +74,13 @@ internal sealed class TopicSync(SyncRound round)
     {
         Dictionary<string, CopiedConfigs> configs = [];
         MirroredTopics ours = round.Topics;
-        ClusterDefaults defaults = round.Local.Defaults();
+        ILookup<string?, SourceTopic> byName = topics.ToLookup(topic => topic.Name);
         foreach ((string name, Outcome<IReadOnlyList<ConfigEntry>> result) in
             await round.Source.ConfigsAsync(topics.Select(topic => topic.Name!), round.Cancellation))
         {
             if (result.IsOk)
             {
-                configs[name] = CopiedConfigs.Of(result.Value, defaults);
+                configs[name] = _here.ConfigsOf(MirrorSurvey.OriginalOf(byName[name].First(), result.Value));
                 if (configs[name].Skipped is [_, ..] skipped)
                 {
                     _configNotes[name] = $"Skipped unknown or invalid configs: {string.Join(", ", skipped)}";
@@ -119,7 +121,8 @@ internal sealed class TopicSync(SyncRound round)
         (string, string)[] values = [.. configs.Values.Select(one => (one.Key, one.Value))];
         return topic.Name == SchemasTopic.Name
             ? SchemaTopicLog.NewTopic(round.Node, values)
-            : PeerMessages.NewTopic(topic.Name!, NextStep(topic), replicationFactor: -1, values);
+            : PeerMessages.NewTopic(
+                topic.Name!, NextStep(topic), _here.FactorOf(MirrorSurvey.OriginalOf(topic, [])), values);
     }
 
     private async Task GrowAsync(List<SourceTopic> topics)

@@ -1,7 +1,12 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Tests.Unit.Broker.Mirroring;
 
@@ -42,6 +47,58 @@ public sealed class StandbyTests
         Assert.Contains("tombstones may be missing", Assert.Single(Reasons()).Details![0]);
         _mirror.Failover();
         Assert.Empty(Reasons());
+    }
+
+    [Fact]
+    public void LostOffsets_AlsoOfAnEarlierMirror_AreYellowUntilAcceptedAndOutlastAFailover()
+    {
+        _mirror.Source.Origin = new() { Mirror = "first", Clusters = ["far"], Lost = 7 };
+        _mirror.Source.Add();
+        _mirror.Start().CatchUp();
+        Assert.Contains("deleted 7 offsets", Assert.Single(Reasons()).Details![0]);
+
+        _mirror.Run(mirrors => new MirrorFindings(Image, MirroredCluster.Name).AcceptAsync(mirrors.Store));
+        Assert.Empty(Reasons());
+
+        _mirror.Source.Add(30);
+        (_mirror.Source.Start, _mirror.Source.Origin.Lost) = (31, 37);
+        _mirror.CatchUp();
+        Assert.Contains("deleted 37 offsets", Assert.Single(Reasons()).Details![0]);
+
+        _mirror.Failover();
+        Assert.Empty(Reasons());
+        BrokerRequests brokers = new(_mirror.Cluster.Nodes[0].Peers, "test", TimeSpan.FromSeconds(5));
+        var metadata = _mirror.Get(_ => brokers.SendAsync<MetadataResponse>(1, CopyOrigins.Request([Orders.Name])));
+        Assert.True(CopyOrigins.Of(metadata!.Topics[0]) is { Lost: 37, IsAccepted: true, Clusters: [] });
+    }
+
+    [Fact]
+    public void Health_TwoMirrorsOfAnOlderRelease_NamesTheirCommonProducerIds()
+    {
+        _mirror.Start().Run(one => one.Store.CreateAsync(new("west", new Uuid(2, 2), "west:9092", "western"), []));
+        _mirror.Run(one => one.Store.CreateTopicsAsync(new("west"), [(PeerMessages.NewTopic("w", 1, 1), Uuid.Zero)]));
+        Assert.Empty(MirrorHealth.Reasons(Image, []));
+
+        MirrorsImage old =
+            Image.Mirrors.KeysWith(MirrorKeys.Shift).Aggregate(Image.Mirrors, (image, key) => image.With(key, null));
+
+        Assert.Contains(
+            "ids with mirror west", MirrorHealth.Reasons(Image with { Mirrors = old }, []).First().Details![0]);
+    }
+
+    [Fact]
+    public void Rehearsal_WithRecordsThatAreNotSettled_FailsAndOpensNothing()
+    {
+        _mirror.Source.Add();
+        _mirror.Start().CatchUp();
+        Rehearse();
+
+        _mirror.Source.AddTransactional(1);
+
+        Assert.Contains("would fail", Assert.Throws<MirrorException>(Rehearse).Message);
+        Assert.Equal(MirrorState.Mirroring, _mirror.Status.State);
+
+        void Rehearse() => _mirror.Run(mirrors => mirrors.RehearseAsync(MirroredCluster.Name, _ => true, 3000));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class AclPlanTests
     [InlineData(AclResourceType.Topic, "*", false, false, true)]
     [InlineData(AclResourceType.Topic, "shop", true, false, true)]
     [InlineData(AclResourceType.Topic, "shop-d", true, false, false)]
-    [InlineData(AclResourceType.Group, "any", false, true, true)]
+    [InlineData(AclResourceType.Group, "any", false, false, true)]
     [InlineData(AclResourceType.Cluster, AclBinding.ClusterName, false, false, true)]
     public void Acl_ByItsResource_IsCopiedAndRemoved(
         AclResourceType type, string name, bool isPrefix, bool isCopied, bool isRemoved)
@@ -48,6 +48,27 @@ public sealed class AclPlanTests
         Assert.Equal([all], plan.Remove);
         Assert.Equal(["shop-orders", "shop-done"], plan.Add.Select(acl => acl.ResourceName));
         Assert.True(Plan([all], [.. plan.Add], [.. plan.Made]) is { Add: [], Remove: [] });
+    }
+
+    [Theory]
+    [InlineData(AclResourceType.Group)]
+    [InlineData(AclResourceType.TransactionalId)]
+    public void ClientAcls_OfSomeTopics_AreThoseOfTheirUsersAndOutlastAPromotion(AclResourceType type)
+    {
+        AclBinding topic = new(AclResourceType.Topic, "shop-orders", "User:a", AclOperation.Read);
+        AclBinding right = new(type, "shop", "User:a", AclOperation.All) { PatternType = AclPatternType.Prefixed };
+        AclBinding limit = new(type, "shop-audit", "User:*", AclOperation.All) { Permission = AclPermission.Deny };
+        AclBinding[] source =
+            [topic, right, limit, right with { Principal = "User:b" }, limit with { ResourceName = "payroll" }];
+
+        AclPlan plan = Plan(source, [], []);
+
+        Assert.Equal([topic, right, limit], plan.Add);
+        Assert.Equal(2, CopiedAcls.Of(source, [], Scope).Named.Count);
+        Assert.Equal(source, CopiedAcls.Of(source, [], Scope with { Pattern = new(null) }).Wanted);
+        AclScope promoted = new(
+            Scope.Pattern, new Dictionary<string, string>(), new HashSet<string> { "shop-orders" }, false);
+        Assert.Empty(AclPlan.Of(source, plan.Add, plan.Made, promoted, ["shop-orders"]).Remove);
     }
 
     private static AclPlan Plan(AclBinding[] source, AclBinding[] here, string[] made) =>

@@ -93,6 +93,7 @@ internal sealed class MirrorRoutes(AdminServices services)
             Login = LoginOf(body.SourceConfig, body.Files),
             Topics = body.Topics,
             CopiesAcls = body.Acls,
+            AcceptsLoss = body.AcceptLoss,
         });
     }
 
@@ -111,6 +112,7 @@ internal sealed class MirrorRoutes(AdminServices services)
             Topics = body.Topics,
             CopiesAcls = body.Acls == true,
             ChangesAcls = body.Acls is not null,
+            AcceptsLoss = body.AcceptLoss,
         });
     }
 

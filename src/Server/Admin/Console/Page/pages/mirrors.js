@@ -1,11 +1,11 @@
 // The mirrors of the cluster, and the topics of one. This module loads when its page is opened.
 import { allows, call, get, url } from '../lib/api.js';
-import { fill, h } from '../lib/dom.js';
+import { h } from '../lib/dom.js';
 import { duration, exact, firstOf, plural, sum } from '../lib/format.js';
 import { actionButton } from '../ui/dialogs.js';
 import { field } from '../ui/forms.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
-import { button, facts, hint, link, note, pill, toolbar, topicLink } from '../ui/widgets.js';
+import { facts, hint, link, note, pill, toolbar, topicLink } from '../ui/widgets.js';
 
 /** @typedef {import('../ui/view.js').View} View */
 /** @typedef {{ topic: string, state: string, lag: number, lost: number, reason: ?string, lag_age_ms: number }} Topic */
@@ -45,19 +45,6 @@ function planOf({ warnings, plan }) {
   ];
 }
 
-/** Asks only on a click, so that the login never goes to an address that is half typed.
- * @param {Values} values */
-function planButton(values) {
-  const show = async (/** @type {{ currentTarget: Element }} */ event) => {
-    // An update of the dialog can keep an older element in the place of a new one.
-    const plan = event.currentTarget.nextElementSibling;
-    fill(plan, note('', 'Reading the source…'));
-    fill(plan, await call('POST', '/v1/mirrors?dry_run=true', values, undefined)
-      .then(planOf, (/** @type {Error} */ error) => note('bad', error.message)));
-  };
-  return [button('Show the plan', show, 'small'), h('div')];
-}
-
 // It has no `request`, because the dialog would show the login in its command line.
 const create = {
   title: 'Create a mirror',
@@ -66,10 +53,12 @@ const create = {
     field('name', 'Name', { half: true }),
     field('source', 'Brokers of the source', { half: true, placeholder: 'host:9092' }),
     field('source_config', 'Client properties, with certificates as PEM text', { rows: 5, optional: true }),
-    TOPICS, field('acls', 'Copy ACLs too', { type: 'checkbox' }),
+    TOPICS, field('acls', 'Copy ACLs too', { type: 'checkbox' }), ACCEPT_LOSS,
   ],
-  check: (/** @type {Values} */ values) => values,
-  preview: planButton,
+  // The login must never go to an address that is half typed.
+  checkButton: 'Show the plan',
+  check: (/** @type {Values} */ values) => call('POST', '/v1/mirrors?dry_run=true', values, undefined),
+  preview: planOf,
   run: (/** @type {Values} */ values) => call('POST', '/v1/mirrors', values, undefined),
   done(/** @type {Change} */ change) {
     location.hash = url`#/mirrors/${change.mirror}`;

@@ -50,7 +50,7 @@ function commands(action, values) {
 /** Opens the form of an action, which has a `title`, an `about` text, `fields`, and:
  *  - request(values): [method, path, body], or run(values, signal, show) for more than one request
  *  - preview(result, values): describes a dry run, which must succeed first; check(values) replaces the dry run,
- *    and its error can have `details` to show
+ *    and its error can have `details` to show; checkButton: the text of a button for which the dry run waits
  *  - confirm: a name to type; command(values): the arguments of the tool; done(result, values): the final message */
 export function openAction(action) {
   const { confirm, preview } = action, status = h('div', { role: 'status' }), equivalent = h('div');
@@ -64,9 +64,11 @@ export function openAction(action) {
     submit.disabled = isRunning || (!!preview && !isChecked) || typed.read().typed !== confirm;
   };
 
-  async function check() {
+  async function check(click) {
     const current = revision;
     if (fields.element.querySelector(':invalid')) return show();
+    if (action.checkButton && !click) return show(button(action.checkButton, check, 'small'));
+    if (click && preview) show(note('', 'Checking…'));
     try {
       const values = await fields.resolve(), [method, path, body] = action.request?.(values) ?? [];
       if (path) fill(equivalent, commands(action, values));

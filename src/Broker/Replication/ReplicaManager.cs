@@ -232,7 +232,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             : Get(key.TopicId, key.Partition);
         if (entry.Partition is not null)
         {
-            entry.WasTopicKnown = true;
+            entry.KnownName = entry.Partition.TopicPartition.Topic;
             entry.LookupError = ErrorCode.None;
             return;
         }
@@ -242,14 +242,19 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             : topics.TryGet(key.TopicId, out topic);
         if (isKnown)
         {
-            entry.WasTopicKnown = true;
-            entry.LookupError = MissingPartitionError(topic!.Name, key.Partition);
+            entry.KnownName = topic!.Name;
+            entry.LookupError = MissingPartitionError(topic.Name, key.Partition);
+        }
+        else if (key.Name is null && entry.KnownName is { } known)
+        {
+            // The name can belong to a new topic now (KIP-516).
+            entry.LookupError = Get(new TopicPartition(known, key.Partition)) is null
+                ? MissingPartitionError(known, key.Partition)
+                : ErrorCode.InconsistentTopicId;
         }
         else
         {
-            entry.LookupError = key.Name is not null || entry.WasTopicKnown
-                ? ErrorCode.UnknownTopicOrPartition
-                : ErrorCode.UnknownTopicId;
+            entry.LookupError = key.Name is null ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition;
         }
     }
 

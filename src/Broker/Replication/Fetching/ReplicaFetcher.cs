@@ -306,7 +306,8 @@ internal sealed class ReplicaFetcher : IDisposable
     {
         ReplicationLogMessages.FetchFailed(_services.Logger, fetched.Partition.TopicPartition, _leaderId, error);
         bool isTransient = error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownLeaderEpoch
-            or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch;
+            or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch
+            or ErrorCode.InconsistentTopicId;
 
         // Usually one of the two nodes has not received the new epoch yet, so these errors get a short backoff.
         Pause(fetched);

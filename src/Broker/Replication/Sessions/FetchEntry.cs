@@ -27,9 +27,9 @@ internal sealed class FetchEntry(FetchKey key)
 
     public ErrorCode LookupError { get; set; }
 
-    /// <summary>True once the topic was found. A topic id that is deleted afterwards gets another error than one that
-    /// never existed.</summary>
-    public bool WasTopicKnown { get; set; }
+    /// <summary>The name of the topic, once it was found. A topic id that is deleted afterwards gets another error
+    /// than one that never existed.</summary>
+    public string? KnownName { get; set; }
 
     public bool IsUnknownOrOffline => LookupError is not (ErrorCode.None or ErrorCode.NotLeaderOrFollower);
 

@@ -95,21 +95,21 @@ internal static partial class BrokerLogMessages
     public static partial void Fenced(ILogger logger, int broker, long epoch);
 
     [LoggerMessage(4043, LogLevel.Warning, "broker {Broker} could not register: {Cause}. Retrying")]
-    public static partial void RegistrationFailed(ILogger logger, int broker, Enum cause);
+    public static partial void RegistrationFailed(ILogger logger, int broker, string cause);
 
     [LoggerMessage(4044, LogLevel.Warning,
         "broker {Broker}: the controller no longer accepts broker epoch {Epoch}. Registering again")]
     public static partial void RegistrationLost(ILogger logger, int broker, long epoch);
 
     [LoggerMessage(4045, LogLevel.Warning, "broker {Broker}: the heartbeat failed: {Error}. Retrying")]
-    public static partial void HeartbeatFailed(ILogger logger, int broker, ErrorCode error);
+    public static partial void HeartbeatFailed(ILogger logger, int broker, string error);
 
     [LoggerMessage(4283, LogLevel.Warning,
         "dynamic configuration {Keys} keeps its previous value, because a variable cannot be resolved: {Cause}")]
     public static partial void VariablesNotResolved(ILogger logger, string keys, string cause);
 
     [LoggerMessage(4046, LogLevel.Warning, "controller {Controller} could not register: {Cause}. Retrying")]
-    public static partial void ControllerRegistrationFailed(ILogger logger, int controller, Enum cause);
+    public static partial void ControllerRegistrationFailed(ILogger logger, int controller, string cause);
 
     [LoggerMessage(4047, LogLevel.Information, "node {Node}: {Text}")]
     public static partial void LogReport(ILogger logger, int node, string text);

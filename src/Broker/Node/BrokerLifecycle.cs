@@ -25,6 +25,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Action<Exception> _fault;
+    private readonly RepeatedFailure _failures;
     private readonly Strand _strand;
     private readonly ITimer _timer;
     private readonly TimeSpan _interval;
@@ -38,7 +39,6 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     private long _previousEpoch;
     private long _sentMs;
     private TimeSpan _backoff = Retry;
-    private (RpcStatus, ErrorCode)? _lastFailure;
     private int _offlineSent;
     private bool _isInFlight;
     private bool _sendAgain;
@@ -55,6 +55,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         _controller = controller;
         _time = time;
         _logger = logger;
+        _failures = new RepeatedFailure(time);
         _fault = onFatalError;
         _previousEpoch = identity.PreviousEpoch;
         _strand = new Strand { OnFatalError = onFatalError };
@@ -94,6 +95,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
 
     /// <summary>True while an operator keeps the broker fenced. Any thread.</summary>
     public bool IsOperatorFenced => _isOperatorFenced;
+
+    private bool IsBackingOff => _backoff > Retry;
 
     public void Start() => _strand.Post(SendNext);
 
@@ -163,7 +166,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
                 _mayServe.TrySetResult();
                 _unfenced.TrySetResult();
             }
-            else if (!_isOperatorFenced)
+            else if (!_isOperatorFenced && !IsBackingOff)
             {
                 SendNext();
             }
@@ -286,17 +289,16 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             {
                 Volatile.Write(ref _epoch, response.BrokerEpoch);
                 _phase = _phase == Phase.Ended ? Phase.Ended : Phase.CatchingUp;
-                (_backoff, _lastFailure) = (Retry, null);
+                _backoff = Retry;
                 BrokerLogMessages.Registered(_logger, _config.NodeId, response.BrokerEpoch);
                 SendNext();
                 return;
             }
 
-            if (_lastFailure != (result.Status, error) && _phase != Phase.Ended)
+            Enum cause = result.Response is null ? result.Status : error;
+            if (_phase != Phase.Ended && _failures.ShouldWarn(cause))
             {
-                _lastFailure = (result.Status, error);
-                BrokerLogMessages.RegistrationFailed(
-                    _logger, _config.NodeId, result.Response is null ? result.Status : error);
+                BrokerLogMessages.RegistrationFailed(_logger, _config.NodeId, RepeatedFailure.Explain(cause));
             }
 
             // The backoff grows slowly, because after a crash the previous session usually ends within moments.
@@ -314,6 +316,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             switch (result.Response as BrokerHeartbeatResponse)
             {
                 case { ErrorCode: ErrorCode.None } response:
+                    _backoff = Retry;
                     _identity.Directories.SetReportedCount(_offlineSent);
                     if (response.ShouldShutDown && _phase == Phase.ShuttingDown)
                     {
@@ -332,8 +335,14 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
                     _sendAgain = true;
                     break;
                 case { } response:
-                    BrokerLogMessages.HeartbeatFailed(_logger, _config.NodeId, response.ErrorCode);
-                    next = Retry;
+                    if (_failures.ShouldWarn(response.ErrorCode))
+                    {
+                        BrokerLogMessages.HeartbeatFailed(
+                            _logger, _config.NodeId, RepeatedFailure.Explain(response.ErrorCode));
+                    }
+
+                    next = _backoff;
+                    _backoff = TimeSpan.FromTicks(Math.Min(_backoff.Ticks * 2, _interval.Ticks));
                     break;
                 case null:
                     next = Retry;

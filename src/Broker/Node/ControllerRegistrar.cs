@@ -11,13 +11,14 @@ namespace KRaftSharp.Broker.Node;
 
 /// <summary>Registers this controller with the active one (KIP-919) whenever the metadata does not show it.</summary>
 internal sealed class ControllerRegistrar(
-    NodeConfig config, Uuid incarnationId, ControllerChannel controller, ILogger logger, Action<Exception> onFatalError)
-    : IMetadataSubscriber
+    NodeConfig config, Uuid incarnationId, ControllerChannel controller, TimeProvider time, ILogger logger,
+    Action<Exception> onFatalError) : IMetadataSubscriber
 {
     private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Strand _strand = new() { OnFatalError = onFatalError };
     private readonly ControllerIdConflict _conflict = new(incarnationId);
+    private readonly RepeatedFailure _failures = new(time);
     private bool _isInFlight;
 
     public bool IsRegisteredIn(MetadataImage image) =>
@@ -48,10 +49,11 @@ internal sealed class ControllerRegistrar(
                 {
                     ErrorCode error = (response.Response as ControllerRegistrationResponse)?.ErrorCode
                         ?? ErrorCode.None;
-                    if (response.Response is null || error != ErrorCode.None)
+                    Enum cause = response.Response is null ? response.Status : error;
+                    if (cause is not ErrorCode.None && _failures.ShouldWarn(cause))
                     {
                         BrokerLogMessages.ControllerRegistrationFailed(
-                            logger, config.NodeId, response.Response is null ? response.Status : error);
+                            logger, config.NodeId, RepeatedFailure.Explain(cause));
                     }
 
                     // After a failure, the next metadata update retries. Updates arrive twice a second.

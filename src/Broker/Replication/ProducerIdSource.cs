@@ -13,6 +13,7 @@ public sealed class ProducerIdSource(ReplicaManager replicas)
 
     private readonly Strand _strand = new();
     private readonly Queue<TaskCompletionSource<long?>> _waiting = new();
+    private readonly RepeatedFailure _failures = new(replicas.Time);
     private long _next;
     private long _end;
     private long _spareStart;
@@ -78,10 +79,12 @@ public sealed class ProducerIdSource(ReplicaManager replicas)
                 return;
             }
 
-            string reason = response.Response is AllocateProducerIdsResponse { ErrorCode: var error }
-                ? error.ToString()
-                : response.Status.ToString();
-            ReplicationLogMessages.NoProducerIds(replicas.Logger, reason);
+            Enum cause = response.Response is AllocateProducerIdsResponse refused ? refused.ErrorCode : response.Status;
+            if (_failures.ShouldWarn(cause))
+            {
+                ReplicationLogMessages.NoProducerIds(replicas.Logger, RepeatedFailure.Explain(cause));
+            }
+
             while (_waiting.TryDequeue(out TaskCompletionSource<long?>? waiter))
             {
                 waiter.SetResult(null);

@@ -11,8 +11,7 @@ namespace KRaftSharp.Broker.Transactions;
 internal sealed class MarkerSender : ITransactionMarkers, IDisposable
 {
     private const int MaxMarkersPerRequest = 1000;
-
-    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
+    private const int RetryBackoffMs = 50;
 
     private readonly MarkerSenderServices _services;
     private readonly Strand _strand;
@@ -209,7 +208,8 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
 
         if (again.Count > 0)
         {
-            Postpone(new Part(part.Delivery, again));
+            bool isRefused = errorOf(again[0]) == ErrorCode.ClusterAuthorizationFailed;
+            Postpone(new Part(part.Delivery, again), isRefused ? RepeatedFailure.RefusedPauseMs : RetryBackoffMs);
         }
     }
 
@@ -222,13 +222,13 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         }
     }
 
-    private void Postpone(Part part)
+    private void Postpone(Part part, int delayMs = RetryBackoffMs)
     {
         _later.Add(part);
         if (!_isTimerSet && !_isClosed)
         {
             _isTimerSet = true;
-            _timer.Change(RetryBackoff, Timeout.InfiniteTimeSpan);
+            _timer.Change(TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
         }
     }
 

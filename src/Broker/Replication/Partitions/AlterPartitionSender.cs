@@ -87,7 +87,9 @@ internal sealed class AlterPartitionSender(
                 _queued.TryAdd(partition.TopicPartition, (partition, proposal));
             }
 
-            Pause(RetryMs);
+            Pause(result.Response is AlterPartitionResponse { ErrorCode: ErrorCode.ClusterAuthorizationFailed }
+                ? RepeatedFailure.RefusedPauseMs
+                : RetryMs);
             return;
         }
 

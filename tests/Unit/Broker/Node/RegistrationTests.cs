@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Transport;
@@ -32,6 +33,30 @@ public sealed class RegistrationTests
 
         Assert.InRange(transport.Registrations, 10, 25);
         Assert.Single(log.Messages, line => line.Contains("DuplicateBrokerRegistration", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Heartbeat_Refused_BacksOffAndNamesTheRemedyOnceAMinute()
+    {
+        (RecordingLoggers log, bool isRefused, int refusals) = (new(), false, 0);
+        ManualCluster cluster = new(log, [], asKafka34: (request, _) =>
+        {
+            if (!isRefused || request is not BrokerHeartbeatRequest { BrokerId: 1 })
+            {
+                return null;
+            }
+
+            refusals++;
+            return new BrokerHeartbeatResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
+        });
+        isRefused = true;
+
+        cluster.Advance(70_000);
+
+        Assert.InRange(refusals, 30, 45);
+        Assert.Equal(2, log.Messages.Count(line => line.Contains("super.users", StringComparison.Ordinal)));
+        isRefused = false;
+        cluster.AdvanceUntil(() => cluster.Nodes[0].Image.Cluster.IsActive(1));
     }
 
     [Theory]

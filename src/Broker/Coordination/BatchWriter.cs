@@ -13,7 +13,9 @@ internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
     private RecordBatchBuilder _builder = new();
 
     /// <summary>Returns the batch; empty when it is too large to be held in memory.</summary>
-    public Memory<byte> Write(CoordinatorDecision decision, long nowMs)
+    /// <param name="maxBytes">The log's limit, which each batch of a divisible decision keeps.</param>
+    /// <param name="next">The index of the first record to write. It is moved past the batch.</param>
+    public Memory<byte> Write(CoordinatorDecision decision, long nowMs, int maxBytes, ref int next)
     {
         ProducerStamp? producer = decision.End?.Producer ?? decision.Producer;
         _builder.Reset(new RecordBatchOptions
@@ -30,13 +32,24 @@ internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
             return _builder.Build();
         }
 
-        foreach (CoordinatorRecord record in decision.Records)
+        // Half of the limit leaves room for a codec that expands its input.
+        int room = Math.Min(maxBytes / 2, MaxKeptBytes);
+        for (; next < decision.Records.Count; next++)
         {
+            CoordinatorRecord record = decision.Records[next];
+            byte[] key = CoordinatorRecordCodec.EncodeKey(record.Key);
+
             // A null array would convert to an empty value instead of a tombstone.
             ReadOnlyMemory<byte>? value = record.Value is { } body
                 ? CoordinatorRecordCodec.EncodeValue(body, record.Version).AsMemory()
                 : default(ReadOnlyMemory<byte>?);
-            _builder.Append(nowMs, CoordinatorRecordCodec.EncodeKey(record.Key), value);
+            if (decision.IsDivisible && _builder.Count > 0
+                && _builder.UncompressedSize + key.Length + (value?.Length ?? 0) > room)
+            {
+                break;
+            }
+
+            _builder.Append(nowMs, key, value);
             if (_builder.UncompressedSize > RecordReader.MaxHeldBytes)
             {
                 return default;

@@ -14,6 +14,10 @@ internal sealed record CoordinatorDecision(IReadOnlyList<CoordinatorRecord> Reco
     /// <summary>A decision without records or callbacks.</summary>
     public static CoordinatorDecision Nothing { get; } = new([]);
 
+    /// <summary>True if the records may fill several batches. After a failure, only the first ones may be
+    /// written.</summary>
+    public bool IsDivisible { get; init; }
+
     /// <summary>False if the operation has already changed the state, so the records only persist the change.</summary>
     public bool IsReplayed { get; init; } = true;
 
@@ -36,4 +40,8 @@ internal sealed record CoordinatorDecision(IReadOnlyList<CoordinatorRecord> Reco
     public TransactionEnd? End { get; init; }
 
     public bool HasWrites => Records.Count > 0 || End is not null;
+
+    /// <summary>Creates the decision of a cleanup, whose size follows the state and not a request.</summary>
+    public static CoordinatorDecision InBatches(IEnumerable<CoordinatorRecord> records) =>
+        new([.. records]) { IsDivisible = true };
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
 using Microsoft.Extensions.Logging;
 
@@ -16,4 +17,9 @@ internal static partial class CoordinatorLogMessages
 
     [LoggerMessage(4402, LogLevel.Information, "{Partition}: unloaded coordinator state of leader epoch {Epoch}")]
     public static partial void Closed(ILogger logger, TopicPartition partition, int epoch);
+
+    [LoggerMessage(4403, LogLevel.Warning,
+        "{Partition}: cannot write {Count} records of a timeout or a cleanup: {Error}. Check the replicas and the "
+        + "configs of this topic")]
+    public static partial void WriteFailed(ILogger logger, TopicPartition partition, int count, ErrorCode error);
 }

@@ -11,10 +11,6 @@ internal sealed class CoordinatorRuntime<TState>(CoordinatorOptions<TState> opti
 {
     private readonly ConcurrentDictionary<int, CoordinatorShard<TState>> _shards = new();
 
-    /// <summary>The partitions whose shards are loaded, in order. Any thread.</summary>
-    public IReadOnlyList<int> ActivePartitions =>
-        [.. _shards.Values.Where(shard => shard.Status == ErrorCode.None).Select(shard => shard.Index).Order()];
-
     /// <summary>True while any shard on this node is loading. Any thread.</summary>
     public bool IsLoading => _shards.Values.Any(shard => shard.Status == ErrorCode.CoordinatorLoadInProgress);
 
@@ -50,6 +46,26 @@ internal sealed class CoordinatorRuntime<TState>(CoordinatorOptions<TState> opti
         }
 
         return deferred.Task;
+    }
+
+    /// <summary>Joins a list from each shard, in partition order. Returns null if one is loading or has just closed,
+    /// because the others alone would look complete.</summary>
+    /// <param name="read">Does not wait for replication, and so must allow for uncommitted records.</param>
+    public async Task<List<T>?> ListAsync<T>(Func<TState, IEnumerable<T>> read)
+    {
+        List<T> all = [];
+        foreach (int partition in _shards.Keys.Order())
+        {
+            var part = await Run<T[]>(partition, (state, deferred) => deferred.Now([.. read(state)]));
+            if (part.Value is null)
+            {
+                return null;
+            }
+
+            all.AddRange(part.Value);
+        }
+
+        return IsLoading ? null : all;
     }
 
     /// <summary>Runs an operation without a response on every loaded shard, in partition order.</summary>

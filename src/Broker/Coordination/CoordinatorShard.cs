@@ -20,6 +20,7 @@ internal sealed class CoordinatorShard<TState>
     private readonly ShardTimers _timers;
     private readonly CommitQueue _commits;
     private readonly BatchWriter _writer;
+    private readonly RepeatedFailure _failures;
     private readonly TState _state;
     private readonly Queue<Operation> _queue = [];
     private readonly HashSet<IDeferredResponse> _pendingResponses = [];
@@ -42,6 +43,7 @@ internal sealed class CoordinatorShard<TState>
         _timers = new ShardTimers(options.Time, operation => Run(null, _ => operation()));
         _commits = new CommitQueue(options.Time, options.WriteTimeoutMs, () => _strand.Post(ExpireCommits));
         _writer = new BatchWriter(options.Compression);
+        _failures = new RepeatedFailure(options.Time);
         _state = options.NewState(Index, _timers);
     }
 
@@ -161,10 +163,11 @@ internal sealed class CoordinatorShard<TState>
         while (!_isAppending && !IsClosed && _queue.TryDequeue(out Operation? operation))
         {
             TrackResponse(operation.Response);
+            _state.Committed(Partition.HighWatermark);
             CoordinatorDecision decision = operation.Decide(_state);
             if (decision.HasWrites)
             {
-                Append(decision, operation.Response);
+                Append(decision, operation.Response, first: 0);
                 continue;
             }
 
@@ -184,9 +187,12 @@ internal sealed class CoordinatorShard<TState>
         }
     }
 
-    private void Append(CoordinatorDecision decision, IDeferredResponse? deferred)
+    private void Append(CoordinatorDecision decision, IDeferredResponse? deferred, int first)
     {
-        Memory<byte> batch = _writer.Write(decision, _options.Time.WallClockMs());
+        LogOptions log = Partition.Log.Options;
+        int next = first;
+        Memory<byte> batch = _writer.Write(
+            decision, _options.Time.WallClockMs(), Math.Min(log.MaxMessageBytes, log.SegmentBytes), ref next);
         if (batch.IsEmpty)
         {
             _writer.Trim();
@@ -202,10 +208,11 @@ internal sealed class CoordinatorShard<TState>
             Verification: decision.Verification ?? 0,
             BumpsEpoch: decision.End?.BumpsEpoch ?? false);
         Partition.Append(
-            append, LeaderEpoch, result => _strand.Post(() => OnAppended(decision, deferred, result)));
+            append, LeaderEpoch, result => _strand.Post(() => OnAppended(decision, deferred, first, next, result)));
     }
 
-    private void OnAppended(CoordinatorDecision decision, IDeferredResponse? deferred, LogAppendResult result)
+    private void OnAppended(
+        CoordinatorDecision decision, IDeferredResponse? deferred, int first, int next, LogAppendResult result)
     {
         _isAppending = false;
         _writer.Trim();
@@ -216,10 +223,17 @@ internal sealed class CoordinatorShard<TState>
 
         if (result.IsSuccess)
         {
-            Replay(decision, result.BaseOffset);
+            Replay(decision, first, next, result.BaseOffset);
             _writtenTo = result.LastOffset + 1;
-            decision.Appended?.Invoke();
-            Await(decision, deferred);
+            if (next < decision.Records.Count)
+            {
+                Append(decision, deferred, next);
+            }
+            else
+            {
+                decision.Appended?.Invoke();
+                Await(decision, deferred);
+            }
         }
         else
         {
@@ -229,7 +243,7 @@ internal sealed class CoordinatorShard<TState>
         Pump();
     }
 
-    private void Replay(CoordinatorDecision decision, long baseOffset)
+    private void Replay(CoordinatorDecision decision, int first, int next, long baseOffset)
     {
         if (decision.End is { } end)
         {
@@ -242,8 +256,9 @@ internal sealed class CoordinatorShard<TState>
             return;
         }
 
-        foreach (CoordinatorRecord record in decision.Records)
+        for (int i = first; i < next; i++)
         {
+            CoordinatorRecord record = decision.Records[i];
             _state.Replay(baseOffset++, record.Key, record.Value, decision.Producer);
         }
     }
@@ -270,8 +285,16 @@ internal sealed class CoordinatorShard<TState>
         }
     }
 
-    private static void Fail(CoordinatorDecision decision, IDeferredResponse? deferred, ErrorCode error)
+    private void Fail(CoordinatorDecision decision, IDeferredResponse? deferred, ErrorCode error)
     {
+        if (deferred is null && decision.HasWrites && error != ErrorCode.NotLeaderOrFollower
+            && _failures.ShouldWarn(error))
+        {
+            // No client gets this error. After a change of the leader, the new one does the work.
+            CoordinatorLogMessages.WriteFailed(
+                _options.Logger, Partition.TopicPartition, decision.Records.Count, error);
+        }
+
         decision.Failed?.Invoke(error);
         deferred?.Fail(error);
     }

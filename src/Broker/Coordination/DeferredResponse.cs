@@ -27,6 +27,9 @@ internal sealed class DeferredResponse<T> : IDeferredResponse
     /// <summary>Responds once all earlier writes are committed, because the operation may have seen them.</summary>
     public CoordinatorDecision AfterPendingWrites(T value) => After([], value);
 
+    /// <summary>Responds without waiting for earlier writes.</summary>
+    public CoordinatorDecision Now(T value) => new([]) { Appended = () => Set(value) };
+
     void IDeferredResponse.OnCompleted(Action<IDeferredResponse> completed) => _completed = completed;
 
     private void Complete(CoordinatorResult<T> result)

@@ -17,6 +17,11 @@ internal interface ICoordinatorState
     /// <summary>Called after the whole log is replayed. Operations and timers may run from now on.</summary>
     void Loaded();
 
+    /// <summary>Called before each operation, for a state that tells committed records from others.</summary>
+    void Committed(long highWatermark)
+    {
+    }
+
     /// <summary>Called when the shard closes, before its parked responses fail.</summary>
     void Unloaded();
 }

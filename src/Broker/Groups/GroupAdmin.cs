@@ -65,27 +65,12 @@ internal sealed class GroupAdmin(GroupCoordinator coordinator)
         };
     }
 
-    /// <summary>Lists the groups of all local shards. Fails only while a shard is loading.</summary>
+    /// <summary>Lists the groups of all local shards. Fails while a shard loads or moves.</summary>
     /// <param name="states">The states to match, ignoring case. Empty matches all.</param>
-    public async Task<ListGroupsResponse> ListAsync(IReadOnlyList<string> states, IReadOnlyList<string> types)
-    {
-        ListGroupsResponse response = new();
-        foreach (int partition in coordinator.Runtime.ActivePartitions)
-        {
-            CoordinatorResult<List<ListGroupsResponse.ListedGroup>> result =
-                await coordinator.Runtime.Run<List<ListGroupsResponse.ListedGroup>>(
-                    partition, (shard, deferred) => deferred.AfterPendingWrites(List(shard, states, types)));
-            response.Groups.AddRange(result.Value ?? []);
-        }
-
-        if (coordinator.Runtime.IsLoading)
-        {
-            response.ErrorCode = ErrorCode.CoordinatorLoadInProgress;
-            response.Groups.Clear();
-        }
-
-        return response;
-    }
+    public async Task<ListGroupsResponse> ListAsync(IReadOnlyList<string> states, IReadOnlyList<string> types) =>
+        await coordinator.Runtime.ListAsync(shard => List(shard, states, types)) is { } groups
+            ? new ListGroupsResponse { Groups = groups }
+            : new ListGroupsResponse { ErrorCode = ErrorCode.CoordinatorLoadInProgress };
 
     /// <summary>Deletes a group's external state before the group is deleted. An error cancels the deletion.</summary>
     public Func<string, Task<ErrorCode>> ClearAsync { get; init; } = _ => Task.FromResult(ErrorCode.None);
@@ -107,11 +92,10 @@ internal sealed class GroupAdmin(GroupCoordinator coordinator)
                 { IsEmpty: false } => ErrorCode.NonEmptyGroup,
                 _ => ErrorCode.None,
             };
-            return error == ErrorCode.None
-                ? deferred.After(
-                    [.. shard.Offsets.Tombstones(groupId), .. shard.Find(groupId)!.Tombstones()],
-                    new OffsetWriteResult([ErrorCode.None]))
-                : deferred.AfterPendingWrites(new OffsetWriteResult([error]));
+            IReadOnlyList<CoordinatorRecord> tombstones = error == ErrorCode.None
+                ? [.. shard.Offsets.Tombstones(groupId), .. shard.Find(groupId)!.Tombstones()]
+                : [];
+            return deferred.After(tombstones, new OffsetWriteResult([error])) with { IsDivisible = true };
         });
         return result.Value?.Errors[0] ?? result.Error;
     }
@@ -187,7 +171,7 @@ internal sealed class GroupAdmin(GroupCoordinator coordinator)
     private static List<ListGroupsResponse.ListedGroup> List(
         GroupShard shard, IReadOnlyList<string> states, IReadOnlyList<string> types)
     {
-        return [.. shard.Groups
+        return [.. shard.ListedGroups
             .Where(group => (states.Count == 0 || states.Contains(group.StateFilter, StringComparer.OrdinalIgnoreCase))
                 && (types.Count == 0 || types.Contains(group.Type, StringComparer.OrdinalIgnoreCase)))
             .Select(group => new ListGroupsResponse.ListedGroup

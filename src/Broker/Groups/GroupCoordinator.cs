@@ -171,7 +171,7 @@ internal sealed class GroupCoordinator(
 
         IReadOnlyList<(string Name, Uuid Id)> deleted =
             [.. delta.Topics.Deleted.Values.Select(topic => (topic.Name, topic.Id))];
-        runtime.RunOnAll(shard => new CoordinatorDecision(
-            [.. deleted.SelectMany(topic => shard.Offsets.TombstonesOf(topic.Name, topic.Id))]));
+        runtime.RunOnAll(shard => CoordinatorDecision.InBatches(
+            deleted.SelectMany(topic => shard.Offsets.TombstonesOf(topic.Name, topic.Id))));
     }
 }

@@ -29,6 +29,7 @@ internal sealed class GroupShard : ICoordinatorState
     private readonly ConsumerRemovals _removals;
     private readonly Action<ShareGroup, ICoordinatorRecord, ICoordinatorRecord?> _replayShare;
     private readonly SortedDictionary<string, Group> _groups = new(StringComparer.Ordinal);
+    private readonly ReplacedValues<Group> _deleted = new();
 
     public GroupShard(GroupServices services, ShardTimers timers)
     {
@@ -70,6 +71,10 @@ internal sealed class GroupShard : ICoordinatorState
 
     /// <summary>The groups, sorted by id.</summary>
     public IReadOnlyCollection<Group> Groups => _groups.Values;
+
+    /// <summary>The groups, and those whose deletion is not committed yet.</summary>
+    public IEnumerable<Group> ListedGroups =>
+        Groups.Concat(_deleted.ByKey().Values.Where(group => !_groups.ContainsKey(group.Id)));
 
     public Group? Find(string groupId) => _groups.GetValueOrDefault(groupId);
 
@@ -138,6 +143,11 @@ internal sealed class GroupShard : ICoordinatorState
 
     public void Replay(long offset, ICoordinatorRecord key, ICoordinatorRecord? value, ProducerStamp? producer)
     {
+        if (value is null && GroupDefinedBy(key) is { } deletedId && Find(deletedId) is { } deleted)
+        {
+            _deleted.Add(offset, deletedId, deleted);
+        }
+
         switch (key)
         {
             case OffsetCommitKey commit:
@@ -199,11 +209,12 @@ internal sealed class GroupShard : ICoordinatorState
 
         // Delete offsets of topics that were deleted while there was no coordinator. This is safe: the image that made
         // this node leader is newer than any topic that an earlier leader accepted commits for.
-        _timers.Set("deleted topics", 0, () => new CoordinatorDecision(
-            [.. Offsets.TombstonesWithout(id => _services.Image().Topics.ById.ContainsKey(id))
-                .Take(OffsetExpiry.MaxRecords)]));
+        _timers.Set("deleted topics", 0, () => CoordinatorDecision.InBatches(
+            Offsets.TombstonesWithout(id => _services.Image().Topics.ById.ContainsKey(id))));
         ScheduleExpiry();
     }
+
+    public void Committed(long highWatermark) => _deleted.Committed(highWatermark);
 
     public void Unloaded()
     {
@@ -212,6 +223,16 @@ internal sealed class GroupShard : ICoordinatorState
             group.TransitionTo(ClassicState.Dead, _services.WallClockMs);
         }
     }
+
+    /// <summary>Returns the group that a tombstone of this key deletes, or null.</summary>
+    private static string? GroupDefinedBy(ICoordinatorRecord key) => key switch
+    {
+        GroupMetadataKey classic => classic.Group,
+        ConsumerGroupMetadataKey consumer => consumer.GroupId,
+        StreamsGroupMetadataKey streams => streams.GroupId,
+        ShareGroupMetadataKey share => share.GroupId,
+        _ => null,
+    };
 
     private OffsetQueryResult.PartitionOffset Fetch(OffsetQuery query, TopicPartition partition, Uuid topicId)
     {
@@ -275,7 +296,7 @@ internal sealed class GroupShard : ICoordinatorState
             _groups[groupId] = group = create(groupId);
         }
 
-        if (key is ConsumerGroupMetadataKey or StreamsGroupMetadataKey or ShareGroupMetadataKey && value is null)
+        if (value is null && GroupDefinedBy(key) is not null)
         {
             _groups.Remove(groupId);
             return;
@@ -302,8 +323,10 @@ internal sealed class GroupShard : ICoordinatorState
     private void ScheduleExpiry(long? delayMs = null) => _timers.Set(
         "expiry", delayMs ?? _services.Options.OffsetsRetentionCheckMs, () =>
         {
-            IReadOnlyList<CoordinatorRecord> records = OffsetExpiry.Tombstones(this, _services);
-            ScheduleExpiry(records.Count < OffsetExpiry.MaxRecords ? null : ExpiryPauseMs);
-            return new CoordinatorDecision(records);
+            ScheduleExpiry();
+            CoordinatorDecision round = CoordinatorDecision.InBatches(OffsetExpiry.Tombstones(this, _services));
+            return round.Records.Count < OffsetExpiry.MaxRecords
+                ? round
+                : round with { Committed = () => ScheduleExpiry(ExpiryPauseMs) };
         });
 }

@@ -16,7 +16,7 @@ internal static class OffsetExpiry
     {
         long now = services.Time.ExpiryClockMs();
         List<CoordinatorRecord> records = [];
-        foreach (Group group in shard.Groups)
+        foreach (Group group in shard.Groups.TakeWhile(_ => records.Count < MaxRecords))
         {
             bool isAllGone = true;
             int before = records.Count;

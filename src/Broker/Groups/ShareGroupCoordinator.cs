@@ -154,10 +154,10 @@ internal sealed class ShareGroupCoordinator(
         }
 
         HashSet<Uuid> deleted = [.. delta.Topics.Deleted.Values.Select(topic => topic.Id)];
-        groups.Runtime.RunOnAll(shard => new CoordinatorDecision([.. shard.Groups.OfType<ShareGroup>()
+        groups.Runtime.RunOnAll(shard => CoordinatorDecision.InBatches(shard.Groups.OfType<ShareGroup>()
             .Where(
                 group => deleted.Any(topic => group.States.Contains(topic) || group.States.Deleting.ContainsKey(topic)))
-            .Select(group => ShareRecords.States(group.Id, group.States.RemoveTopics(deleted)))]));
+            .Select(group => ShareRecords.States(group.Id, group.States.RemoveTopics(deleted)))));
     }
 
     private static Dictionary<Uuid, StateTopic> Pick(

@@ -127,8 +127,8 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
     }
 
     /// <summary>Deletes the state of deleted topics.</summary>
-    public CoordinatorDecision RemoveTopics(IReadOnlyCollection<Uuid> topics) => new(
-        [.. _known.Keys.Where(key => topics.Contains(key.TopicId)).Select(ShareStateRecords.Tombstone)]);
+    public CoordinatorDecision RemoveTopics(IReadOnlyCollection<Uuid> topics) => CoordinatorDecision.InBatches(
+        _known.Keys.Where(key => topics.Contains(key.TopicId)).Select(ShareStateRecords.Tombstone));
 
     public void Replay(long offset, ICoordinatorRecord key, ICoordinatorRecord? value, ProducerStamp? producer)
     {
@@ -228,13 +228,13 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
             return CoordinatorDecision.Nothing;
         }
 
-        return new CoordinatorDecision([.. _known
+        return CoordinatorDecision.InBatches(_known
             .Where(entry => now - entry.Value.State.WriteTimestampMs >= services.ColdSnapshotIntervalMs)
             .Select(entry => ShareStateRecords.Snapshot(entry.Key, entry.Value.State with
             {
                 SnapshotEpoch = entry.Value.State.SnapshotEpoch + 1,
                 WriteTimestampMs = now,
-            }))]);
+            })));
     }
 
     /// <summary>Deletes the log below the oldest snapshot that is still in use.</summary>

@@ -89,31 +89,15 @@ internal sealed class TransactionCoordinator(
         }
 
         CoordinatorResult<Found> result = await runtime.Run<Found>(
-            shard, (state, deferred) => deferred.AfterPendingWrites(new Found(state.Find(transactionalId))));
+            shard, (state, deferred) => deferred.Now(new Found(state.Known.FindCommitted(transactionalId))));
         return result.Value is { } found
             ? (found.Known is null ? ErrorCode.TransactionalIdNotFound : ErrorCode.None, found.Known)
             : (AppendErrors.ForClients(result.Error), null);
     }
 
-    /// <summary>Lists this node's transactional ids. Returns null while a shard is loading.</summary>
-    public async Task<IReadOnlyList<TransactionMetadata>?> ListAsync()
-    {
-        if (runtime.IsLoading)
-        {
-            return null;
-        }
-
-        List<TransactionMetadata> all = [];
-        foreach (int shard in runtime.ActivePartitions)
-        {
-            CoordinatorResult<IReadOnlyList<TransactionMetadata>> result =
-                await runtime.Run<IReadOnlyList<TransactionMetadata>>(
-                    shard, static (state, deferred) => deferred.AfterPendingWrites([.. state.Known]));
-            all.AddRange(result.Value ?? []);
-        }
-
-        return all;
-    }
+    /// <summary>Lists the committed state of this node's ids. Returns null while a shard loads or moves.</summary>
+    public Task<List<TransactionMetadata>?> ListAsync() =>
+        runtime.ListAsync(static state => state.Known.ListCommitted());
 
     private async Task<TransactionResult> WithProducerIdAsync(
         string transactionalId,

@@ -43,6 +43,9 @@ internal sealed record TransactionMetadata
 
     public bool IsPrepared => Status is TransactionStatus.PrepareCommit or TransactionStatus.PrepareAbort;
 
+    public bool IsEnded =>
+        Status is TransactionStatus.Empty or TransactionStatus.CompleteCommit or TransactionStatus.CompleteAbort;
+
     public bool BumpsEpoch => ClientVersion >= TransactionRules.EpochBumpVersion;
 
     public bool Equals(TransactionMetadata? other) => other is not null

@@ -163,8 +163,7 @@ internal static class TransactionRules
         known.Status == TransactionStatus.Ongoing && Math.Abs(nowMs - known.StartTimestampMs) > known.TimeoutMs;
 
     public static bool IsExpired(TransactionMetadata known, long expirationMs, long nowMs) =>
-        known.Status is TransactionStatus.Empty or TransactionStatus.CompleteCommit or TransactionStatus.CompleteAbort
-        && known.LastUpdateTimestampMs + expirationMs <= nowMs;
+        known.IsEnded && known.LastUpdateTimestampMs + expirationMs <= nowMs;
 
     private static TransactionTransition Bump(TransactionMetadata known, short? expected, int timeoutMs, long nowMs)
     {

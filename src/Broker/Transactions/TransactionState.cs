@@ -18,16 +18,18 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     private const int ResumeDelayMs = 20;
     private const int ResumeIntervalMs = 500;
 
-    private readonly SortedDictionary<string, TransactionMetadata> _known = new(StringComparer.Ordinal);
+    // Requests wait for a round of the expiry, so a long one is divided.
+    private const int MaxExpiredPerRound = 5_000;
+    private const int ExpirePauseMs = 100;
+
     private readonly Dictionary<object, TransactionMetadata> _decided = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _sending = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<DeferredResponse<TransactionResult>>> _awaiting = [];
     private int _epoch = -1;
 
-    /// <summary>Sorted by transactional id.</summary>
-    public IEnumerable<TransactionMetadata> Known => _known.Values;
+    public TransactionTable Known { get; } = new();
 
-    public TransactionMetadata? Find(string transactionalId) => _known.GetValueOrDefault(transactionalId);
+    public TransactionMetadata? Find(string transactionalId) => Known.Find(transactionalId);
 
     public CoordinatorDecision Initialize(
         TransactionalProducerId producer, int timeoutMs, long? newProducerId,
@@ -132,12 +134,12 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         switch (value)
         {
             case null:
-                _known.Remove(id);
+                Known.Set(offset, id, null);
                 break;
             case TransactionLogValue written:
-                _known[id] = _decided.Remove(written, out TransactionMetadata? decided)
+                Known.Set(offset, id, _decided.Remove(written, out TransactionMetadata? decided)
                     ? decided
-                    : TransactionMetadata.Of(id, written);
+                    : TransactionMetadata.Of(id, written));
                 break;
         }
     }
@@ -154,6 +156,8 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         timers.Set(ExpireTimer, services.Options.ExpireIntervalMs, RemoveExpired);
     }
 
+    public void Committed(long highWatermark) => Known.Committed(highWatermark);
+
     public void Unloaded() => services.Markers.Cancel(partition, _epoch);
 
     private CoordinatorDecision AbortTimedOut()
@@ -162,24 +166,23 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         long now = services.WallClockMs();
         List<TransactionMetadata> aborted =
         [
-            .. _known.Values.Where(known => TransactionRules.IsTimedOut(known, now))
+            .. Known.Open.Where(known => TransactionRules.IsTimedOut(known, now))
                 .Select(known => TransactionRules.Fence(known, services.ServerVersion(), now)),
         ];
         return aborted.Count == 0 ? CoordinatorDecision.Nothing
-            : Write(aborted, () => aborted.ForEach(SendMarkers), null);
+            : Write(aborted, () => aborted.ForEach(SendMarkers), null) with { IsDivisible = true };
     }
 
     private CoordinatorDecision RemoveExpired()
     {
         timers.Set(ExpireTimer, services.Options.ExpireIntervalMs, RemoveExpired);
         long now = services.ExpiryClockMs();
-        List<CoordinatorRecord> tombstones =
-        [
-            .. _known.Values
-                .Where(known => TransactionRules.IsExpired(known, services.Options.IdExpirationMs, now))
-                .Select(known => CoordinatorRecord.Tombstone(KeyOf(known))),
-        ];
-        return new CoordinatorDecision(tombstones);
+        CoordinatorDecision round = CoordinatorDecision.InBatches(Known.Ended
+            .TakeWhile(known => TransactionRules.IsExpired(known, services.Options.IdExpirationMs, now))
+            .Take(MaxExpiredPerRound).Select(known => CoordinatorRecord.Tombstone(KeyOf(known))));
+        return round.Records.Count < MaxExpiredPerRound
+            ? round
+            : round with { Committed = () => timers.Set(ExpireTimer, ExpirePauseMs, RemoveExpired) };
     }
 
     /// <summary>Sends markers for prepared transactions that have no marker job, as after loading or a commit
@@ -188,7 +191,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     {
         timers.Set(ResumeTimer, ResumeIntervalMs, Resume);
         List<TransactionMetadata> waiting =
-            [.. _known.Values.Where(known => known.IsPrepared && !_sending.Contains(known.TransactionalId))];
+            [.. Known.Open.Where(known => known.IsPrepared && !_sending.Contains(known.TransactionalId))];
         return waiting.Count == 0
             ? CoordinatorDecision.Nothing
             : new CoordinatorDecision([]) { Committed = () => waiting.ForEach(SendMarkers) };

@@ -180,7 +180,7 @@ internal sealed class ProducerTable(Func<long> expirationMs)
 
     public void RemoveExpired(long nowMs)
     {
-        foreach (ProducerEntry entry in _entries.Values.ToList())
+        foreach (ProducerEntry entry in _entries.Values)
         {
             if (IsExpired(entry, nowMs))
             {

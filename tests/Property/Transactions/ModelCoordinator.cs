@@ -44,8 +44,7 @@ internal sealed class ModelCoordinator : ITransactionMarkers
     /// <summary>The pending marker writes.</summary>
     public IReadOnlyList<MarkerJob> Jobs => _jobs;
 
-    public bool IsQuiet => _jobs.Count == 0 && _waiting.Count == 0 && !_state.Known.Any(static known => known.IsPrepared
-        || known.Status == TransactionStatus.Ongoing);
+    public bool IsQuiet => _jobs.Count == 0 && _waiting.Count == 0 && !_state.Known.Open.Any();
 
     public void Send(MarkerJob job) => _jobs.Add(job);
 

@@ -71,7 +71,7 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
 
     /// <summary>Returns the matches; null if that is too expensive. The engine builds states as it reads, and a short
     /// pattern can need gigabytes of them for long ids.</summary>
-    private static IReadOnlyList<TransactionMetadata>? Select(IReadOnlyList<TransactionMetadata> all, Regex? pattern)
+    private static List<TransactionMetadata>? Select(List<TransactionMetadata> all, Regex? pattern)
     {
         if (pattern is null)
         {

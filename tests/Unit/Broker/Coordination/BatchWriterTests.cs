@@ -13,10 +13,11 @@ public sealed class BatchWriterTests
     {
         using var writer = new BatchWriter(CompressionCodec.None);
         var key = new GroupMetadataKey { Group = "g" };
+        int next = 0;
         Memory<byte> bytes = writer.Write(
             new CoordinatorDecision(
                 [new CoordinatorRecord(key, new GroupMetadataValue(), 3), CoordinatorRecord.Tombstone(key)]),
-            1000);
+            1000, int.MaxValue, ref next);
 
         Assert.True(RecordBatchView.TryParse(bytes.Span, out RecordBatchView batch));
         using var records = new RecordReader(batch);

@@ -60,16 +60,14 @@ internal sealed class BrokerApis(
         .Add(ApiKey.DeleteRecords, new DeleteRecordsHandler(replicas));
 
     public void AddCluster(
-        InternalTopics internalTopics, StoreCheck? checkStores, DynamicVariables variables, Func<Task> imageApplied,
-        MirrorLeaders copies)
+        StoreCheck? checkStores, DynamicVariables variables, Func<Task> imageApplied, MirrorLeaders copies)
     {
         NodeConfig config = node.Config;
         Func<MetadataImage> image = node.Image;
-        TopicAutoCreator creator = new(
-            topics, config.GetBool("auto.create.topics.enable"), config.GetInt("num.partitions"),
-            (short)config.GetInt("default.replication.factor"));
+        TopicAutoCreator creator = new(topics, config);
         Table
-            .Add(ForwardedApis, new ForwardingHandler(forwarder))
+            .Add([.. ForwardedApis.Where(key => key != ApiKey.CreateTopics)], new ForwardingHandler(forwarder))
+            .Add(ApiKey.CreateTopics, new CreateTopicsHandler(topics))
             .Add(CommonApis.AclChanges, new AclsHandler(new ForwardingHandler(forwarder)))
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(new ForwardingHandler(forwarder)))
             .Add(ApiKey.Metadata, new NewLeaderDelay(
@@ -84,7 +82,7 @@ internal sealed class BrokerApis(
                 forwarder, new ConfigChecks(config, image, checkStores, variables), node.Loggers))
             .Add(ApiKey.ListConfigResources, new ListConfigResourcesHandler(image))
             .Add(ApiKey.FindCoordinator, new FindCoordinatorHandler(
-                image, internalTopics,
+                image, topics,
                 [TopicNames.ConsumerOffsets, TopicNames.TransactionState, TopicNames.ShareGroupState]));
     }
 

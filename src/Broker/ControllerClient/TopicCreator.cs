@@ -7,7 +7,7 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Broker.ControllerClient;
 
 /// <summary>Creates topics on demand. In the background, a name is in one request at a time. Thread-safe.</summary>
-internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwarder)
+internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwarder, TopicDefaults defaults)
 {
     private const short RequestVersion = 7;
     private const int MaxInFlight = 1000;
@@ -17,13 +17,27 @@ internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwa
 
     /// <summary>Requests a topic as the broker. The metadata shows the result.</summary>
     public async Task CreateAsync(CreateTopicsRequest.CreatableTopic topic) => (await controller.SendAsync(
-        PeerMessages.CreateTopics([topic], RequestTimeout), RequestVersion, RequestTimeout)).Dispose();
+        PeerMessages.CreateTopics([await defaults.CompleteAsync(topic)], RequestTimeout), RequestVersion,
+        RequestTimeout)).Dispose();
+
+    /// <summary>Passes a client's request to the controller.</summary>
+    public async ValueTask<IApiMessage?> ForwardAsync(RequestContext context, CreateTopicsRequest request)
+    {
+        // The controller rejects a name that is repeated.
+        foreach (CreateTopicsRequest.CreatableTopic topic in request.Topics.DistinctBy(topic => topic.Name))
+        {
+            await defaults.CompleteAsync(topic);
+        }
+
+        return await forwarder.ForwardAsync(context, request);
+    }
 
     /// <summary>Starts creating a topic as the broker, so that a client needs no CREATE permission.</summary>
-    public void Start(CreateTopicsRequest.CreatableTopic topic)
+    public void Start(string name)
     {
-        if (_inFlight.TryAdd(topic.Name, true))
+        if (_inFlight.TryAdd(name, true))
         {
+            var topic = PeerMessages.NewTopic(name, TopicDefaults.Unset, TopicDefaults.Unset);
             ReleaseAfter(CreateAsync(topic), [topic]);
         }
     }
@@ -37,11 +51,11 @@ internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwa
             [.. topics.Where(topic => _inFlight.Count < MaxInFlight && _inFlight.TryAdd(topic.Name, true))];
         if (added.Count > 0)
         {
-            ReleaseAfter(ForwardAsync(PeerMessages.CreateTopics(added, RequestTimeout), client, onResponse), added);
+            ReleaseAfter(SendForAsync(PeerMessages.CreateTopics(added, RequestTimeout), client, onResponse), added);
         }
     }
 
-    private async Task ForwardAsync(
+    private async Task SendForAsync(
         CreateTopicsRequest request, RequestContext client, Action<CreateTopicsResponse>? onResponse)
     {
         RequestHeader header = new()
@@ -51,7 +65,7 @@ internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwa
             ClientId = client.Header.ClientId,
         };
         RequestContext own = new(client.Connection, header, RequestVersion, client.ReceivedAtMs, client.Batch);
-        if (await forwarder.ForwardAsync(own, request) is CreateTopicsResponse response)
+        if (await ForwardAsync(own, request) is CreateTopicsResponse response)
         {
             onResponse?.Invoke(response);
         }

@@ -37,7 +37,6 @@ internal sealed class BrokerPart
     private readonly ControllerChannel _forwarding;
     private readonly ControllerChannel _replication;
     private readonly TransactionPart _transactions;
-    private readonly InternalTopics _internalTopics;
     private readonly SharePart _shares;
     private readonly TelemetryPart _telemetry;
     private readonly ClientQuotas _quotas;
@@ -87,9 +86,8 @@ internal sealed class BrokerPart
         _groups = new GroupPart(core, _replicas);
         _transactions = new TransactionPart(core, _replicas, _groups.Coordinator);
         Forwarder forwarder = new(_forwarding, core.Loader, ForwardTimeout);
-        TopicCreator creator = new(_forwarding, forwarder);
-        _internalTopics = new InternalTopics(core.Config, creator);
-        _shares = new SharePart(core, _replicas, _groups.Coordinator, _internalTopics, creator);
+        TopicCreator creator = new(_forwarding, forwarder, new TopicDefaults(core.Config, core.Peers));
+        _shares = new SharePart(core, _replicas, _groups.Coordinator, creator);
         _telemetry = new TelemetryPart(core);
         _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
@@ -196,7 +194,7 @@ internal sealed class BrokerPart
         BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder, creator);
         apis.AddRecords(_transactions.Verifier, _quotas);
         DynamicVariables variables = new(_core.Config, _core.Environment.NewConfigSources);
-        apis.AddCluster(_internalTopics, _core.Environment.CheckStores, variables, () => _core.Loader.Applied, Mirrors);
+        apis.AddCluster(_core.Environment.CheckStores, variables, () => _core.Loader.Applied, Mirrors);
         apis.AddLogDirectories(_logs, _core.Environment.Storage, _directories.IsCordoned, Tiering?.Stats);
         apis.AddTelemetry(_telemetry.Telemetry);
         _groups.AddTo(apis, _shares.ClearGroupAsync);

@@ -1,6 +1,6 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller;
@@ -59,11 +59,7 @@ internal static class NodeOptionsFactory
             MaxIdleIntervalMs = config.GetInt("metadata.max.idle.interval.ms"),
             UncleanElectionIntervalMs = config.GetLong("unclean.leader.election.interval.ms"),
             InterBrokerListenerName = config.InterBrokerListener,
-            InternalTopics =
-            [
-                TopicNames.ConsumerOffsets, TopicNames.TransactionState, TopicNames.ShareGroupState,
-                TopicNames.RemoteLogMetadata, SchemasTopic.Name,
-            ],
+            InternalTopics = TopicDefaults.OwnTopics,
             MutationWindows = Windows(config, "controller.quota"),
             Tokens = new DelegationTokenOptions
             {

@@ -32,10 +32,9 @@ internal sealed class SharePart : IDisposable
     private readonly ShareGroupCoordinator _groups;
     private readonly ShareGroupOffsets _offsets;
 
-    /// <param name="topics">Creates the state topic.</param>
-    /// <param name="creator">Creates dead letter topics.</param>
+    /// <param name="creator">Creates the state topic and dead letter topics.</param>
     public SharePart(
-        NodeCore core, ReplicaManager replicas, GroupCoordinator groups, InternalTopics topics, TopicCreator creator)
+        NodeCore core, ReplicaManager replicas, GroupCoordinator groups, TopicCreator creator)
     {
         _core = core;
         _replicas = replicas;
@@ -46,13 +45,13 @@ internal sealed class SharePart : IDisposable
             new(core.Peers, "share-lag", TimeSpan.FromMilliseconds(core.Config.GetInt("request.timeout.ms")));
         _runtime = NewRuntime();
         _states = new ShareStateCoordinator(
-            _runtime, topics.PartitionCount(TopicNames.ShareGroupState), Image);
+            _runtime, core.Config.GetInt("share.coordinator.state.topic.num.partitions"), Image);
         _client = new ShareStateClient(_states, stateCalls, new ShareStateClientOptions
         {
             BrokerId = core.Config.NodeId,
             Image = Image,
             Time = environment.Time,
-            CreateTopic = () => topics.Create(TopicNames.ShareGroupState),
+            CreateTopic = () => creator.Start(TopicNames.ShareGroupState),
         });
         EffectiveConfigs configs = new(core.Config.Properties, core.Config.NodeId);
         ShareServices services = new()

@@ -196,8 +196,8 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
 
     private async Task CreateAsync()
     {
-        int anyBroker = node.Image.Cluster.Brokers.Values.FirstOrDefault(one => !one.IsFenced)?.Id ?? -1;
-        Check(await _writes.CreateTopicAsync(
-            node.Config.IsBroker ? node.Config.NodeId : anyBroker, NewTopic(node, ("cleanup.policy", "compact"))));
+        TopicDefaults defaults = new(node.Config, node.Peers);
+        Check(await _writes.CreateTopicAsync(defaults.NearestBroker(), await defaults.CompleteAsync(
+            PeerMessages.NewTopic(SchemasTopic.Name, TopicDefaults.Unset, TopicDefaults.Unset))));
     }
 }

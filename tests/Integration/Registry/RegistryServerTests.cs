@@ -141,7 +141,8 @@ public sealed class RegistryServerTests(RegistryFixture three)
     public async Task Register_TopicCreatedWrongly_NamesTheFix(int partitions, string fix)
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(OneNode);
-        await cluster.CreateTopicAsync("_schemas", partitions);
+        await cluster.CreateTopicAsync(
+            "_schemas", partitions, configs: new Dictionary<string, string> { ["cleanup.policy"] = "delete" });
 
         RegistryResponse response =
             await SendAsync(cluster.SchemaRegistryUrls, new("PUT", "/config", "{}"u8.ToArray()));

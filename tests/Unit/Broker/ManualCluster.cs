@@ -30,7 +30,7 @@ internal sealed class ManualCluster : SynchronizationContext
     private long _connections;
     private Exception? _fault;
 
-    /// <param name="configs">Lines of server.properties for all nodes.</param>
+    /// <param name="configs">Lines of server.properties for all nodes. <c>2:key=value</c> is for node 2.</param>
     public ManualCluster(params string[] configs)
         : this(NullLoggerFactory.Instance, configs)
     {
@@ -154,7 +154,9 @@ internal sealed class ManualCluster : SynchronizationContext
             $"listeners={(id == 0 ? "CONTROLLER" : "PLAINTEXT")}://node-{id}:9092", "log.dirs=/a",
             "controller.quorum.voters=0@node-0:9092", "controller.listener.names=CONTROLLER",
             "log.index.size.max.bytes=4096", "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
-            "share.coordinator.state.topic.num.partitions=1", .. configs,
+            "share.coordinator.state.topic.num.partitions=1",
+            .. configs.Where(line => line is not [_, ':', ..]),
+            .. configs.Where(line => line.StartsWith($"{id}:", StringComparison.Ordinal)).Select(line => line[2..]),
         ];
         NodeConfig config = NodeConfig.Parse(lines.Select(line => line.Split('=', 2)).GroupBy(pair => pair[0])
             .ToDictionary(key => key.Key, key => key.Last()[1]));

@@ -12,7 +12,7 @@ namespace KRaftSharp.Broker.Handlers.Discovery;
 /// keys; v6 share groups.</summary>
 /// <param name="served">The internal topics that have a coordinator. Other keys get COORDINATOR_NOT_AVAILABLE.</param>
 internal sealed class FindCoordinatorHandler(
-    Func<MetadataImage> image, InternalTopics topics, IReadOnlyCollection<string> served) : IRequestHandler
+    Func<MetadataImage> image, TopicCreator topics, IReadOnlyCollection<string> served) : IRequestHandler
 {
     private const short WithSeveralKeys = 4;
     private const short WithShareGroups = 6;
@@ -69,7 +69,7 @@ internal sealed class FindCoordinatorHandler(
 
         if (!now.Topics.TryGet(topic, out TopicImage? state))
         {
-            topics.Create(topic);
+            topics.Start(topic);
             return None(key, ErrorCode.CoordinatorNotAvailable);
         }
 

@@ -1,18 +1,30 @@
+using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Discovery;
 
 /// <summary>Creates missing topics in the background (auto.create.topics.enable). The client finds them when it
 /// retries.</summary>
-internal sealed class TopicAutoCreator(TopicCreator creator, bool isEnabled, int partitions, short replicationFactor)
+internal sealed class TopicAutoCreator(TopicCreator creator, NodeConfig config)
 {
+    private readonly bool _isEnabled = config.GetBool("auto.create.topics.enable");
+
     public void Create(IEnumerable<string> names, RequestContext context)
     {
-        if (isEnabled)
+        if (_isEnabled)
         {
-            creator.Start(names.Select(name => PeerMessages.NewTopic(name, partitions, replicationFactor)), context);
+            // The settings of the list of remote segments are unknown until tiered storage is on. It creates the topic.
+            creator.Start(
+                names.Where(name => name != TopicNames.RemoteLogMetadata).Select(name => PeerMessages.NewTopic(
+                    name, Chosen(name, "num.partitions"), Chosen(name, TopicDefaults.ReplicasKey))),
+                context);
         }
     }
+
+    // As in Kafka, the controller's value applies unless this broker has its own.
+    private int Chosen(string topic, string key) =>
+        config.IsSet(key) && !TopicDefaults.OwnTopics.Contains(topic) ? config.GetInt(key) : TopicDefaults.Unset;
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Topics;
@@ -51,12 +50,8 @@ internal sealed class CatalogTopic(CatalogServices services)
             return;
         }
 
-        // The last two keep the defaults of the cluster from deleting records.
-        ErrorCode error = await _writes.CreateTopicAsync(services.BrokerId, PeerMessages.NewTopic(
-            Name, Options.Partitions, factor, ("cleanup.policy", "delete"), ("remote.storage.enable", "false"),
-            ("retention.ms", Options.RetentionMs.ToString(CultureInfo.InvariantCulture)),
-            ("min.insync.replicas", Options.MinInSyncFor(factor).ToString(CultureInfo.InvariantCulture)),
-            ("retention.bytes", "-1"), ("unclean.leader.election.enable", "false")));
+        ErrorCode error =
+            await _writes.CreateTopicAsync(services.BrokerId, TopicDefaults.OfCatalog(Options, cluster.Brokers.Count));
         if (error != ErrorCode.None)
         {
             _creationError = error is ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed

@@ -26,6 +26,9 @@ public sealed record HealthReason(
     public IReadOnlyList<string>? Details { get; init; }
 }
 
+/// <summary>A wrong setting of one of the cluster's own topics, with its remedy.</summary>
+internal sealed record TopicFault(string Topic, string Text);
+
 /// <summary>A node that does not respond to this one.</summary>
 /// <param name="SinceMs">The time of its last response, or of the first attempt if there was none.</param>
 /// <param name="Cause">The result of the last attempt, such as "refuses the connection".</param>

@@ -1,0 +1,106 @@
+using System.Globalization;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Broker.Peers;
+
+/// <summary>The settings of the cluster's own topics, whichever request creates them. Thread-safe.</summary>
+internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
+{
+    public const string ReplicasKey = "default.replication.factor";
+
+    /// <summary>The number of partitions or replicas in a request that leaves the choice to the cluster.</summary>
+    public const int Unset = -1;
+
+    private const int SchemaReplicas = 3;
+    private const string TrialTopic = "__kraftsharp_trial";
+    private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(5);
+    private static readonly (string, string) Compacted = ("cleanup.policy", "compact");
+    private static readonly (string, string) CleanElections = ("unclean.leader.election.enable", "false");
+
+    public static IReadOnlyList<string> OwnTopics { get; } =
+    [
+        TopicNames.ConsumerOffsets, TopicNames.TransactionState, TopicNames.ShareGroupState,
+        TopicNames.RemoteLogMetadata, SchemasTopic.Name,
+    ];
+
+    /// <summary>Returns the settings that a topic needs, or null for a user's topic.</summary>
+    public static CreateTopicsRequest.CreatableTopic? Of(string name, NodeConfig config, int brokers)
+    {
+        return name switch
+        {
+            TopicNames.ConsumerOffsets => OfCoordinator("offsets.topic", Compacted, ("compression.type", "producer")),
+            TopicNames.TransactionState => OfCoordinator(
+                "transaction.state.log", Compacted, ("compression.type", "uncompressed"), CleanElections,
+                ("min.insync.replicas", Text(config.GetInt("transaction.state.log.min.isr")))),
+            TopicNames.ShareGroupState => OfCoordinator(
+                "share.coordinator.state.topic", ("cleanup.policy", "delete"), ("compression.type", "producer"),
+                ("retention.ms", "-1"), ("retention.bytes", "-1"),
+                ("min.insync.replicas", Text(config.GetInt("share.coordinator.state.topic.min.isr")))),
+            TopicNames.RemoteLogMetadata when TieringOptions.IsEnabled(config) =>
+                OfCatalog(CatalogOptions.From(config), brokers),
+            SchemasTopic.Name => PeerMessages.NewTopic(
+                name, partitions: 1, Math.Max(Math.Min(SchemaReplicas, brokers), config.GetInt(ReplicasKey)),
+                Compacted, CleanElections),
+            _ => null,
+        };
+
+        CreateTopicsRequest.CreatableTopic OfCoordinator(string prefix, params (string, string)[] configs) =>
+            PeerMessages.NewTopic(
+                name, config.GetInt(prefix + ".num.partitions"), config.GetInt(prefix + ".replication.factor"),
+                [.. configs, ("segment.bytes", Text(config.GetInt(prefix + ".segment.bytes")))]);
+    }
+
+    public static CreateTopicsRequest.CreatableTopic OfCatalog(CatalogOptions options, int brokers)
+    {
+        // The last two keep the defaults of the cluster from deleting records.
+        int factor = options.ReplicationFactorFor(brokers);
+        return PeerMessages.NewTopic(
+            TopicNames.RemoteLogMetadata, options.Partitions, factor, ("cleanup.policy", "delete"),
+            ("remote.storage.enable", "false"), ("retention.ms", Text(options.RetentionMs)),
+            ("min.insync.replicas", Text(options.MinInSyncFor(factor))), ("retention.bytes", "-1"), CleanElections);
+    }
+
+    /// <summary>Fills in what a request leaves open for one of <see cref="OwnTopics"/>.</summary>
+    public async Task<CreateTopicsRequest.CreatableTopic> CompleteAsync(CreateTopicsRequest.CreatableTopic topic)
+    {
+        if (Of(topic.Name, config, peers.Image.Cluster.Brokers.Count) is not { } needed)
+        {
+            return topic;
+        }
+
+        topic.Configs.AddRange(needed.Configs.FindAll(one => !topic.Configs.Exists(given => given.Name == one.Name)));
+        if (topic is { Assignments.Count: 0, NumPartitions: Unset })
+        {
+            topic.NumPartitions = needed.NumPartitions;
+        }
+
+        if (topic is { Assignments.Count: 0, ReplicationFactor: Unset })
+        {
+            int least = topic.Name == SchemasTopic.Name && !config.IsSet(ReplicasKey) ? await ReplicasAsync() : 0;
+            topic.ReplicationFactor = (short)Math.Max(needed.ReplicationFactor, least);
+        }
+
+        return topic;
+    }
+
+    /// <summary>Returns the controller's <see cref="ReplicasKey"/>, or 0 if it can create no topic now.</summary>
+    public async Task<int> ReplicasAsync()
+    {
+        CreateTopicsRequest trial =
+            PeerMessages.CreateTopics([PeerMessages.NewTopic(TrialTopic, partitions: 1, Unset)], TrialTimeout);
+        trial.ValidateOnly = true;
+        var response = await new BrokerRequests(peers, "topic-defaults", TrialTimeout)
+            .SendAsync<CreateTopicsResponse>(NearestBroker(), trial);
+        return response is { Topics: [{ ErrorCode: ErrorCode.None } result] } ? result.ReplicationFactor : 0;
+    }
+
+    /// <summary>Returns the broker through which this node creates topics, or -1.</summary>
+    public int NearestBroker() => config.IsBroker
+        ? config.NodeId
+        : peers.Image.Cluster.Brokers.Values.FirstOrDefault(one => !one.IsFenced)?.Id ?? -1;
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+}

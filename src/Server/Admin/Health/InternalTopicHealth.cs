@@ -1,0 +1,77 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Warns of the cluster's own topics whose settings can lose their records.</summary>
+internal static class InternalTopicHealth
+{
+    private const string NoLimit = "-1";
+
+    private const string Advice = "Before you restart a node, read 'Repair an internal topic' in docs/groups.md. "
+        + "Do not delete such a topic, and do not add partitions.";
+
+    /// <summary>Compares the topics with the configs of a broker. Returns null if all are right.</summary>
+    public static IReadOnlyList<TopicFault>? FaultsOf(MetadataImage image, NodeConfig config)
+    {
+        TopicFault[] faults =
+        [
+            .. from name in TopicDefaults.OwnTopics
+               where config.IsBroker
+               from text in Check(name, image, config)
+               select new TopicFault(name, text),
+        ];
+        return faults.Length > 0 ? faults : null;
+    }
+
+    public static IEnumerable<HealthReason> Reasons(IEnumerable<TopicFault> reported)
+    {
+        TopicFault[] faults = [.. reported.Distinct()];
+        string[] topics = [.. faults.Select(fault => fault.Topic).Distinct()];
+        if (topics.Length > 0)
+        {
+            yield return new HealthReason(
+                HealthStatus.Yellow, "internal-topics",
+                $"The settings of {string.Join(", ", topics)} can lose records", topics)
+            {
+                Details = [.. faults.Select(fault => fault.Text), Advice],
+            };
+        }
+    }
+
+    private static IEnumerable<string> Check(string name, MetadataImage image, NodeConfig config)
+    {
+        // Some topics take their replicas from the number of brokers. A cluster that has grown needs no more for them
+        // than its operator wants for the offsets.
+        int brokers = image.Cluster.Brokers.Count;
+        int enough = Math.Min(brokers, config.GetInt("offsets.topic.replication.factor"));
+        if (!image.Topics.TryGet(name, out TopicImage? topic)
+            || TopicDefaults.Of(name, config, enough) is not { } needed)
+        {
+            yield break;
+        }
+
+        EffectiveConfigs effective = new(config.Properties, config.NodeId);
+        foreach (var key in needed.Configs.Where(
+            key => key.Name is "cleanup.policy" or "retention.ms" or "retention.bytes"))
+        {
+            string? value = effective.TopicValue(image.Configs, name, key.Name)?.Trim();
+            if (value != key.Value && value != NoLimit)
+            {
+                yield return $"{name} has {key.Name}={value}, which can delete records that are in use. "
+                    + $"Run 'kraftsharp configs alter topic {name} --set {key.Name}={key.Value}'.";
+            }
+        }
+
+        int wanted = Math.Min(needed.ReplicationFactor, brokers);
+        if (topic.Partitions.Values.Min(one => (int?)one.Replicas.Length) is { } replicas && replicas < wanted)
+        {
+            yield return $"{name} has {Amounts.Of(replicas, "replica")} and should have {wanted}. "
+                + $"Run 'kraftsharp partitions reassign {name} --replication-factor {wanted} --execute'.";
+        }
+    }
+}

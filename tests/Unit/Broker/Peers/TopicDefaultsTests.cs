@@ -1,0 +1,87 @@
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Topics;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Health;
+
+namespace KRaftSharp.Tests.Unit.Broker.Peers;
+
+public sealed class TopicDefaultsTests
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void OwnTopics_CreatedByAClient_GetTheirSettings(bool byLookup)
+    {
+        ManualCluster cluster = new("num.partitions=7", "offsets.topic.num.partitions=2", "log.retention.bytes=9999");
+        foreach (string name in TopicDefaults.OwnTopics.Except([TopicNames.RemoteLogMetadata]))
+        {
+            Assert.Equal(
+                (name == TopicNames.ConsumerOffsets ? 2 : 1, 3),
+                byLookup ? LookUp(cluster, name) : Create(cluster, PeerMessages.NewTopic(name, -1, -1)));
+            Assert.Equal(
+                name == TopicNames.ShareGroupState ? "delete" : "compact",
+                cluster.Nodes[1].Image.Configs.For(ConfigResource.Topic(name))["cleanup.policy"]);
+        }
+
+        Assert.Null(LookUp(cluster, TopicNames.RemoteLogMetadata));
+        Assert.Empty(Faults(cluster));
+    }
+
+    [Fact]
+    public async Task Lookup_KeyIsNotSetOnTheBroker_LeavesItToTheController()
+    {
+        ManualCluster cluster = new("0:num.partitions=4", "0:default.replication.factor=2", "2:num.partitions=1");
+
+        Assert.Equal((4, 2), LookUp(cluster, "first"));
+        Assert.Equal((1, 2), LookUp(cluster, "second", node: 2));
+
+        Task<int> replicas = Task.FromResult(0);
+        TopicDefaults defaults = new(cluster.Nodes[1].Config, cluster.Nodes[1].Peers);
+        cluster.Run(() => replicas = defaults.ReplicasAsync());
+        cluster.AdvanceUntil(() => replicas.IsCompleted);
+        Assert.Equal(2, await replicas);
+        Assert.Equal(2, cluster.Nodes[0].Image.Topics.ById.Count);
+    }
+
+    [Theory]
+    [InlineData(TopicNames.ConsumerOffsets, "cleanup.policy", "delete", "compact")]
+    [InlineData(SchemasTopic.Name, "cleanup.policy", "compact,delete", "compact")]
+    [InlineData(TopicNames.ShareGroupState, "retention.ms", "1000", "-1")]
+    public void Health_ExplicitWrongSettings_NamesEachRemedy(string name, string key, string value, string right)
+    {
+        ManualCluster cluster = new();
+
+        Assert.Equal((2, 1), Create(cluster, PeerMessages.NewTopic(name, 2, 1, (key, value))));
+
+        Assert.Collection(
+            Faults(cluster), text => Assert.Contains($"{name} --set {key}={right}'", text),
+            text => Assert.Contains("--replication-factor 3", text));
+    }
+
+    private static IEnumerable<string> Faults(ManualCluster cluster) =>
+        InternalTopicHealth.FaultsOf(cluster.Nodes[1].Image, cluster.Nodes[1].Config)?.Select(one => one.Text) ?? [];
+
+    private static (int, int)? LookUp(ManualCluster cluster, string name, int node = 1)
+    {
+        cluster.Call<MetadataResponse>(
+            new MetadataRequest { Topics = [new() { Name = name }], AllowAutoTopicCreation = true }, node);
+        return ShapeOf(cluster, name);
+    }
+
+    private static (int, int)? Create(ManualCluster cluster, CreateTopicsRequest.CreatableTopic topic)
+    {
+        var response = cluster.Call<CreateTopicsResponse>(new CreateTopicsRequest { Topics = [topic] });
+        Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
+        return ShapeOf(cluster, topic.Name);
+    }
+
+    private static (int, int)? ShapeOf(ManualCluster cluster, string name)
+    {
+        cluster.Advance(1000);
+        return cluster.Nodes[1].Image.Topics.TryGet(name, out TopicImage? topic)
+            ? (topic.Partitions.Count, topic.Partitions[0].Replicas.Length)
+            : null;
+    }
+}

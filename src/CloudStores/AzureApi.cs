@@ -1,7 +1,6 @@
 using System.Text;
 using Azure;
-using Azure.Core.Pipeline;
-using Azure.Storage;
+using Azure.Identity;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
@@ -13,7 +12,11 @@ namespace KRaftSharp.CloudStores;
 /// <summary>The requests of Azure Blob Storage. Azure itself removes the blocks of cut-off uploads.</summary>
 internal sealed class AzureApi(StoreAddress address) : ICloudApi
 {
-    private readonly BlobContainerClient _container = Connect(address);
+    // Few enough to delete them in the time of one request.
+    private const int FoldersPerPage = 200;
+
+    private readonly BlobContainerClient _container = AzureClients.Connect(address);
+    private volatile bool _hasFolders;
 
     /// <inheritdoc cref="S3Api.PageSize"/>
     public int? PageSize { get; init; }
@@ -69,40 +72,61 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
     public async Task<(ObjectEntry[] Entries, string? Next)> ListAsync(
         string prefix, string? token, CancellationToken cancellation)
     {
-        await foreach (Page<BlobItem> page in _container
-            .GetBlobsAsync(new GetBlobsOptions { Prefix = prefix }, cancellation).AsPages(token, PageSize))
+        Page<BlobItem> page = await ReadPageAsync(prefix, token, PageSize, cancellation);
+        if (page.Values.Any(IsFolder))
         {
-            return ([.. page.Values.Select(EntryOf)], page.ContinuationToken);
+            _hasFolders = true;
         }
 
-        return ([], null);
+        return ([.. page.Values.Where(blob => !IsFolder(blob)).Select(EntryOf)], page.ContinuationToken);
     }
 
-    public Task<string?> AbortOldAsync(
-        string prefix, DateTimeOffset before, string? token, CancellationToken cancellation) =>
-        Task.FromResult<string?>(null);
+    public async Task<string?> AbortOldAsync(
+        string prefix, DateTimeOffset before, string? token, CancellationToken cancellation)
+    {
+        if (!_hasFolders)
+        {
+            return null;
+        }
+
+        Page<BlobItem> page = await ReadPageAsync(prefix, token, FoldersPerPage, cancellation);
+        await Task.WhenAll(
+            from folder in page.Values
+            where IsFolder(folder) && folder.Properties.LastModified <= before
+            let inside = folder.Name + "/"
+            where !page.Values.Any(blob => blob.Name.StartsWith(inside, StringComparison.Ordinal))
+            select DeleteIfEmptyAsync(folder.Name, cancellation));
+        return page.ContinuationToken;
+    }
 
     public Task DeleteAsync(string key, CancellationToken cancellation) =>
         Blob(key).DeleteAsync(DeleteSnapshotsOption.IncludeSnapshots, cancellationToken: cancellation);
 
     // The exception's own text lists the headers and the body.
-    public (ObjectStoreError Error, string Detail)? Explain(Exception error) =>
-        error is RequestFailedException { Status: > 0 } rejected
-            ? (ErrorOf(rejected), $"HTTP {rejected.Status} {rejected.ErrorCode}")
-            : null;
+    public (ObjectStoreError Error, string Detail)? Explain(Exception error) => error switch
+    {
+        RequestFailedException { Status: > 0 } rejected =>
+            (ErrorOf(rejected), $"HTTP {rejected.Status} {rejected.ErrorCode}"),
+        AuthenticationFailedException => AzureIdentity.Explain(error),
+        _ => null,
+    };
 
     public void Dispose()
     {
     }
 
-    private static ObjectStoreError ErrorOf(RequestFailedException error) => (error.ErrorCode, error.Status) switch
+    private static ObjectStoreError ErrorOf(RequestFailedException error) => error.ErrorCode switch
     {
-        ("BlobNotFound", _) => ObjectStoreError.Missing,
-        ("ContainerNotFound" or "ResourceNotFound" or "ContainerBeingDeleted" or "InvalidResourceName", _) =>
+        "BlobNotFound" => ObjectStoreError.Missing,
+        "ContainerNotFound" or "ResourceNotFound" or "ContainerBeingDeleted" or "InvalidResourceName" =>
             ObjectStoreError.NoStore,
-        ("InvalidAuthenticationInfo", _) or (_, 401 or 403) => ObjectStoreError.Denied,
-        (_, 507) => ObjectStoreError.Full,
-        _ => ObjectStoreError.Unavailable,
+        "InvalidAuthenticationInfo" => ObjectStoreError.Denied,
+        "BlobArchived" or "BlobBeingRehydrated" => ObjectStoreError.Archived,
+        "BlobImmutableDueToPolicy" or "BlobImmutableDueToLegalHold" => ObjectStoreError.Locked,
+
+        // Another write to this blob has discarded the blocks.
+        "InvalidBlockList" => ObjectStoreError.Unavailable,
+        _ => Failures.OfStatus(error.Status),
     };
 
     private static ObjectEntry EntryOf(BlobItem blob) =>
@@ -111,57 +135,28 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
             IsArchived = blob.Properties.AccessTier == AccessTier.Archive,
         };
 
-    /// <exception cref="FormatException">The login is incomplete or malformed.</exception>
-    private static BlobContainerClient Connect(StoreAddress address)
+    // With a hierarchical namespace, a list has the folders too.
+    private static bool IsFolder(BlobItem blob) =>
+        blob.Metadata.TryGetValue("hdi_isfolder", out string? flag) && flag is "true" or "True";
+
+    private async Task<Page<BlobItem>> ReadPageAsync(
+        string prefix, string? token, int? size, CancellationToken cancellation)
     {
-        // An older version of the API, which emulators know too.
-        BlobClientOptions options = new(BlobClientOptions.ServiceVersion.V2024_11_04)
-        {
-            Retry = { MaxRetries = 2, Delay = TimeSpan.FromMilliseconds(200) },
-            Diagnostics = { IsLoggingEnabled = false, IsDistributedTracingEnabled = false },
-            Transport = new HttpClientTransport(StoreConnections.Client),
-        };
-        StoreLogin login = address.Login is { ConnectionString: null, Secret: null, SasToken: null }
-            ? LoginOfVariables(address)
-            : address.Login;
-        string? account = address.Account ?? Variables.Get("AZURE_STORAGE_ACCOUNT");
-        string? server = address.Endpoint ?? (account is null ? null : $"https://{account}.blob.core.windows.net");
-        try
-        {
-            BlobContainerClient? client = login switch
-            {
-                { ConnectionString: { } text } => new(text, address.Root, options),
-                { Secret: { } key } when account is not null =>
-                    new(Url(), new StorageSharedKeyCredential(account, key), options),
-                { SasToken: { } token } when server is not null => new(Url(), new AzureSasCredential(token), options),
-                _ => null,
-            };
-            if (client is not null)
-            {
-                return client;
-            }
-        }
-        catch (Exception error) when (error is FormatException or ArgumentException)
-        {
-            throw new FormatException($"the connection string, account or key for {address} is malformed");
-        }
-
-        throw new FormatException($"{address} needs a login: set AZURE_STORAGE_CONNECTION_STRING, or "
-            + "AZURE_STORAGE_ACCOUNT with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN. Managed identities are not "
-            + "supported");
-
-        Uri Url() => new($"{server}/{address.Root}");
+        GetBlobsOptions options = new() { Prefix = prefix, Traits = BlobTraits.Metadata };
+        return await _container.GetBlobsAsync(options, cancellation).AsPages(token, size).FirstAsync(cancellation);
     }
 
-    // A connection string names a server of its own, so it yields to an address that names one.
-    private static StoreLogin LoginOfVariables(StoreAddress address) => new()
+    private async Task DeleteIfEmptyAsync(string folder, CancellationToken cancellation)
     {
-        ConnectionString = address is { Endpoint: null, Account: null }
-            ? Variables.Get("AZURE_STORAGE_CONNECTION_STRING")
-            : null,
-        Secret = Variables.Get("AZURE_STORAGE_KEY"),
-        SasToken = Variables.Get("AZURE_STORAGE_SAS_TOKEN"),
-    };
+        try
+        {
+            await Blob(folder).DeleteIfExistsAsync(cancellationToken: cancellation);
+        }
+        catch (RequestFailedException error) when (error.Status is 400 or 409)
+        {
+            // It has files on another page, or the account keeps its folders.
+        }
+    }
 
     private BlockBlobClient Blob(string key) => _container.GetBlockBlobClient(key);
 }

@@ -23,7 +23,8 @@ internal sealed class CloudStore : IObjectStore
 
     public string Name { get; }
 
-    /// <summary>The time for a request with its retries, besides the time for its bytes.</summary>
+    /// <summary>The time that a request may go without progress. It gets more for its bytes, which can wait unseen in
+    /// a buffer or a proxy.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     public Task WriteAsync(string key, IObjectContent content, CancellationToken cancellation) => Task.Run(
@@ -42,9 +43,10 @@ internal sealed class CloudStore : IObjectStore
         }
         catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
         {
-            using MemoryStream body = new(bytes.ToArray(), writable: false);
             return await RequestAsync(
-                "write", key, bytes.Length, limit => _api.TryPutNewAsync(_prefix + key, body, limit), cancellation);
+                "write", key, bytes.Length,
+                limit => _api.TryPutNewAsync(_prefix + key, new BodyStream(bytes.ToArray(), limit), limit.Token),
+                cancellation);
         }
     }
 
@@ -58,7 +60,7 @@ internal sealed class CloudStore : IObjectStore
         do
         {
             (ObjectEntry[] page, token) = await RequestAsync(
-                "list", prefix, 0, limit => _api.ListAsync(_prefix + prefix, token, limit), cancellation);
+                "list", prefix, 0, limit => _api.ListAsync(_prefix + prefix, token, limit.Token), cancellation);
             foreach (ObjectEntry entry in page)
             {
                 yield return entry with { Key = entry.Key[_prefix.Length..] };
@@ -74,7 +76,7 @@ internal sealed class CloudStore : IObjectStore
         {
             try
             {
-                await RequestAsync("delete", key, 0, limit => _api.DeleteAsync(_prefix + key, limit), stopped);
+                await RequestAsync("delete", key, 0, limit => _api.DeleteAsync(_prefix + key, limit.Token), stopped);
             }
             catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
             {
@@ -89,16 +91,16 @@ internal sealed class CloudStore : IObjectStore
         {
             token = await RequestAsync(
                 "remove the unfinished uploads of", prefix, 0,
-                limit => _api.AbortOldAsync(_prefix + prefix, before, token, limit), cancellation);
+                limit => _api.AbortOldAsync(_prefix + prefix, before, token, limit.Token), cancellation);
         }
-        while (token is not null);
+        while (!string.IsNullOrEmpty(token));
     }
 
     public void Dispose() => _api.Dispose();
 
-    private async Task<ObjectRead> FillAsync(string key, long position, Memory<byte> buffer, CancellationToken limit)
+    private async Task<ObjectRead> FillAsync(string key, long position, Memory<byte> buffer, RequestLimit limit)
     {
-        if (await _api.GetAsync(_prefix + key, position, Math.Max(buffer.Length, 1), limit) is not { } body)
+        if (await _api.GetAsync(_prefix + key, position, Math.Max(buffer.Length, 1), limit.Token) is not { } body)
         {
             return default;
         }
@@ -117,12 +119,16 @@ internal sealed class CloudStore : IObjectStore
             throw new InvalidDataException("the server has sent only a part of the range");
         }
 
-        await body.Content.ReadExactlyAsync(buffer[..count], limit);
+        for (Memory<byte> rest = buffer[..count]; !rest.IsEmpty; limit.Renew())
+        {
+            rest = rest[await body.Content.ReadAtLeastAsync(rest, 1, throwOnEndOfStream: true, limit.Token)..];
+        }
+
         return new ObjectRead(count, size);
     }
 
     private Task<bool> RequestAsync(
-        string action, string key, long bytes, Func<CancellationToken, Task> send, CancellationToken cancellation) =>
+        string action, string key, long bytes, Func<RequestLimit, Task> send, CancellationToken cancellation) =>
         RequestAsync(
             action, key, bytes,
             async limit =>
@@ -133,38 +139,22 @@ internal sealed class CloudStore : IObjectStore
             cancellation);
 
     private async Task<T> RequestAsync<T>(
-        string action, string key, long bytes, Func<CancellationToken, Task<T>> send, CancellationToken cancellation)
+        string action, string key, long bytes, Func<RequestLimit, Task<T>> send, CancellationToken cancellation)
     {
         TimeSpan timeout = RequestTimeout + TimeSpan.FromMilliseconds(bytes / MinBytesPerMs);
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(timeout);
+        using RequestLimit limit = new(timeout, TimeProvider.System, cancellation);
         try
         {
             // An SDK reads files and hashes the body before its first await.
-            return await Task.Run(() => send(limit.Token), limit.Token);
+            return await Task.Run(() => send(limit), limit.Token);
         }
         catch (Exception error)
         {
             cancellation.ThrowIfCancellationRequested();
-            (ObjectStoreError cause, string detail) = limit.IsCancellationRequested
+            (ObjectStoreError cause, string detail) = limit.Token.IsCancellationRequested
                 ? (ObjectStoreError.Unavailable, $"no response in {(int)timeout.TotalSeconds} s")
-                : _api.Explain(error) ?? (ObjectStoreError.Unavailable, DetailOf(error));
+                : _api.Explain(error) ?? (ObjectStoreError.Unavailable, Failures.DetailOf(error));
             throw StoreErrors.Of(cause, this, action, key, detail);
         }
-    }
-
-    // The exception of a connection names the address, and the innermost one the cause.
-    private static string DetailOf(Exception error)
-    {
-        string cause = error.GetBaseException().Message;
-        for (Exception? inner = error; inner is not null; inner = inner.InnerException)
-        {
-            if (inner is HttpRequestException && inner.Message.Contains(cause, StringComparison.Ordinal))
-            {
-                return inner.Message;
-            }
-        }
-
-        return cause;
     }
 }

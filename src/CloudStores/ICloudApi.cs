@@ -26,7 +26,7 @@ internal interface ICloudApi : IDisposable
     /// <summary>Returns a page, and the token of the next one or null.</summary>
     Task<(ObjectEntry[] Entries, string? Next)> ListAsync(string prefix, string? token, CancellationToken cancellation);
 
-    /// <summary>Aborts the unfinished uploads of one page, and returns the token of the next page or null.</summary>
+    /// <summary>Removes one page of unfinished uploads or empty folders. Returns the next token or null.</summary>
     Task<string?> AbortOldAsync(string prefix, DateTimeOffset before, string? token, CancellationToken cancellation);
 
     Task DeleteAsync(string key, CancellationToken cancellation);

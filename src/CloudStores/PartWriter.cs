@@ -15,7 +15,7 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
     private readonly SemaphoreSlim _buffers = new(Math.Clamp(MemoryBytes / partBytes, 2, 16));
 
     /// <summary>Sends one request with a time limit for its bytes, and translates its errors.</summary>
-    public delegate Task Sender(long bytes, Func<CancellationToken, Task> request, CancellationToken cancellation);
+    public delegate Task Sender(long bytes, Func<RequestLimit, Task> request, CancellationToken cancellation);
 
     public async Task WriteAsync(string key, IObjectContent content, Sender send, CancellationToken cancellation)
     {
@@ -27,18 +27,18 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
         }
 
         string upload = "";
-        await send(0, async limit => upload = await api.BeginAsync(key, limit), cancellation);
+        await send(0, async limit => upload = await api.BeginAsync(key, limit.Token), cancellation);
         try
         {
             string[] parts = await WritePartsAsync(key, upload, content, send, cancellation);
 
             // A server needs time to join the parts.
-            await send(content.Length / 100, limit => api.CommitAsync(key, upload, parts, limit), cancellation);
+            await send(content.Length / 100, limit => api.CommitAsync(key, upload, parts, limit.Token), cancellation);
         }
         catch
         {
             // The caller does not wait for a store that is down. The sweep removes what remains.
-            _ = send(0, limit => api.AbortAsync(key, upload, limit), CancellationToken.None);
+            _ = send(0, limit => api.AbortAsync(key, upload, limit.Token), CancellationToken.None);
             throw;
         }
     }
@@ -96,28 +96,12 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
         try
         {
             // After a failure, a connection may still read the buffer, so only a success returns it to the pool.
-            Stream body = new PartStream(part);
-            await send(part.Count, limit => request(body, limit), cancellation);
+            await send(part.Count, limit => request(new BodyStream(part, limit), limit.Token), cancellation);
             ArrayPool<byte>.Shared.Return(part.Array!);
         }
         finally
         {
             _buffers.Release();
-        }
-    }
-
-    /// <summary>Pauses between pieces, because an SDK hashes a whole part in one go.</summary>
-    private sealed class PartStream(ArraySegment<byte> part) : MemoryStream(part.Array!, 0, part.Count, writable: false)
-    {
-        // The other reads of blocks from a derived MemoryStream end here.
-        public override int Read(byte[] buffer, int offset, int count)
-        {
-            if (Position / Pieces.Bytes != (Position + count) / Pieces.Bytes)
-            {
-                Pieces.Pause();
-            }
-
-            return base.Read(buffer, offset, count);
         }
     }
 }

@@ -1,5 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
-using Amazon.Runtime;
+using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 using KRaftSharp.Log.Remote;
@@ -15,7 +16,7 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
     // Few enough to abort them in the time of one request.
     private const int UploadsPerPage = 50;
 
-    // A failure is not kept: a role can become available later.
+    // Created by the first request, because that can block. A failure is not kept.
     private readonly Lazy<AmazonS3Client> _client =
         new(() => AwsClients.NewS3(address), LazyThreadSafetyMode.PublicationOnly);
 
@@ -27,6 +28,9 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
     private string Bucket => address.Root;
 
     private S3StorageClass? StorageClass => address.StorageClass is { } name ? S3StorageClass.FindValue(name) : null;
+
+    private ServerSideEncryptionMethod? Encryption =>
+        address.Encryption is { } name ? ServerSideEncryptionMethod.FindValue(name) : null;
 
     public Task PutAsync(string key, Stream body, CancellationToken cancellation) =>
         PutAsync(key, body, condition: null, cancellation);
@@ -58,6 +62,8 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
             Key = key,
             ContentType = Binary,
             StorageClass = StorageClass,
+            ServerSideEncryptionMethod = Encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = address.KmsKey,
         };
         return (await Client.InitiateMultipartUploadAsync(request, cancellation)).UploadId;
     }
@@ -72,6 +78,7 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
             UploadId = upload,
             PartNumber = index + 1,
             InputStream = body,
+            MD5Digest = ChecksumOf(body),
             UseChunkEncoding = false,
         };
         return (await Client.UploadPartAsync(request, cancellation)).ETag;
@@ -104,14 +111,19 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
     {
         try
         {
-            ByteRange range = new(position, position + count - 1);
-            GetObjectResponse response = await Client.GetObjectAsync(
-                new GetObjectRequest { BucketName = Bucket, Key = key, ByteRange = range }, cancellation);
-            return new RangeBody(response.ResponseStream, response.ContentLength, response.ContentRange, response);
+            return await OpenAsync(key, position, count, cancellation);
         }
-        catch (AmazonS3Exception error) when (error.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
+        catch (AmazonS3Exception error) when (error.ErrorCode == "AccessDenied")
         {
-            return null;
+            // Ceph gives this for a missing object too, if the login may list only its prefix.
+            ListObjectsV2Response page = await Client.ListObjectsV2Async(
+                new ListObjectsV2Request { BucketName = Bucket, Prefix = key, MaxKeys = 1 }, cancellation);
+            bool isMissing = page.S3Objects is [var first, ..] ? first.Key != key : page.IsTruncated != true;
+
+            // A listed object can be newer than the refusal.
+            return isMissing
+                ? throw new ObjectStoreException(ObjectStoreError.Missing, "it is not listed")
+                : await OpenAsync(key, position, count, cancellation);
         }
     }
 
@@ -162,17 +174,7 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
     public Task DeleteAsync(string key, CancellationToken cancellation) =>
         Client.DeleteObjectAsync(Bucket, key, cancellation);
 
-    public (ObjectStoreError Error, string Detail)? Explain(Exception error) => error switch
-    {
-        AmazonServiceException { StatusCode: not 0 } rejected =>
-            (ErrorOf(rejected), $"HTTP {(int)rejected.StatusCode} {rejected.ErrorCode}: {rejected.Message}"),
-        AmazonClientException when error.GetBaseException() is AmazonServiceException { StatusCode: not 0 } role =>
-            (ObjectStoreError.Denied, $"the role: {role.ErrorCode}: {role.Message}"),
-        AmazonClientException when error.Message.Contains("credentials", StringComparison.OrdinalIgnoreCase) =>
-            (ObjectStoreError.Denied,
-                $"set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role. {error.Message}"),
-        _ => null,
-    };
+    public (ObjectStoreError Error, string Detail)? Explain(Exception error) => AwsErrors.OfStore(error);
 
     public void Dispose()
     {
@@ -182,25 +184,38 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
         }
     }
 
-    private static ObjectStoreError ErrorOf(AmazonServiceException error) => (error.ErrorCode, error.StatusCode) switch
+    // A bucket with Object Lock takes no upload without a checksum.
+    [SuppressMessage("Security", "CA5351", Justification = "The header Content-MD5 only detects damage.")]
+    private static string ChecksumOf(Stream body)
     {
-        ("NoSuchKey", _) => ObjectStoreError.Missing,
-        ("NoSuchBucket" or "PermanentRedirect" or "InvalidBucketName", _) => ObjectStoreError.NoStore,
-        ("QuotaExceeded" or "XMinioAdminBucketQuotaExceeded", _) or (_, HttpStatusCode.InsufficientStorage) =>
-            ObjectStoreError.Full,
-        ("ExpiredToken" or "InvalidToken" or "AuthorizationHeaderMalformed", _)
-            or (_, HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden) => ObjectStoreError.Denied,
-        _ => ObjectStoreError.Unavailable,
-    };
+        byte[] hash = MD5.HashData(body);
+        body.Position = 0;
+        return Convert.ToBase64String(hash);
+    }
 
     private static ObjectEntry EntryOf(S3Object one) => new(one.Key, one.Size ?? 0, TimeOf(one.LastModified))
     {
-        IsArchived = one.StorageClass?.Value is "GLACIER" or "DEEP_ARCHIVE",
+        IsArchived = StoreUrl.IsArchive(one.StorageClass?.Value),
     };
 
     // An unknown time is the latest, so that nothing is deleted for its age.
     private static DateTimeOffset TimeOf(DateTime? time) =>
         time is { } known ? known.ToUniversalTime() : DateTimeOffset.MaxValue;
+
+    private async Task<RangeBody?> OpenAsync(string key, long position, int count, CancellationToken cancellation)
+    {
+        try
+        {
+            ByteRange range = new(position, position + count - 1);
+            GetObjectResponse response = await Client.GetObjectAsync(
+                new GetObjectRequest { BucketName = Bucket, Key = key, ByteRange = range }, cancellation);
+            return new RangeBody(response.ResponseStream, response.ContentLength, response.ContentRange, response);
+        }
+        catch (AmazonS3Exception error) when (error.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
+        {
+            return null;
+        }
+    }
 
     private Task<PutObjectResponse> PutAsync(string key, Stream body, string? condition, CancellationToken cancellation)
     {
@@ -209,8 +224,11 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
             BucketName = Bucket,
             Key = key,
             InputStream = body,
+            MD5Digest = ChecksumOf(body),
             ContentType = Binary,
             StorageClass = StorageClass,
+            ServerSideEncryptionMethod = Encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = address.KmsKey,
             IfNoneMatch = condition,
             AutoCloseStream = false,
             UseChunkEncoding = false,

@@ -31,6 +31,7 @@ internal sealed class StoreConnections : HttpClientFactory
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
+            LimitUnsentBytes(socket);
             await socket.ConnectAsync(context.DnsEndPoint, cancellation);
             await Task.Yield();
             return new PooledStream(socket);
@@ -39,6 +40,24 @@ internal sealed class StoreConnections : HttpClientFactory
         {
             socket.Dispose();
             throw;
+        }
+    }
+
+    // Linux would take megabytes at once, and their slow way out would look like a request without progress.
+    private static void LimitUnsentBytes(Socket socket)
+    {
+        const int TcpNotSentLowWatermark = 25;
+        try
+        {
+            if (OperatingSystem.IsLinux())
+            {
+                socket.SetRawSocketOption(
+                    (int)ProtocolType.Tcp, TcpNotSentLowWatermark, BitConverter.GetBytes(Pieces.Bytes));
+            }
+        }
+        catch (SocketException)
+        {
+            // Some emulators lack the option, and only very slow links need it.
         }
     }
 

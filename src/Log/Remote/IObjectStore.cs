@@ -25,6 +25,6 @@ public interface IObjectStore : IDisposable
     /// <summary>Deletes objects. A missing one is no error.</summary>
     Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellation);
 
-    /// <summary>Removes the unlisted parts of cut-off writes that began before a time.</summary>
+    /// <summary>Removes unlisted leftovers from before a time, such as the parts of cut-off writes.</summary>
     Task AbortWritesAsync(string prefix, DateTimeOffset before, CancellationToken cancellation);
 }

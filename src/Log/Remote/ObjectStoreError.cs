@@ -20,4 +20,13 @@ public enum ObjectStoreError
 
     /// <summary>The object does not hold what was written.</summary>
     Damaged,
+
+    /// <summary>The object is in a storage class from which it must be brought back before a read.</summary>
+    Archived,
+
+    /// <summary>A retention policy or a legal hold forbids replacing or deleting the object.</summary>
+    Locked,
+
+    /// <summary>The store rejects the request for another reason, and would do so again.</summary>
+    Rejected,
 }

@@ -6,4 +6,8 @@ public sealed class ObjectStoreException(ObjectStoreError error, string message,
     : Exception(message, inner)
 {
     public ObjectStoreError Error => error;
+
+    /// <summary>True if one object cannot be read, while the store itself works.</summary>
+    public bool IsUnreadableObject =>
+        error is ObjectStoreError.Missing or ObjectStoreError.Damaged or ObjectStoreError.Archived;
 }

@@ -7,6 +7,8 @@ internal static class PluginAddress
 {
     public const string BackendKey = "storage.backend.class";
 
+    private const string ProviderKey = "storage.aws.credentials.provider.class";
+
     // A part is in memory as a whole.
     private const int MaxPartBytes = 256 << 20;
 
@@ -38,23 +40,38 @@ internal static class PluginAddress
 
     private static StoreAddress CompleteS3(StoreAddress address, PluginKeys keys)
     {
-        const string Id = "storage.aws.access.key.id", Secret = "storage.aws.secret.access.key";
-        const string Class = "storage.s3.storage.class";
-        string? storageClass = keys.Text(Class)?.ToUpperInvariant();
+        const string Style = "storage.s3.path.style.access.enabled";
         return address with
         {
             Endpoint = Single(address.Endpoint, keys, "storage.s3.endpoint.url", StoreUrl.EndpointOf),
             Region = Single(address.Region, keys, "storage.s3.region", StoreUrl.LabelOf),
-            UsesPathStyle = keys.Flag("storage.s3.path.style.access.enabled"),
-            StorageClass = storageClass is "GLACIER" or "DEEP_ARCHIVE"
-                ? throw keys.Invalid(Class, "a class whose objects can be read at once")
-                : storageClass,
+            UsesPathStyle = Single(address.UsesPathStyle, keys.Flag(Style), keys, Style),
+            StorageClass = Single(address.StorageClass, keys, "storage.s3.storage.class", StoreUrl.StorageClassOf),
             PartBytes = keys.Number("storage.s3.multipart.upload.part.size", 5 << 20, MaxPartBytes)
                 ?? address.PartBytes,
-            Login = (keys.Text(Id) ?? keys.Text(Secret)) is null
-                ? address.Login
-                : new StoreLogin { KeyId = keys.Required(Id), Secret = keys.Required(Secret) },
+            Login = S3LoginOf(keys),
         };
+    }
+
+    private static StoreLogin S3LoginOf(PluginKeys keys)
+    {
+        const string Id = "storage.aws.access.key.id", Secret = "storage.aws.secret.access.key";
+        const string KeyFile = "storage.aws.credentials.file";
+        (string? token, string? file) = (keys.Text("storage.aws.session.token"), keys.Text(KeyFile));
+        if ((keys.Text(Id) ?? keys.Text(Secret) ?? token) is not null)
+        {
+            return file is null
+                ? new StoreLogin { KeyId = keys.Required(Id), Secret = keys.Required(Secret), SessionToken = token }
+                : throw keys.Error(KeyFile, "and the keys in this config are two logins; set only one");
+        }
+
+        // The usual search includes the logins of these classes. With another, it would find the wrong login.
+        return file is not null || keys.Peek(ProviderKey)?.Split('.')[^1].Replace("CredentialsProvider", "")
+            is null or "Default" or "EnvironmentVariable" or "WebIdentityTokenFile" or "Profile" or "Container"
+            or "InstanceProfile"
+            ? new StoreLogin { KeyFile = file }
+            : throw keys.Error(
+                ProviderKey, "names a Java class, which cannot be loaded; use keys, a profile or a role instead");
     }
 
     private static StoreAddress CompleteAzure(StoreAddress address, PluginKeys keys)
@@ -79,9 +96,10 @@ internal static class PluginAddress
     }
 
     private static string? Single(string? ofUrl, PluginKeys keys, string key, Func<string, string> parse) =>
-        keys.Parsed(key, parse) switch
-        {
-            { } value when (ofUrl ?? value) != value => throw keys.Error(key, "differs from the URL's; set only one"),
-            var value => value ?? ofUrl,
-        };
+        Single(ofUrl, keys.Parsed(key, parse), keys, key);
+
+    private static T Single<T>(T ofUrl, T ofKey, PluginKeys keys, string key) =>
+        ofUrl is null || ofKey is null || ofUrl.Equals(ofKey)
+            ? ofKey ?? ofUrl
+            : throw keys.Error(key, "differs from the URL's; set only one");
 }

@@ -62,7 +62,7 @@ internal sealed class WatchedStore(IObjectStore inner, TimeProvider time) : Stor
         }
         catch (ObjectStoreException error)
         {
-            End(pending, error.Error is ObjectStoreError.Missing or ObjectStoreError.Damaged ? null : error);
+            End(pending, error.IsUnreadableObject ? null : error);
             throw;
         }
         finally
@@ -76,7 +76,7 @@ internal sealed class WatchedStore(IObjectStore inner, TimeProvider time) : Stor
 
     private static StoreFault FaultOf(ObjectStoreError error) => error switch
     {
-        ObjectStoreError.Denied => StoreFault.Denied,
+        ObjectStoreError.Denied or ObjectStoreError.Locked or ObjectStoreError.Rejected => StoreFault.Denied,
         ObjectStoreError.Full => StoreFault.Full,
         _ => StoreFault.Down,
     };

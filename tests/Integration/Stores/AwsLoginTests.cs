@@ -15,12 +15,14 @@ public sealed class AwsLoginTests : IDisposable
     private readonly ConcurrentQueue<string> _requests = new();
     private readonly HttpMock _mock;
 
+    // Gets the action of a request for a role, or null.
+    private Func<string?, (int, string)> _respond =
+        action => action is null ? (403, HttpMock.Error("AccessDenied")) : (200, RoleFor(action));
+
     public AwsLoginTests() => _mock = new((request, body) =>
     {
         _requests.Enqueue($"{request.RawUrl} {request.Headers["Authorization"]} {body}");
-        return HttpUtility.ParseQueryString(body)["Action"] is { } action
-            ? (200, RoleFor(action))
-            : (403, HttpMock.Error("AccessDenied"));
+        return _respond(HttpUtility.ParseQueryString(body)["Action"]);
     });
 
     public void Dispose()
@@ -35,15 +37,7 @@ public sealed class AwsLoginTests : IDisposable
     public async Task Start_RoleThatTheStoreRefuses_UsesTheRoleAndNamesTheCause(string variables, string proof)
     {
         await File.WriteAllTextAsync(Path.Combine(_folder, "token"), "of-the-pod");
-        await File.WriteAllTextAsync(Path.Combine(_folder, "config"), $"""
-            [profile keys]
-            aws_access_key_id = OFTHEPROFILE
-            aws_secret_access_key = hunter2
-            [profile tier]
-            role_arn = {Role}
-            source_profile = keys
-            region = eu-north-1
-            """);
+        WriteProfiles("OFTHEPROFILE");
 
         string output = await StartAsync(variables.Replace("=token", $"={Path.Combine(_folder, "token")}"));
 
@@ -51,6 +45,47 @@ public sealed class AwsLoginTests : IDisposable
         Assert.DoesNotContain("hunter2", output);
         Assert.Contains(proof, _requests.First());
         Assert.Matches("^/history/shop/kraftsharp/trial-1 .*Credential=OFTHEROLE/.*/eu-north-1/s3/", _requests.Last());
+    }
+
+    [Fact]
+    public async Task Start_MountedKeysAreRenewedAndTheirRoleIsRefused_UsesThemAndGivesTheReason()
+    {
+        WriteProfiles("FIRST");
+        _respond = action =>
+        {
+            if (action is null)
+            {
+                WriteProfiles("SECOND");
+                return (200, "");
+            }
+
+            return _requests.Last().Contains("Credential=SECOND/")
+                ? (403, $"<ErrorResponse>{HttpMock.Error("AccessDenied")}</ErrorResponse>")
+                : (200, RoleFor(action));
+        };
+
+        Assert.Matches(
+            "Cannot read .* refuses the login.*the role was not granted: HTTP 403 AccessDenied: Refused",
+            await StartAsync("AWS_PROFILE=tier"));
+    }
+
+    // Behind a link, as in a mounted Secret, a watcher of the folder sees no change of the file.
+    private void WriteProfiles(string keyId)
+    {
+        string target = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "mount")).FullName, "profiles");
+        File.WriteAllText(target, $"""
+            [profile keys]
+            aws_access_key_id = {keyId}
+            aws_secret_access_key = hunter2
+            [profile tier]
+            role_arn = {Role}
+            source_profile = keys
+            region = eu-north-1
+            """);
+        if (!File.Exists(Path.Combine(_folder, "config")))
+        {
+            File.CreateSymbolicLink(Path.Combine(_folder, "config"), target);
+        }
     }
 
     private async Task<string> StartAsync(string variables)

@@ -27,37 +27,6 @@ public sealed class CloudStoreTests
         await CheckAsync(server, api, new StoreLogin { Secret = "d3Jvbmc=" });
     }
 
-    [Theory]
-    [InlineData(507, "XMinioStorageFull", ObjectStoreError.Full)]
-    [InlineData(403, "QuotaExceeded", ObjectStoreError.Full)]
-    [InlineData(400, "ExpiredToken", ObjectStoreError.Denied)]
-    [InlineData(404, "NotFromAStore", ObjectStoreError.Unavailable)]
-    [InlineData(200, "A body that ignores the range", ObjectStoreError.Unavailable)]
-    public async Task Read_ResponseOfACompatibleStore_GetsItsCause(int status, string code, ObjectStoreError cause)
-    {
-        using HttpMock mock = new((_, _) => (status, HttpMock.Error(code)));
-        using IObjectStore store = CloudDrivers.Open(AddressOf(mock));
-
-        await FailsAsync(cause, () => store.ReadAsync("a", 1, new byte[1], default));
-    }
-
-    [Fact]
-    public async Task Calls_ServerStaysSilent_EndAtTheirLimit()
-    {
-        using HttpMock mock = new((_, _) => null);
-        StoreAddress address = AddressOf(mock);
-        using CloudStore store = new(address, new S3Api(address)) { RequestTimeout = TimeSpan.FromMilliseconds(50) };
-
-        await FailsAlwaysAsync(ObjectStoreError.Unavailable, store);
-    }
-
-    private static StoreAddress AddressOf(HttpMock mock)
-    {
-        Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-        StoreLogin login = new() { KeyId = "id", Secret = "secret" };
-        return new(StoreKind.S3, "history") { Endpoint = mock.Url, Region = "us-east-1", Login = login };
-    }
-
     /// <summary>Cuts off two uploads. Only the one with the prefix is removed, and not while it is young.</summary>
     private static async Task CheckAbortAsync(StoreAddress address, S3Api api)
     {

@@ -18,6 +18,9 @@ internal sealed class HttpMock : IDisposable
 
     public string Url { get; } = $"http://127.0.0.1:{TestServer.FreePort()}";
 
+    /// <summary>The headers of every response.</summary>
+    public WebHeaderCollection Headers { get; } = [];
+
     /// <summary>Returns the body of an error of S3.</summary>
     public static string Error(string code) => $"<Error><Code>{code}</Code><Message>Refused</Message></Error>";
 
@@ -32,6 +35,7 @@ internal sealed class HttpMock : IDisposable
             if (respond(call.Request, await reader.ReadToEndAsync()) is var (status, body))
             {
                 call.Response.StatusCode = status;
+                call.Response.Headers.Add(Headers);
                 call.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: true);
             }
         }

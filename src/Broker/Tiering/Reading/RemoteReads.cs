@@ -174,7 +174,7 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
                 return new(ErrorCode.RequestTimedOut, $"Tiered storage is too slow for {log.TopicPartition}");
             case OperationCanceledException or ObjectDisposedException:
                 return new(ErrorCode.ReplicaNotAvailable, "The broker is stopping");
-            case ObjectStoreException { Error: ObjectStoreError.Missing or ObjectStoreError.Damaged } error:
+            case ObjectStoreException { IsUnreadableObject: true } error:
                 if (NoteBadObject(error))
                 {
                     RemoteReadLogMessages.BadObject(_logger, error.Message);

@@ -28,8 +28,7 @@ public sealed class RemoteServices(
         {
             return await Cache.GetAsync<byte[]>(segment.SourceOf(kind), cancellation);
         }
-        catch (ObjectStoreException error) when (error.Error is ObjectStoreError.Missing or ObjectStoreError.Damaged
-            && !IsDeleted(segment.Segment))
+        catch (ObjectStoreException error) when (error.IsUnreadableObject && !IsDeleted(segment.Segment))
         {
             onBadIndex(error);
             return [];

@@ -20,6 +20,12 @@ public sealed record StoreAddress(StoreKind Kind, string Root)
 
     public string? StorageClass { get; init; }
 
+    /// <summary>The server-side encryption of S3, as its header names it; null for the bucket's default.</summary>
+    public string? Encryption { get; init; }
+
+    /// <summary>The id, alias or ARN of the key for an encryption by KMS.</summary>
+    public string? KmsKey { get; init; }
+
     /// <summary>The size of the parts in which a large object is written.</summary>
     public int PartBytes { get; init; } = 8 << 20;
 

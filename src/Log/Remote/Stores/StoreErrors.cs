@@ -3,7 +3,7 @@ namespace KRaftSharp.Log.Remote.Stores;
 /// <summary>Words the failures of all stores alike.</summary>
 public static class StoreErrors
 {
-    private const int MaxDetailLength = 300;
+    private const int MaxDetailLength = 500;
 
     /// <param name="action">A verb, such as "write".</param>
     /// <param name="key">The object or the prefix. It is empty for the whole store.</param>
@@ -23,6 +23,9 @@ public static class StoreErrors
         ObjectStoreError.NoStore => "the bucket, container or folder does not exist",
         ObjectStoreError.Missing => "the object does not exist",
         ObjectStoreError.Damaged => "the object is damaged",
+        ObjectStoreError.Archived => "the object is archived",
+        ObjectStoreError.Locked => "the object is locked by a retention policy or a legal hold",
+        ObjectStoreError.Rejected => "the store rejects the request",
         _ => "the store is not available",
     };
 

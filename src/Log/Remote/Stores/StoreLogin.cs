@@ -10,6 +10,12 @@ public sealed class StoreLogin
     /// <summary>The secret of an S3 access key, or the key of an Azure account.</summary>
     public string? Secret { get; init; }
 
+    /// <summary>The token of a temporary S3 access key.</summary>
+    public string? SessionToken { get; init; }
+
+    /// <summary>The path of a file with an S3 access key, as Aiven's plugin reads it.</summary>
+    public string? KeyFile { get; init; }
+
     public string? SasToken { get; init; }
 
     public string? ConnectionString { get; init; }

@@ -70,10 +70,21 @@ public static class StoreUrl
 
     /// <summary>Checks the name of a region or an account, which becomes part of a host name.</summary>
     /// <exception cref="FormatException">It is not valid.</exception>
-    public static string LabelOf(string name) =>
-        name.Length is > 0 and <= 63 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
-            ? name
-            : throw new FormatException("the name of a region or an account has only letters, digits and dashes");
+    public static string LabelOf(string name) => IsLabel(name)
+        ? name
+        : throw new FormatException("the name of a region or an account has only letters, digits and dashes");
+
+    /// <summary>Checks the name of a storage class of S3. Compatible stores have names of their own.</summary>
+    /// <exception cref="FormatException">It is not valid, or names an archive.</exception>
+    public static string StorageClassOf(string name) => IsLabel(name) && !IsArchive(name.ToUpperInvariant())
+        ? name.ToUpperInvariant()
+        : throw new FormatException("choose a storage class whose objects can be read at once, such as STANDARD_IA");
+
+    /// <summary>Tells if the objects of a storage class of S3 must be brought back before a read.</summary>
+    public static bool IsArchive(string? storageClass) => storageClass is "GLACIER" or "DEEP_ARCHIVE";
+
+    private static bool IsLabel(string name) =>
+        name.Length is > 0 and <= 63 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
     // A folder is created for any path, so a mistake would look like a store that works.
     private static string CheckPath(string path, bool allowsRelative)
@@ -144,8 +155,11 @@ public static class StoreUrl
             throw new FormatException("the prefix has a backslash, a control character, or a part . or ..");
         }
 
-        return parts.Skip(1).SelectMany(query => query.Split('&', StringSplitOptions.RemoveEmptyEntries))
+        address = parts.Skip(1).SelectMany(query => query.Split('&', StringSplitOptions.RemoveEmptyEntries))
             .Aggregate(address, WithOption);
+        return address is { Encryption: "AES256", KmsKey: not null }
+            ? throw new FormatException("the option kms-key does not go with sse=AES256")
+            : address;
     }
 
     private static StoreAddress WithOption(StoreAddress address, string option)
@@ -157,9 +171,26 @@ public static class StoreUrl
             ("endpoint", _) => address with { Endpoint = EndpointOf(value) },
             ("region", StoreKind.S3) => address with { Region = LabelOf(value) },
             ("account", StoreKind.Azure) => address with { Account = LabelOf(value) },
-            _ => throw new FormatException(
-                $"the options of this URL are endpoint and {(address.Kind == StoreKind.S3 ? "region" : "account")}; "
-                + "a login goes into the variables"),
+            ("storage-class", StoreKind.S3) => address with { StorageClass = StorageClassOf(value) },
+            ("path-style", StoreKind.S3) => bool.TryParse(value, out bool usesPath)
+                ? address with { UsesPathStyle = usesPath }
+                : throw new FormatException("the option path-style is true or false"),
+            ("sse", StoreKind.S3) => address with { Encryption = EncryptionOf(value) },
+            ("kms-key", StoreKind.S3) => value.Length > 0 && value.All(c => c is > ' ' and <= '~')
+                ? address with { KmsKey = value, Encryption = address.Encryption ?? "aws:kms" }
+                : throw new FormatException("the option kms-key is the id, the alias or the ARN of a key"),
+            (_, StoreKind.S3) => throw Unknown("sse, kms-key, storage-class, path-style, endpoint and region"),
+            _ => throw Unknown("endpoint and account"),
         };
+
+        static FormatException Unknown(string options) =>
+            new($"the options of this URL are {options}; a login goes into the variables");
     }
+
+    private static string EncryptionOf(string name) => name.ToLowerInvariant() switch
+    {
+        "aes256" => "AES256",
+        ("aws:kms" or "aws:kms:dsse") and var known => known,
+        _ => throw new FormatException("the option sse is aws:kms, aws:kms:dsse or AES256"),
+    };
 }

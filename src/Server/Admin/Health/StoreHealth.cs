@@ -89,7 +89,8 @@ internal static class StoreHealth
         StoreFault.Slow => ("is slow", "Check the network and the load of the store."),
         StoreFault.Stalled => ("gets no uploads", "Uploads resume when the cause is gone."),
         StoreFault.Full => ("is full", "Enlarge the store, or lower the retention of tiered topics."),
-        StoreFault.Denied => ("refuses the login", "Renew the login, or give it the missing right."),
+        StoreFault.Denied =>
+            ("refuses the login or its requests", "Renew the login, give it the missing right, or correct the URL."),
         _ => ("is down", "Remote records are unreadable until it is back."),
     };
 

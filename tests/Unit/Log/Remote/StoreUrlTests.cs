@@ -21,10 +21,11 @@ public sealed class StoreUrlTests
     [Fact]
     public void Parse_Options_AreRead()
     {
-        StoreAddress s3 = StoreAddress.Parse("s3://b/p?endpoint=http://127.0.0.1:8333/&Region=auto");
+        StoreAddress s3 = StoreAddress.Parse("s3://b/p?endpoint=http://127.0.0.1:8333/&Region=auto&path-style=False");
         StoreAddress azure = StoreAddress.Parse("azure://c?account=shop&endpoint=https%3A%2F%2Fhost%2Fshop");
 
         Assert.Equal(("http://127.0.0.1:8333", "auto", "p/"), (s3.Endpoint, s3.Region, s3.Prefix));
+        Assert.False(s3.UsesPathStyle);
         Assert.Equal(("https://host/shop", "shop"), (azure.Endpoint, azure.Account));
     }
 
@@ -50,6 +51,11 @@ public sealed class StoreUrlTests
     [InlineData("s3://bucket/a/../b", "prefix")]
     [InlineData("s3://bucket?secret=hunter2", "endpoint and region")]
     [InlineData("s3://bucket?endpoint=http://id:hunter2@host", "without a login")]
+    [InlineData("s3://bucket?sse=hunter2", "aws:kms")]
+    [InlineData("s3://bucket?kms-key=a&sse=aes256", "does not go with")]
+    [InlineData("s3://bucket?kms-key=a%0D%0Ahunter2", "ARN")]
+    [InlineData("s3://bucket?storage-class=glacier", "read at once")]
+    [InlineData("s3://bucket?path-style", "true or false")]
     [InlineData("azure://box?sig=hunter2", "endpoint and account")]
     [InlineData("azure://box?account=a.b/hunter2", "an account")]
     [InlineData("https://shop.blob.core.windows.net/box?sig=hunter2", "azure://CONTAINER")]
@@ -88,7 +94,7 @@ public sealed class StoreUrlTests
         string[] pieces =
         [
             "s3:", "azure:", "file:", "//", "/", "\\", "..", "b", "C:", "?", "&", "=", "endpoint", "http://", "%",
-            "%00", "%2F", "@", " ", "\0", "ü", "\ud800",
+            "%00", "%2F", "@", " ", "\0", "ü", "\ud800", "//b?sse=", "//b?kms-key=", "&storage-class=",
         ];
         Prng random = new(38);
         for (int i = 0; i < 5000; i++)

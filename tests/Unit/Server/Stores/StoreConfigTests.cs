@@ -54,6 +54,10 @@ public sealed class StoreConfigTests
     [InlineData($"{Url}=azure://c/p .storage.azure.connection.string=s", "azure://c/p s")]
     [InlineData($"{Url}=s3://b {S3} .storage.aws.access.key.id=i .storage.aws.secret.access.key=k", "s3://b k")]
     [InlineData($"remote.log.storage.manager.impl.prefix=my. {Url}=s3://b my.storage.s3.region=r", "s3://b r")]
+    [InlineData($"{Url}=s3://b?storage-class=cold .storage.aws.credentials.file=/f", "s3://b /f COLD")]
+    [InlineData(
+        $"{S3} .storage.aws.access.key.id=i .storage.aws.secret.access.key=k .storage.aws.session.token=t",
+        "s3://b k t")]
     public void From_UrlOrPluginKeys_GiveTheAddress(string keys, string wanted)
     {
         StoreConfig config = Read(keys);
@@ -62,7 +66,7 @@ public sealed class StoreConfigTests
         string?[] parts =
         [
             $"{address}", address.Region, address.Account, address.Endpoint, login.Secret, login.SasToken,
-            login.ConnectionString,
+            login.ConnectionString, login.SessionToken, login.KeyFile, address.StorageClass,
         ];
         Assert.Equal(wanted, string.Join(' ', parts.OfType<string>()));
         Assert.Empty(config.Warnings);
@@ -92,6 +96,10 @@ public sealed class StoreConfigTests
     [InlineData($"{S3} .encryption.key.pairs=a .encryption.key.pairs.a.private.key.file=hunter2", "no readable file")]
     [InlineData($"{S3} .custom.metadata.fields.include=SIZE", "REMOTE_SIZE")]
     [InlineData($"{Url}=s3://b?region=a .storage.s3.region=b", "differs from the URL")]
+    [InlineData($"{Url}=s3://b?path-style=true .storage.s3.path.style.access.enabled=false", "differs from the URL")]
+    [InlineData($"{S3} .storage.aws.session.token=hunter2", "rsm.config.storage.aws.access.key.id must be set")]
+    [InlineData($"{S3} .storage.aws.credentials.file=/f .storage.aws.access.key.id=i", "two logins")]
+    [InlineData($"{S3} .storage.aws.credentials.provider.class=com.example.Vault", "cannot be loaded")]
     public void From_WrongKeys_AreRefusedByNameWithoutSecrets(string keys, string cause)
     {
         string message = Assert.Throws<NodeConfigException>(() => Read(keys)).Message;
@@ -104,7 +112,7 @@ public sealed class StoreConfigTests
     [InlineData(".compression.enabled=true")]
     [InlineData(".fetch.chunk.cache.size=hunter2")]
     [InlineData(".storage.azure.account.key=hunter2")]
-    [InlineData(".storage.aws.credentials.provider.class=hunter2")]
+    [InlineData(".storage.aws.credentials.provider.class=hunter2.DefaultCredentialsProvider")]
     [InlineData(".encryption.key.pair.id=hunter2")]
     [InlineData("remote.log.storage.manager.class.name=com.example.Tier")]
     [InlineData("remote.log.storage.manager.class.path=/opt/*")]

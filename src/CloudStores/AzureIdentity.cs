@@ -1,0 +1,83 @@
+using Azure.Core;
+using Azure.Identity;
+using KRaftSharp.Log.Remote;
+using Microsoft.Identity.Client;
+
+namespace KRaftSharp.CloudStores;
+
+/// <summary>The managed or workload identity of this process. Microsoft's library gets and renews its tokens.</summary>
+/// <remarks>The variables choose one identity. The library's default chain would try one after another, so that a
+/// forgotten key would end in a long wait, or in the login of a developer.</remarks>
+internal static class AzureIdentity
+{
+    private const string Choice = "AZURE_TOKEN_CREDENTIALS";
+    private const string TokenFile = "AZURE_FEDERATED_TOKEN_FILE";
+    private const string ClientId = "AZURE_CLIENT_ID";
+
+    // The platforms that have an endpoint of their own set one of these. A virtual machine sets none.
+    private static readonly string[] Endpoints =
+        ["IDENTITY_ENDPOINT", "MSI_ENDPOINT", "AZURE_POD_IDENTITY_AUTHORITY_HOST"];
+
+    /// <summary>Returns null if the variables name no identity. Sends nothing yet.</summary>
+    /// <exception cref="FormatException">The variables are incomplete or malformed.</exception>
+    public static TokenCredential? Find()
+    {
+        try
+        {
+            return Variables.Get(Choice)?.ToLowerInvariant() switch
+            {
+                "workloadidentitycredential" => Workload(),
+                "managedidentitycredential" => Managed(),
+                not (null or "prod") => throw new FormatException(
+                    $"{Choice} must be ManagedIdentityCredential or WorkloadIdentityCredential"),
+                _ when Variables.Get(TokenFile) is not null => Workload(),
+                _ => Endpoints.Any(name => Variables.Get(name) is not null) ? Managed() : null,
+            };
+        }
+        catch (Exception error) when (error is ArgumentException or UriFormatException)
+        {
+            throw new FormatException($"an AZURE_ variable of the identity is malformed: {error.Message}");
+        }
+    }
+
+    /// <summary>Explains why an identity has no token.</summary>
+    public static (ObjectStoreError Error, string Detail) Explain(Exception error)
+    {
+        MsalServiceException? response =
+            Failures.ChainOf(error).OfType<MsalServiceException>().FirstOrDefault(one => one.StatusCode != 0);
+        (bool canPass, string detail) = response is { StatusCode: var status }
+            ? (IsOutage(status), $"HTTP {status}: {response.Message}")
+            : (Failures.IsOfNetwork(error), Failures.DetailOf(error));
+        return (Failures.OfLogin(canPass), $"no token for the identity: {detail}");
+
+        // The service of a virtual machine gives 410 while it is updated.
+        static bool IsOutage(int status) => status == 410 || Failures.OfStatus(status) == ObjectStoreError.Unavailable;
+    }
+
+    private static WorkloadIdentityCredential Workload() => new(WithLimits(new WorkloadIdentityCredentialOptions
+    {
+        TenantId = Required("AZURE_TENANT_ID"),
+        ClientId = Required(ClientId),
+        TokenFilePath = Required(TokenFile),
+
+        // The operator has named the authority, and a closed network cannot ask the public one about it.
+        DisableInstanceDiscovery = true,
+    }));
+
+    private static ManagedIdentityCredential Managed() => new(WithLimits(new ManagedIdentityCredentialOptions(
+        Variables.Get(ClientId) is { } id
+            ? ManagedIdentityId.FromUserAssignedClientId(id)
+            : ManagedIdentityId.SystemAssigned)));
+
+    private static string Required(string name) =>
+        Variables.Get(name) ?? throw new FormatException($"a workload identity needs the variable {name}");
+
+    // A failure must arrive before the limit of the request, which would blame the store.
+    private static T WithLimits<T>(T options)
+        where T : TokenCredentialOptions
+    {
+        options.Retry.MaxRetries = 1;
+        options.Retry.NetworkTimeout = TimeSpan.FromSeconds(8);
+        return options;
+    }
+}

@@ -1,0 +1,173 @@
+using System.Collections.Concurrent;
+using KRaftSharp.CloudStores;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Stores;
+using static KRaftSharp.Tests.Integration.Stores.StoreContract;
+
+namespace KRaftSharp.Tests.Integration.Stores;
+
+/// <summary>The drivers of S3 and Azure against mocks, for the rules that SeaweedFS and Azurite lack.</summary>
+public sealed class CloudRulesTests
+{
+    private const string S3 = "s3://history?region=us-east-1";
+    private const string Azure = "azure://history?account=shop";
+
+    private readonly ConcurrentQueue<string> _seen = new();
+
+    [Theory]
+    [InlineData(S3, 507, "XMinioStorageFull", ObjectStoreError.Full)]
+    [InlineData(S3, 403, "QuotaExceeded", ObjectStoreError.Full)]
+    [InlineData(S3, 400, "ExpiredToken", ObjectStoreError.Denied)]
+    [InlineData(S3, 403, "InvalidObjectState", ObjectStoreError.Archived)]
+    [InlineData(S3, 400, "KMS.DisabledException", ObjectStoreError.Rejected)]
+    [InlineData(S3, 409, "OperationAborted", ObjectStoreError.Unavailable)]
+    [InlineData(S3, 404, "NotFromAStore", ObjectStoreError.Unavailable)]
+    [InlineData(S3, 200, "A body that ignores the range", ObjectStoreError.Unavailable)]
+    [InlineData(Azure, 409, "BlobArchived", ObjectStoreError.Archived)]
+    [InlineData(Azure, 409, "BlobImmutableDueToPolicy", ObjectStoreError.Locked)]
+    [InlineData(Azure, 400, "AccountRequiresHttps", ObjectStoreError.Rejected)]
+    [InlineData(Azure, 403, "KeyBasedAuthenticationNotPermitted", ObjectStoreError.Denied)]
+    public async Task Read_ErrorOfTheStore_GetsItsCause(string url, int status, string code, ObjectStoreError cause)
+    {
+        using HttpMock mock = new((_, _) => (status, HttpMock.Error(code)));
+        mock.Headers["Content-Type"] = "application/xml";
+        using IObjectStore store = CloudDrivers.Open(AddressOf(mock, url));
+
+        await FailsAsync(cause, () => ReadAsync(store, "a"));
+    }
+
+    [Fact]
+    public async Task Read_BucketOfAnotherRegion_NamesThatRegion()
+    {
+        using HttpMock mock = new((_, _) => (301, HttpMock.Error("PermanentRedirect")));
+        mock.Headers["x-amz-bucket-region"] = "eu-north-1";
+        using IObjectStore store = CloudDrivers.Open(AddressOf(mock, S3));
+
+        Assert.Contains("region eu-north-1", await FailsAsync(ObjectStoreError.Rejected, () => ReadAsync(store, "a")));
+    }
+
+    [Fact]
+    public async Task Read_Denied_IsAMissingObjectOnlyIfTheListLacksIt()
+    {
+        using HttpMock mock = new((request, _) => request.QueryString["prefix"] is "a" or "ab"
+            ? (200, "<ListBucketResult><Contents><Key>ab</Key></Contents></ListBucketResult>")
+            : (403, HttpMock.Error("AccessDenied")));
+        using IObjectStore store = CloudDrivers.Open(AddressOf(mock, S3));
+
+        await FailsAsync(ObjectStoreError.Missing, () => ReadAsync(store, "a"));
+        await FailsAsync(ObjectStoreError.Denied, () => ReadAsync(store, "ab"));
+        await FailsAsync(ObjectStoreError.Denied, () => ReadAsync(store, "outside"));
+    }
+
+    [Fact]
+    public async Task Write_WholeAndInParts_SendsChecksumsAndTheOptionsOfTheUrl()
+    {
+        const string Checksum = "kAFQmDzST7DWlj99KOF/cg==", Options = "STANDARD_IA aws:kms alias/shop";
+        const string Encryption = "x-amz-server-side-encryption";
+        string[] names = ["Content-MD5", "x-amz-storage-class", Encryption, $"{Encryption}-aws-kms-key-id"];
+        using HttpMock mock = new((request, _) =>
+        {
+            _seen.Enqueue(string.Join(' ', names.Select(request.Headers.Get).OfType<string>()));
+            return (200, "<Result><UploadId>1</UploadId></Result>");
+        });
+        mock.Headers["ETag"] = "\"0-1\"";
+        using IObjectStore store = CloudDrivers.Open(
+            AddressOf(mock, $"{S3}&storage-class=standard_ia&kms-key=alias/shop") with { PartBytes = 3 });
+
+        await store.WriteAsync("a", new BytesContent("abc"u8.ToArray()), default);
+        await store.WriteAsync("a", new BytesContent("abcabc"u8.ToArray()), default);
+
+        Assert.Equal([$"{Checksum} {Options}", Options, Checksum, Checksum], _seen.SkipLast(1));
+    }
+
+    [Fact]
+    public async Task Calls_KeyFileChanges_UseTheNewKeys()
+    {
+        using HttpMock mock = new((request, _) =>
+        {
+            string keyId = request.Headers["Authorization"]!.Split('=', '/')[1];
+            _seen.Enqueue(keyId + request.Headers["x-amz-security-token"]);
+            return (204, "");
+        });
+        string file = Path.GetTempFileName();
+        using IObjectStore store = CloudDrivers.Open(AddressOf(mock, S3) with { Login = new() { KeyFile = file } });
+
+        await DeleteAsync("\uFEFFaws.access.key.id = first \r\naws.secret.access.key=s\r\n");
+        await DeleteAsync("rsm.config.storage.aws.access.key.id=next\naws.secret.access.key=s\naws.session.token=+t");
+        string incomplete = await FailsAsync(ObjectStoreError.Denied, () => DeleteAsync("aws.access.key.id=last"));
+        File.Delete(file);
+
+        Assert.Equal(["first", "next+t"], _seen);
+        Assert.Contains($"{file} lacks aws.secret.access.key", incomplete);
+
+        async Task DeleteAsync(string keys)
+        {
+            await File.WriteAllTextAsync(file, keys);
+            await store.DeleteAsync(["a"], default);
+        }
+    }
+
+    [Fact]
+    public async Task Calls_HierarchicalNamespace_ListNoFolderAndRemoveTheEmptyOnes()
+    {
+        const string Folder = "<Metadata><hdi_isfolder>true</hdi_isfolder></Metadata>";
+        string blobs = Blob("empty", Folder) + Blob("full", Folder) + Blob("full/a", "");
+        using HttpMock mock = new((request, _) =>
+        {
+            if (request.HttpMethod == "GET")
+            {
+                return (200, $"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker/></EnumerationResults>");
+            }
+
+            _seen.Enqueue($"{request.HttpMethod} {request.RawUrl}");
+            return (202, "");
+        });
+        using IObjectStore store = CloudDrivers.Open(AddressOf(mock, Azure) with { Endpoint = $"{mock.Url}/shop" });
+
+        Assert.Equal("full/a", Assert.Single(await store.ListAsync("", default).ToListAsync()).Key);
+        await store.AbortWritesAsync("", DateTimeOffset.UnixEpoch, default);
+        await store.AbortWritesAsync("", DateTimeOffset.MaxValue, default);
+
+        Assert.Equal(["DELETE /shop/history/empty"], _seen);
+
+        static string Blob(string name, string more) => $"<Blob><Name>{name}</Name><Properties><Etag>1</Etag>"
+            + $"<Last-Modified>{DateTimeOffset.UnixEpoch.AddDays(1):R}</Last-Modified></Properties>{more}</Blob>";
+    }
+
+    [Fact]
+    public async Task Calls_ServerStaysSilent_EndAtTheirLimit()
+    {
+        using HttpMock mock = new((_, _) => null);
+        StoreAddress address = AddressOf(mock, S3);
+        using CloudStore store = new(address, new S3Api(address)) { RequestTimeout = TimeSpan.FromMilliseconds(50) };
+
+        await FailsAlwaysAsync(ObjectStoreError.Unavailable, store);
+    }
+
+    [Fact]
+    public async Task Upload_OnASlowLink_EndsOnlyWhenNoBytesMove()
+    {
+        ManualTime time = new();
+        using RequestLimit limit = new(TimeSpan.FromSeconds(20), time, default);
+        using BodyStream body = new(new byte[4 * Pieces.Bytes], limit);
+
+        while (body.Position < body.Length)
+        {
+            await body.ReadExactlyAsync(new byte[Pieces.Bytes]);
+            time.Advance(19_000);
+        }
+
+        Assert.False(limit.Token.IsCancellationRequested);
+        time.Advance(2000);
+        Assert.True(limit.Token.IsCancellationRequested);
+    }
+
+    private static Task<ObjectRead> ReadAsync(IObjectStore store, string key) =>
+        store.ReadAsync(key, 1, new byte[1], default);
+
+    private static StoreAddress AddressOf(HttpMock mock, string url)
+    {
+        Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
+        return StoreAddress.Parse(url) with { Endpoint = mock.Url, Login = new() { KeyId = "id", Secret = "a2V5" } };
+    }
+}

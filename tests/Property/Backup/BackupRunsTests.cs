@@ -131,6 +131,67 @@ public sealed class BackupRunsTests
         }
     }
 
+    [Theory]
+    [InlineData(StoreCall.Delete, "started", ObjectStoreError.Denied, 0)]
+    [InlineData(StoreCall.Delete, "started", ObjectStoreError.Rejected, 1)]
+    [InlineData(StoreCall.Write, "summary", ObjectStoreError.Full, 1)]
+    public void Create_CallFailsAfterThePoint_SucceedsAndAPruneTidiesUp(
+        StoreCall call, string file, ObjectStoreError error, int warnings)
+    {
+        BackupWorld world = Started();
+        Refuse(world, error, (kind, key) => kind == call && key.EndsWith(file, StringComparison.Ordinal));
+
+        world.Create();
+
+        Assert.Equal((3, 0), (world.Verify().Points, world.Verify().Damage.Count));
+        Assert.Equal(warnings, world.Warnings.Count(line => line.Contains("the point is complete")));
+        world.Faults.Before = null;
+        world.Prune(0);
+        Assert.DoesNotContain(world.Store.Entries, one => BackupKeys.IsMark(one.Key));
+        Assert.Empty(world.Verify().Damage);
+    }
+
+    [Fact]
+    public void Prune_LoginMayNotDelete_HidesNoPoint()
+    {
+        BackupWorld world = Started();
+        Refuse(world, ObjectStoreError.Denied, (kind, _) => kind == StoreCall.Delete);
+
+        Assert.Throws<ObjectStoreException>(() => world.Prune(long.MaxValue));
+
+        Assert.Equal(2, world.Verify().Points);
+    }
+
+    [Fact]
+    public void Prune_YoungFilesAreImmutable_RemovesOnlyThePointsThatAreFree()
+    {
+        BackupWorld world = Started();
+        HashSet<string> old = [.. world.Store.Entries.Select(one => one.Key)];
+        Refuse(world, ObjectStoreError.Locked, (kind, key) =>
+            kind is StoreCall.Delete or StoreCall.Write && world.Store[key] is not null && !old.Contains(key));
+        world.Create();
+        world.Create();
+        world.Store[BackupKeys.Batches(BackupKeys.Run(4, 0), 0)] = [1];
+
+        Assert.Throws<ObjectStoreException>(() => world.Prune(long.MaxValue));
+        Assert.Equal(4, world.Verify().Points);
+
+        world.Prune(0);
+        Assert.Contains(world.Warnings, line => line.Contains("still locks 1 file "));
+        world.Prune(world.Points[2].Point.Time);
+        world.Prune(0);
+        Assert.Equal((2, 0), (world.Verify().Points, world.Verify().Damage.Count));
+    }
+
+    [Fact]
+    public void Verify_FileIsArchived_NamesIt()
+    {
+        BackupWorld world = Started();
+        Refuse(world, ObjectStoreError.Archived, (_, key) => key == BackupKeys.Point(1));
+
+        Assert.Equal("archived by the store", Assert.Single(world.Verify().Damage).Damage);
+    }
+
     [Fact]
     public void Prune_AfterAKilledRun_RemovesItsFilesOnlyIfItIsDead()
     {
@@ -202,6 +263,10 @@ public sealed class BackupRunsTests
     }
 
     /// <summary>Returns a backup with two points, and new records for a third.</summary>
+    private static void Refuse(BackupWorld world, ObjectStoreError error, Func<StoreCall, string, bool> applies) =>
+        world.Faults.Before = (kind, key) =>
+            applies(kind, key) ? throw StoreErrors.Of(error, world.Store, $"{kind}", key) : Task.CompletedTask;
+
     private static BackupWorld Started()
     {
         BackupWorld world = new(seed: 3);

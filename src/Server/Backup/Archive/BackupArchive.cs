@@ -125,6 +125,10 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
                 {
                     throw new DamagedFileException(key, "damaged: the store's own checksum is wrong");
                 }
+                catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Archived)
+                {
+                    throw DamagedFileException.Archived(key);
+                }
             },
             cancellation);
 }

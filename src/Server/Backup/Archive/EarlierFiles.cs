@@ -94,7 +94,7 @@ internal sealed class EarlierFiles
         _listed.TryGetValue(key, out ObjectEntry file) switch
         {
             false => DamagedFileException.Missing(key),
-            true when file.IsArchived => new(key, "archived by the store"),
+            true when file.IsArchived => DamagedFileException.Archived(key),
             true when size is not null && file.Size != size => new(key, "damaged: its size is wrong"),
             true => null,
         };

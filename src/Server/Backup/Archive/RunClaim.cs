@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Remote;
 using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Server.Backup.Archive;
@@ -29,6 +30,19 @@ internal static class RunClaim
         {
             int earlier = others.Count(other => string.CompareOrdinal(other, run) < 0);
             await Task.Delay(Turn * (1 + earlier), archive.Services.Time, cancellation);
+        }
+    }
+
+    /// <summary>Deletes the marks of a run that has written its point, if the store allows that.</summary>
+    public static async Task ReleaseAsync(BackupArchive archive, string run)
+    {
+        try
+        {
+            await archive.DeleteAsync([BackupKeys.Started(run), BackupKeys.Claim(run)], CancellationToken.None);
+        }
+        catch (ObjectStoreException error) when (error.Error is ObjectStoreError.Denied or ObjectStoreError.Locked)
+        {
+            // A well-protected backup is set up like this. A prune removes the marks.
         }
     }
 

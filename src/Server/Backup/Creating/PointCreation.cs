@@ -68,8 +68,15 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
             throw Overtaken();
         }
 
-        await archive.WriteSummaryAsync(point.Summary, CancellationToken.None);
-        await archive.DeleteAsync([BackupKeys.Started(point.Run), BackupKeys.Claim(point.Run)], CancellationToken.None);
+        try
+        {
+            await archive.WriteSummaryAsync(point.Summary, CancellationToken.None);
+            await RunClaim.ReleaseAsync(archive, point.Run);
+        }
+        catch (ObjectStoreException error)
+        {
+            archive.Services.Warn($"{error.Message}; the point is complete, and the next prune tidies up");
+        }
     }
 
     private OvertakenException Overtaken() => new($"another run has added a point to {archive.Name} first");

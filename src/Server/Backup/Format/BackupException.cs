@@ -20,6 +20,8 @@ internal sealed class DamagedFileException(string key, string damage) : BackupEx
 
     public static DamagedFileException Missing(string key) => new(key, "missing");
 
+    public static DamagedFileException Archived(string key) => new(key, "archived by the store");
+
     /// <exception cref="DamagedFileException">The condition is false.</exception>
     public static void ThrowUnless(bool condition, string key, string otherwise)
     {

@@ -2,6 +2,8 @@ using System.Text;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Server.Backup.Archive;
 using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Server.Backup.Running;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Backup.Upkeep;
 
@@ -84,31 +86,84 @@ internal sealed class Pruning
             await _archive.WriteSummaryAsync(summary, cancellation);
         }
 
-        string mark = BackupKeys.Pruned(_lastRemoved);
-        string[] points = [.. _points.Keys.Where(key => BackupKeys.PointOf(key) <= _lastRemoved && key != mark)];
-        if (points.Length > 0)
-        {
-            await _archive.WriteAsync(mark, "pruned\n"u8.ToArray(), cancellation);
-            await _archive.DeleteAsync(points, cancellation);
-        }
-
-        await _archive.DeleteAsync(points.Length > 0 || _points.Keys.Contains(mark) ? [mark] : [], cancellation);
+        await RemovePointsAsync(cancellation);
         foreach (string run in _unneeded.Select(file => BackupKeys.RunOf(file.Key)!)
             .Where((run, i) => _unneeded[i].Key == BackupKeys.Started(run)))
         {
             await _archive.AbortWritesAsync(BackupKeys.FolderOf(run), DateTimeOffset.MaxValue, cancellation);
         }
 
-        await _archive.DeleteAsync(_unneeded.ConvertAll(file => file.Key), cancellation);
-        foreach (IGrouping<string, ObjectEntry> run in _deadRuns)
+        HashSet<string> locked = await DeleteUnlockedAsync(_unneeded.ConvertAll(file => file.Key), cancellation);
+        foreach (IGrouping<string, ObjectEntry> run in _deadRuns.ToArray())
         {
-            await RunClaim.TryRemoveAsync(_archive, run.Key, cancellation);
+            if (await MeetsLockAsync(RunClaim.TryRemoveAsync(_archive, run.Key, cancellation)))
+            {
+                locked.UnionWith(run.Select(file => file.Key));
+                _deadRuns.Remove(run);
+            }
+        }
+
+        _unneeded.RemoveAll(file => locked.Contains(file.Key));
+        if (locked.Count(key => !BackupKeys.IsMark(key)) is > 0 and var count)
+        {
+            _archive.Services.Warn(
+                $"the store still locks {Amounts.Of(count, "file")} that no point needs; a later prune removes them");
         }
 
         foreach (string folder in (string[])[BackupKeys.Points, BackupKeys.Data])
         {
             await _archive.AbortWritesAsync(folder, _archive.Services.Time.GetUtcNow() - MaxSilence, cancellation);
         }
+    }
+
+    private static async Task<bool> MeetsLockAsync(Task deletion)
+    {
+        try
+        {
+            await deletion;
+            return false;
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Locked)
+        {
+            return true;
+        }
+    }
+
+    private async Task RemovePointsAsync(CancellationToken cancellation)
+    {
+        string mark = BackupKeys.Pruned(_lastRemoved);
+        string[] files = [.. _points.Keys.Where(key => BackupKeys.PointOf(key) <= _lastRemoved)];
+        List<string> marks = [.. files.Where(BackupKeys.IsMark)];
+        string[] points = [.. files.Except(marks)];
+        if (points.Length > 0 && !marks.Contains(mark))
+        {
+            // A missing right or a lock must show before the mark hides any point. Where files are locked, the run of
+            // the last point has left a mark of its age. Elsewhere a name that no file has is enough.
+            string? started = _unneeded.Select(file => file.Key).FirstOrDefault(
+                key => BackupKeys.RunOf(key) is { } run && BackupKeys.NumberOf(run) == _lastRemoved
+                    && key == BackupKeys.Started(run));
+            await _archive.DeleteAsync([started ?? BackupKeys.Pruned(0)], cancellation);
+            await _archive.WriteAsync(mark, "pruned\n"u8.ToArray(), cancellation);
+            marks.Add(mark);
+        }
+
+        await _archive.DeleteAsync(points, cancellation);
+        await DeleteUnlockedAsync(marks, cancellation);
+    }
+
+    /// <summary>Returns the files that stay. An immutable container locks the young ones, such as marks.</summary>
+    private async Task<HashSet<string>> DeleteUnlockedAsync(List<string> keys, CancellationToken cancellation)
+    {
+        bool[] isLocked = new bool[keys.Count];
+        if (await MeetsLockAsync(_archive.DeleteAsync(keys, cancellation)))
+        {
+            await TaskGroup.ForEachAsync(
+                [.. Enumerable.Range(0, keys.Count)], ReadAhead.Width,
+                async (i, token) => isLocked[i] = await MeetsLockAsync(_archive.DeleteAsync([keys[i]], token)),
+                cancellation);
+        }
+
+        return [.. keys.Where((_, i) => isLocked[i])];
     }
 
     private async Task FindEndedTopicsAsync(CancellationToken cancellation)

@@ -128,7 +128,8 @@ internal sealed class GroupShard : ICoordinatorState
         }
 
         IEnumerable<(TopicPartition Partition, Uuid TopicId)> partitions = query.Partitions
-            ?? Offsets.Of(query.GroupId).Keys.Select(partition => (partition, default(Uuid)));
+            ?? (query.CopiesOnly ? Offsets.CopiesOf(query.GroupId) : Offsets.Of(query.GroupId).Keys)
+                .Select(partition => (partition, default(Uuid)));
         return new OffsetQueryResult(ErrorCode.None, [.. partitions.Select(
             requested => Fetch(query, requested.Partition, requested.TopicId))]);
     }

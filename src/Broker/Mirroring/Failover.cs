@@ -14,6 +14,7 @@ internal sealed class Failover(CopyOwner owner, MirrorServices services, LeaderR
 {
     private readonly SortedSet<string> _opened = new(StringComparer.Ordinal);
     private readonly HashSet<AbortedTransactionPart> _aborted = [];
+    private readonly HashSet<(Uuid Topic, int Partition)> _storedEnds = [];
 
     /// <exception cref="MirrorException">The failover has not begun.</exception>
     public async Task<SwitchResult> RunAsync(Func<string, bool> selects, int timeoutMs)
@@ -26,11 +27,26 @@ internal sealed class Failover(CopyOwner owner, MirrorServices services, LeaderR
                where one.Copy.IsClosed && selects(one.Topic.Name)
                select one.Topic.Id,
         ];
+
+        // An interrupted run may have written markers since it stored an end.
+        _storedEnds.UnionWith(
+            from one in services.TopicsOf(owner)
+            where one.Copy.Phase == CopyPhase.Aborting
+            from index in one.Topic.Partitions.Keys
+            where SwitchEnds.Find(services.Image.Mirrors, owner.Name, one.Topic.Name, index) is not null
+            select (one.Topic.Id, index));
         long offset = (await services.Store.MoveAsync(MirrorChange.Abort, owner, ids)).MetadataOffset;
         string? error;
         do
         {
-            error = await TryFinishAsync(ids, offset);
+            try
+            {
+                error = await TryFinishAsync(ids, offset);
+            }
+            catch (MirrorException failure)
+            {
+                error = failure.Message;
+            }
         }
         while (error is not null && await backoff.WaitAsync());
 
@@ -64,6 +80,7 @@ internal sealed class Failover(CopyOwner owner, MirrorServices services, LeaderR
 
         // The transactions are listed first, because the response to their abort can be lost.
         ILookup<Uuid, CopyReportData.Report> reports = await AskAsync(CopyQuery.Inspect, closed, offset);
+        await (owner.IsRestore ? Task.CompletedTask : StoreEndsAsync(reports.SelectMany(static same => same)));
         await AskAsync(CopyQuery.Abort, closed.FindAll(one => reports[one.Id].Any(it => it.Open.Count > 0)), offset);
         ILookup<string?, TopicImage> byError = closed.ToLookup(topic => CheckReady(topic, reports[topic.Id]));
         string? error = byError.Select(static same => same.Key).FirstOrDefault(static key => key is not null);
@@ -72,16 +89,16 @@ internal sealed class Failover(CopyOwner owner, MirrorServices services, LeaderR
             return error;
         }
 
-        try
-        {
-            await services.Store.MoveAsync(MirrorChange.Open, owner, byError[null].Select(static topic => topic.Id));
-            _opened.UnionWith(byError[null].Select(static topic => topic.Name));
-            return error;
-        }
-        catch (MirrorException failure)
-        {
-            return failure.Message;
-        }
+        await services.Store.MoveAsync(MirrorChange.Open, owner, byError[null].Select(static topic => topic.Id));
+        _opened.UnionWith(byError[null].Select(static topic => topic.Name));
+        return error;
+    }
+
+    private async Task StoreEndsAsync(IEnumerable<CopyReportData.Report> reports)
+    {
+        var first = reports.Where(one => !_storedEnds.Contains((one.TopicId, one.PartitionIndex))).ToList();
+        await SwitchEnds.StoreAsync(services, owner.Name, first);
+        _storedEnds.UnionWith(first.Select(static one => (one.TopicId, one.PartitionIndex)));
     }
 
     private async Task<ILookup<Uuid, CopyReportData.Report>> AskAsync(

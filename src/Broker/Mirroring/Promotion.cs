@@ -20,7 +20,9 @@ internal sealed class Promotion(
     private readonly CopyOwner _owner = new(mirror.Name);
     private readonly HashSet<string> _seen = []; // the topics that the controller was asked to open
     private bool _hasSynced;
-    private long _sumOfEnds;
+    private CopyReportData.Report[] _reports = [];
+
+    private long SumOfEnds => _reports.Aggregate(0L, static (sum, one) => sum + one.EndOffset);
 
     /// <summary>Returns the topics that it has opened.</summary>
     /// <exception cref="MirrorException">No topic was opened.</exception>
@@ -133,7 +135,7 @@ internal sealed class Promotion(
     private async Task<string?> SwitchAsync(SourceComparison source)
     {
         // Group offsets are limited to our ends, so they are final only if the ends stay.
-        long sumOfEnds = _sumOfEnds;
+        long sumOfEnds = SumOfEnds;
         await sync();
         List<TopicCopy> chosen = Closed();
         HashSet<Uuid> ids = [.. chosen.Select(static one => one.Topic.Id)];
@@ -143,9 +145,10 @@ internal sealed class Promotion(
         {
             List<TopicCopy> held = Closed().FindAll(one => ids.Contains(one.Topic.Id));
             string? difference = await CompareAsync(source, held, hold.MetadataOffset)
-                ?? (_sumOfEnds == sumOfEnds ? null : "Records still arrive. Stop the producers of the source.");
+                ?? (SumOfEnds == sumOfEnds ? null : "Records still arrive. Stop the producers of the source.");
             if (difference is null)
             {
+                await SwitchEnds.StoreAsync(services, mirror.Name, _reports);
                 _seen.UnionWith(held.Select(static one => one.Topic.Name));
                 await services.Store.MoveAsync(MirrorChange.Open, _owner, ids, hold.Hold);
             }
@@ -165,7 +168,7 @@ internal sealed class Promotion(
     {
         ILookup<Uuid, CopyReportData.Report> reports =
             await leaders.AskAsync(CopyQuery.Inspect, topics.Select(static one => one.Topic), metadataOffset);
-        _sumOfEnds = reports.SelectMany(static same => same).Aggregate(0L, static (sum, one) => sum + one.EndOffset);
+        _reports = [.. reports.SelectMany(static same => same)];
         return topics.ConvertAll(one =>
                 Check(one.Topic, [.. reports[one.Topic.Id]]) ?? CheckUpstream(one, reports[one.Topic.Id]))
             .Find(static obstacle => obstacle is not null) ?? await source.CompareAsync(topics, reports);

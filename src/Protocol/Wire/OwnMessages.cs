@@ -106,13 +106,16 @@ public static class OwnMessages
     public static readonly OwnMessage<bool?, OffsetActivity?> CommitActivity =
         new(ApiKey.OffsetFetch, 10_000, OwnRight.OfCarrier, Flag, Activity);
 
+    public static readonly OwnMessage<bool?> CopiesOnly =
+        new(ApiKey.OffsetFetch, 10_002, OwnRight.OfCarrier, Flag);
+
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
         AcceptLoss,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
-        CopyOrigin,
+        CopyOrigin, CopiesOnly,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

@@ -132,7 +132,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
     {
         if (command is { Action: MirrorAction.Status, Name: null })
         {
-            return await StatusAsync(node.Image.Mirrors.Definitions.Values);
+            return await StatusAsync(node.Image.Mirrors.Definitions.Values, command);
         }
 
         string name = command.Name ?? "";
@@ -144,12 +144,12 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
         MirrorDefinition mirror = await FindAsync(name);
         return command.Action switch
         {
-            MirrorAction.Status => await StatusAsync([mirror]),
+            MirrorAction.Status => await StatusAsync([mirror], command),
             MirrorAction.Alter => await new MirrorAlteration(node, logins, _lead, time).RunAsync(mirror, command),
             MirrorAction.Promote =>
                 _lead.SyncOf(mirror) is { } sync ? await Switch().PromoteAsync(sync) : NoLead(),
             MirrorAction.Failover => await Switch().FailoverAsync(),
-            MirrorAction.Delete => await Switch().DeleteAsync(),
+            MirrorAction.Delete => await Switch().DeleteAsync(await FindLateWritesAsync(mirror, command)),
             _ => new MirrorResult(ErrorCode.UnsupportedVersion, "This broker does not know the command. Upgrade it"),
         };
 
@@ -167,6 +167,14 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
             ?? throw new MirrorException(ErrorCode.ResourceNotFound, $"There is no mirror '{name}'");
     }
 
-    private async Task<MirrorResult> StatusAsync(IEnumerable<MirrorDefinition> mirrors) =>
-        new() { Mirrors = [.. await Task.WhenAll(mirrors.Select(mirror => MirrorStatuses.OfAsync(node, mirror)))] };
+    private async Task<MirrorResult> StatusAsync(IEnumerable<MirrorDefinition> mirrors, MirrorCommand command)
+    {
+        return new() { Mirrors = [.. await Task.WhenAll(mirrors.Select(OfAsync))] };
+
+        async Task<MirrorStatus> OfAsync(MirrorDefinition mirror) =>
+            (await FindLateWritesAsync(mirror, command)).AddTo(await MirrorStatuses.OfAsync(node, mirror));
+    }
+
+    private Task<LateWrites> FindLateWritesAsync(MirrorDefinition mirror, MirrorCommand command) =>
+        new LateWrites(node, mirror).FindAsync(logins, command.TimeoutMs);
 }

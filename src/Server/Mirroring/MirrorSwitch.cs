@@ -92,7 +92,8 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
             .. (await node.Mirrors.DescribeAsync(mirror.Name)).Where(one => closed.Contains(one.Topic))
                 .Select(MirrorGaps.AtFailover),
         ];
-        CopyPlan plan = Plan([.. ends, .. MirrorGaps.Stored(Notes, closed.Contains)]);
+        List<PlanItem> applications = await new SwitchedApplications(node, closed).AtFailoverAsync();
+        CopyPlan plan = Plan([.. ends, .. applications, .. MirrorGaps.Stored(Notes, closed.Contains)]);
         if (command.IsDryRun)
         {
             return CheckChoice(Changed(Closed, [], plan));
@@ -116,7 +117,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
                 : done;
     }
 
-    public async Task<MirrorResult> DeleteAsync()
+    public async Task<MirrorResult> DeleteAsync(LateWrites late)
     {
         List<string> topics = [.. Topics.Select(topic => topic.Name)];
         MirrorFindings findings = new(node.Image, mirror.Name);
@@ -131,7 +132,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
                 ErrorCode.PolicyViolation, $"Topic {closed} is not writable. Promote the mirror or fail over first");
         }
 
-        return new MirrorResult { Change = new ChangedMirror(mirror.Name, topics, [], forgotten) };
+        return new() { Change = new ChangedMirror(mirror.Name, topics, [], [.. late.Warnings, .. forgotten]) };
     }
 
     // The tool asks for the plan before each promotion, so it must outlast the same outages.

@@ -63,6 +63,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.UserLogins, new() { User = "u" }, "10100:0000027500000000000000000000000000000000000000000100");
         Pin(OwnMessages.OffsetReset, true, "10000:01");
         Pin(OwnMessages.OffsetCopy, true, "10001:01");
+        Pin(OwnMessages.CopiesOnly, true, "10002:01");
         Pin(OwnMessages.CommitActivity, true, "10000:01");
         Pin(
             OwnMessages.CommitActivity.Response, new OffsetActivity(1, 2, 3),

@@ -26,6 +26,12 @@ internal sealed class OffsetCommits(GroupServices services)
                 continue;
             }
 
+            if (isCopy && commit.Offset < 0)
+            {
+                records.Add(OffsetStore.Tombstone(groupId, commit.Partition));
+                continue;
+            }
+
             records.Add(OffsetStore.Record(groupId, commit.Partition, new OffsetCommitValue
             {
                 Offset = commit.Offset,

@@ -10,4 +10,8 @@ namespace KRaftSharp.Broker.Groups.Offsets;
 /// (KIP-447).</param>
 internal sealed record OffsetQuery(
     string GroupId, string? MemberId, int MemberEpoch,
-    IReadOnlyList<(TopicPartition Partition, Uuid TopicId)>? Partitions, bool RequireStable);
+    IReadOnlyList<(TopicPartition Partition, Uuid TopicId)>? Partitions, bool RequireStable)
+{
+    /// <summary>True if "all partitions" means only the offsets that a mirror may still change.</summary>
+    public bool CopiesOnly { get; init; }
+}

@@ -39,6 +39,10 @@ internal sealed class OffsetStore
         Of(groupId).Any(one => !one.Value.IsCopy && topics.Contains(one.Key.Topic)) || (HasPending(groupId)
             && _writers.Keys.Any(key => key.Group == groupId && topics.Contains(key.Partition.Topic)));
 
+    /// <summary>Returns the group's partitions of the topics in which only a mirror has committed.</summary>
+    public IEnumerable<TopicPartition> CopiesOf(string groupId) => Of(groupId).GroupBy(one => one.Key.Topic)
+        .Where(topic => topic.All(one => one.Value.IsCopy)).SelectMany(topic => topic, (_, one) => one.Key);
+
     /// <summary>Keeps the next commit of a partition from counting as consumption.</summary>
     public void ExpectReset(string groupId, TopicPartition partition)
     {

@@ -103,7 +103,10 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         }
 
         OffsetQueryResult result = await groups.FetchAsync(
-            new OffsetQuery(group.GroupId, group.MemberId, group.MemberEpoch, partitions, fetch.RequireStable));
+            new OffsetQuery(group.GroupId, group.MemberId, group.MemberEpoch, partitions, fetch.RequireStable)
+            {
+                CopiesOnly = OwnMessages.CopiesOnly.Read(fetch.UnknownTags) is true,
+            });
         if (result.Error != ErrorCode.None)
         {
             response.ErrorCode = result.Error;

@@ -182,7 +182,8 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         [
             .. groups.Zip(readers, (group, i) => new SavedGroup(
                 group.Id, offsets[i]!, group.IsShare,
-                group.Configs?.Select(one => new SavedConfig(one.Name, one.Value!, one.Source)).ToArray())),
+                group.Configs?.Select(one => new SavedConfig(one.Name, one.Value!, one.Source)).ToArray(),
+                ExactlyOnce.IsStopped(all[i]))),
         ];
     }
 

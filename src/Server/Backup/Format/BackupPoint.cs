@@ -80,8 +80,9 @@ internal sealed record SavedPartition(
 
 /// <param name="IsShare">True if the offsets are the start offsets of a share group.</param>
 /// <param name="Configs">Null if they were not read.</param>
+/// <param name="IsStopped">True if it is known that no client was reading for the group.</param>
 internal sealed record SavedGroup(
-    string Id, SavedOffset[] Offsets, bool IsShare = false, SavedConfig[]? Configs = null);
+    string Id, SavedOffset[] Offsets, bool IsShare = false, SavedConfig[]? Configs = null, bool IsStopped = false);
 
 internal sealed record SavedOffset(string Topic, int Partition, long Offset, string Metadata);
 

@@ -20,6 +20,9 @@ internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule
     /// <summary>The chosen topics with records before the time, in a partition that the point lacks.</summary>
     public string[] Newer { get; private init; } = [];
 
+    /// <summary>The groups of the next point, if the cut is after the time of the point.</summary>
+    public SavedGroup[]? LaterGroups { get; private init; }
+
     /// <summary>Returns the cut at the ends of a point.</summary>
     public static Cut At(BackupPoint point) => new(
         [],
@@ -63,6 +66,7 @@ internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule
             searches.Where(one => one.Value.Continues).ToDictionary(one => one.Key, one => one.Value.End),
             new AbortRule(parts), view)
         {
+            LaterGroups = until > point.Time ? next.Groups : null,
             Broken = TopicsWith(search => search.IsBroken),
             Compacted = TopicsWith(search => search.LacksRecords),
             Newer = TopicsWith(search => search.IsNewWithRecords),

@@ -14,13 +14,15 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
     public async Task<Original> ReadAsync(
         SavedTopic[] topics, RestoredPartition[][] partitions, SavedGroup[] groups, CancellationToken cancellation)
     {
+        IEnumerable<PlanItem> applications =
+            RestoredApplications.GapsOf([.. partitions.SelectMany(all => all)], groups, choice.Between?.LaterGroups);
         Original original = new(options.Topics, [.. topics.Zip(partitions, TopicOf)])
         {
             Groups = Array.ConvertAll(groups, group => new OriginalGroup(
                 group.Id, group.IsShare, group.Configs is null ? null : EntriesOf(group.Configs))),
             Acls = Array.ConvertAll(choice.Point.Acls ?? [], acl => acl.ToBinding()),
             AclChoice = options.RestoresAcls ? AclChoice.All : AclChoice.None,
-            Gaps = [.. GapsOf().Select(gap =>
+            Gaps = [.. GapsOf().Concat(applications).Select(gap =>
                 gap.Kind == PlanKinds.Topic ? gap with { Name = options.NameOf(gap.Name) } : gap)],
         };
         try

@@ -66,8 +66,11 @@ internal sealed class RestoredPartition(TopicPartition source, TopicPartition ta
     /// <summary>The key of the oldest index with pieces of this log. Older ones can have those of another.</summary>
     public string? OldestIndex { get; set; }
 
+    public bool HasTransactions { get; private set; }
+
     public void Count(Piece piece)
     {
+        HasTransactions |= piece.Contents.HasTransactions;
         Bytes += piece.Size;
         if (piece.Contents.MinTimestamp >= 0)
         {

@@ -107,6 +107,33 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
         return offsets;
     }
 
+    /// <summary>Returns the offsets of one group. Unlike a list, it fails if the login may not see one.</summary>
+    public async Task<GroupOffsets> OffsetsAsync(
+        string group, TopicPartition[] partitions, CancellationToken cancellation)
+    {
+        try
+        {
+            return new(await CallAsync(
+                $"read the offsets of the source's group {group}",
+                _admin.Groups.ListOffsetsAsync(group, partitions, cancellation: cancellation)));
+        }
+        catch (MirrorException error) when (error.Error == ErrorCode.GroupIdNotFound)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns the high watermark, or the error, for each partition.</summary>
+    public async Task<Dictionary<TopicPartition, Outcome<long>>> EndsAsync(
+        IEnumerable<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        var ends = await CallAsync(
+            "read the source's ends", _admin.Logs.ListOffsetsAsync(partitions, OffsetSpec.Latest, false, cancellation));
+        return ends.ToDictionary(end => end.Key, end => end.Value.IsOk
+            ? Outcome.Of(end.Value.Value.Offset)
+            : Outcome.Failed<long>(end.Value.Error, options.Hide(end.Value.Text)));
+    }
+
     /// <inheritdoc cref="GroupReads.DescribeAsync"/>
     public Task<List<OriginalGroup>> GroupsAsync(IEnumerable<GroupListing> groups, CancellationToken cancellation) =>
         CallAsync("read the configs of the source's groups", GroupReads.DescribeAsync(_admin, groups, cancellation));

@@ -18,13 +18,19 @@ internal sealed class GroupSync(SyncRound round)
 
     private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
     private readonly Dictionary<string, GroupListing> _listed = [];
+    private readonly HashSet<string> _unread = [];
     private MirrorException? _firstError;
 
     /// <summary>Returns a warning about the groups that are left alone, or null.</summary>
     /// <exception cref="MirrorException">The offsets of a group are not copied. Those of the others are.</exception>
     public async Task<string?> RunAsync()
     {
-        Dictionary<string, GroupOffsets> source = await ReadSourceAsync();
+        HashSet<string> topics =
+        [
+            .. round.Topics.Own.Where(one => one.State.IsFollowing && round.Promoted?.Invoke(one.Name) != false)
+                .Select(one => one.Name),
+        ];
+        Dictionary<string, GroupOffsets> source = await ReadSourceAsync(topics);
         Dictionary<string, int> coordinators = await round.Local.FindCoordinatorsAsync(source.Keys);
         Dictionary<string, GroupOffsets> here =
             await round.Local.CommittedAsync(coordinators.Where(one => !IsShare(one.Key)).ToDictionary());
@@ -64,6 +70,7 @@ internal sealed class GroupSync(SyncRound round)
         }
 
         await CopyConfigsAsync();
+        await RemoveDeletedAsync(topics, source);
         return _firstError is null ? DescribeMoved() : throw _firstError;
     }
 
@@ -72,7 +79,7 @@ internal sealed class GroupSync(SyncRound round)
         groups.TryGetValue(id, out GroupOffsets? offsets) && offsets.TryGetValue(partition, out OffsetAndMetadata found)
         && (found.Offset, found.Metadata) == (offset.Offset, offset.Metadata);
 
-    private bool IsShare(string id) => _listed[id].Type == GroupType.Share;
+    private bool IsShare(string id) => _listed.GetValueOrDefault(id)?.Type == GroupType.Share;
 
     private async Task<ErrorCode> CommitAsync(
         string id, int coordinator, KeyValuePair<TopicPartition, OffsetAndMetadata>[] offsets)
@@ -87,6 +94,27 @@ internal sealed class GroupSync(SyncRound round)
         ErrorCode[] errors =
             await Task.WhenAll(topics.Select(topic => round.Local.CommitAsync(id, coordinator, [.. topic])));
         return errors.FirstOrDefault(one => one != ErrorCode.None && one != error, error);
+    }
+
+    /// <summary>Commits "no offset" as a copy, so that the coordinator protects a group that has moved.</summary>
+    private async Task RemoveDeletedAsync(HashSet<string> topics, Dictionary<string, GroupOffsets> source)
+    {
+        List<CopiedGroup> groups = await CopiedGroup.ReadAsync(
+            round.Local, topics, group => group.Type != GroupType.Share && !_unread.Contains(group.Id));
+        foreach ((string id, int coordinator, GroupOffsets offsets) in groups)
+        {
+            try
+            {
+                TopicPartition[] deleted = await DeletedOffsets.ProveAsync(
+                    round, id, [.. offsets.Keys.Except(source.GetValueOrDefault(id, []).Keys)]);
+                Count(id, await CommitAsync(
+                    id, coordinator, [.. deleted.Select(one => KeyValuePair.Create(one, new OffsetAndMetadata(-1)))]));
+            }
+            catch (MirrorException error) when (!ErrorCodes.IsRetriable(error.Error))
+            {
+                _firstError ??= new(error.Error, $"{error.Message}. If the group is gone there, delete it here");
+            }
+        }
     }
 
     private async Task CopyConfigsAsync()
@@ -110,13 +138,8 @@ internal sealed class GroupSync(SyncRound round)
         }
     }
 
-    private async Task<Dictionary<string, GroupOffsets>> ReadSourceAsync()
+    private async Task<Dictionary<string, GroupOffsets>> ReadSourceAsync(HashSet<string> topics)
     {
-        HashSet<string> topics =
-        [
-            .. round.Topics.Own.Where(one => one.State.IsFollowing && round.Promoted?.Invoke(one.Name) != false)
-                .Select(one => one.Name),
-        ];
         Dictionary<string, GroupOffsets> groups = [];
         if (topics.Count == 0)
         {
@@ -127,6 +150,7 @@ internal sealed class GroupSync(SyncRound round)
             await round.Source.OffsetsAsync(topics.Contains, round.Promoted is not null, round.Cancellation))
         {
             string id = group.Id;
+            _unread.UnionWith(result.IsOk ? [] : [id]);
             if (result.Error == ErrorCode.UnsupportedVersion && group.Type == GroupType.Share)
             {
                 continue; // Kafka 4.0 does not tell its start offsets, and the plan says so

@@ -199,7 +199,7 @@ internal sealed class LocalCluster(KafkaNode node)
         }
     }
 
-    private static void Check(string purpose, Outcome result)
+    public static void Check(string purpose, Outcome result)
     {
         if (!result.IsOk)
         {

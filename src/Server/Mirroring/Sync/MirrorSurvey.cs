@@ -28,6 +28,8 @@ internal sealed class MirrorSurvey(SyncRound round)
         List<SourceTopic> source = await round.ReadSourceAsync(null);
         string[] known = [.. source.Select(topic => topic.Name!), .. round.Topics.Own.Select(topic => topic.Name)];
         _gaps.AddRange(isNew ? PlanItem.Unmatched(round.Pattern, known, MirrorGaps.CheckChoice) : []);
+        bool hasTransactions = source.Exists(topic => topic.Name == TopicNames.TransactionState);
+        _gaps.AddRange(hasTransactions ? [ExactlyOnce.NoTransactionalIds] : []);
         Dictionary<string, string> foreign = [];
         List<SourceTopic> followed = round.Choose(source, foreign);
         _gaps.AddRange(foreign.Where(one => Selects(one.Key)).Select(one => MirrorGaps.NoCopy(one.Key, one.Value)));
@@ -73,6 +75,11 @@ internal sealed class MirrorSurvey(SyncRound round)
         var offsets = await round.Source.OffsetsAsync(topics.Contains, isStable: false, round.Cancellation);
         _gaps.AddRange(offsets.Where(one => one.Value.Error is not (ErrorCode.None or ErrorCode.GroupIdNotFound))
             .Select(one => PlanItem.Unread($"the offsets of group {one.Key.Id}", one.Value.Text)));
+        if (round.Promoted is not null)
+        {
+            _gaps.AddRange(await new SwitchedApplications(Node, topics).AtPromotionAsync(round, offsets));
+        }
+
         return await round.Source.GroupsAsync(
             offsets.Where(one => one.Value is { IsOk: true, Value.Count: > 0 }).Select(one => one.Key),
             round.Cancellation);

@@ -15,18 +15,12 @@ internal static class ShareSync
         LocalCluster local, string id, int coordinator, Dictionary<TopicPartition, OffsetAndMetadata> source,
         Dictionary<TopicPartition, long> ends)
     {
-        var found = (await local.CallAsync<DescribeShareGroupOffsetsResponse>(
-            coordinator, new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = id, Topics = null }] }))
-            .Groups[0];
-        ErrorCode error = First(found.ErrorCode, found.Topics.SelectMany(one => one.Partitions, (_, p) => p.ErrorCode));
+        (ErrorCode error, Dictionary<TopicPartition, long> here) = await ReadAsync(local, id, coordinator);
         if (error is not (ErrorCode.None or ErrorCode.GroupIdNotFound))
         {
             return error;
         }
 
-        Dictionary<TopicPartition, long> here = found.Topics.SelectMany(
-            topic => topic.Partitions,
-            (topic, one) => (new TopicPartition(topic.TopicName, one.PartitionIndex), one.StartOffset)).ToDictionary();
         List<AlterShareGroupOffsetsRequestTopic> behind =
         [
             .. from one in source
@@ -45,6 +39,19 @@ internal static class ShareSync
         return error == ErrorCode.None && source.Any(one => here.GetValueOrDefault(one.Key) > one.Value.Offset)
             ? ErrorCode.PolicyViolation
             : error;
+    }
+
+    public static async Task<(ErrorCode Error, Dictionary<TopicPartition, long> Starts)> ReadAsync(
+        LocalCluster local, string id, int coordinator)
+    {
+        var found = (await local.CallAsync<DescribeShareGroupOffsetsResponse>(
+            coordinator, new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = id, Topics = null }] }))
+            .Groups[0];
+        ErrorCode error = First(found.ErrorCode, found.Topics.SelectMany(one => one.Partitions, (_, p) => p.ErrorCode));
+        Dictionary<TopicPartition, long> here = found.Topics.SelectMany(
+            topic => topic.Partitions,
+            (topic, one) => (new TopicPartition(topic.TopicName, one.PartitionIndex), one.StartOffset)).ToDictionary();
+        return (error, here);
     }
 
     private static ErrorCode First(ErrorCode whole, IEnumerable<ErrorCode> parts) =>

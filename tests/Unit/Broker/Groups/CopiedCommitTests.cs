@@ -22,6 +22,24 @@ public sealed class CopiedCommitTests
         Assert.Equal(20, Call<OffsetFetchResponse>(fetch).Groups[0].Topics[0].Partitions[0].CommittedOffset);
     }
 
+    [Fact]
+    public void CopyOfNoOffset_UntilTheGroupCommitsHere_RemovesTheOffset()
+    {
+        Commit(50, OwnMessages.OffsetCopy.ToFields(true));
+        Assert.Equal(1, CountTopics(OwnMessages.CopiesOnly.ToFields(true)));
+        Assert.Equal(ErrorCode.None, Commit(-1, OwnMessages.OffsetCopy.ToFields(true)));
+        Assert.Equal(0, CountTopics(tags: null));
+
+        Commit(20, tags: null);
+
+        Assert.Equal(ErrorCode.PolicyViolation, Commit(-1, OwnMessages.OffsetCopy.ToFields(true)));
+        Assert.Equal((1, 0), (CountTopics(tags: null), CountTopics(OwnMessages.CopiesOnly.ToFields(true))));
+    }
+
+    private int CountTopics(TaggedFields? tags) => Call<OffsetFetchResponse>(
+        new OffsetFetchRequest { Groups = [new() { GroupId = "g", Topics = null }], UnknownTags = tags })
+        .Groups[0].Topics.Count;
+
     private ErrorCode Commit(long offset, TaggedFields? tags) => Call<OffsetCommitResponse>(new OffsetCommitRequest
     {
         GroupId = "g",

@@ -98,7 +98,8 @@ const actions = name => [
     danger: true,
     request: () => ['DELETE', url`/v1/mirrors/${name}`],
     command: () => ['mirror', 'delete', name],
-    preview: () => note('warn', 'This forgets the mirror and its login. The topics stay.'),
+    preview: (/** @type {Change} */ change) =>
+      [note('warn', 'This forgets the mirror and its login. The topics stay.'), planOf(change)],
     done() {
       location.hash = '#/mirrors';
       return `Deleted mirror ${name}.`;

@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
@@ -37,6 +38,26 @@ internal static class ChainReader
         }
 
         return seen;
+    }
+
+    /// <summary>Makes the cluster create the topic of the group offsets.</summary>
+    public static Task FindCoordinatorAsync(SimClient client, ChainSite site, string group) => client.CallAsync(
+        site.Id, new FindCoordinatorRequest { CoordinatorKeys = [group] }, FindCoordinatorRequest.HighestVersion);
+
+    /// <summary>Returns the only offset of a group, or -1.</summary>
+    public static async Task<long> PositionAsync(SimClient client, ChainSite site, string group)
+    {
+        while (true)
+        {
+            await FindCoordinatorAsync(client, site, group);
+            if (await client.CallAsync(site.Id, OffsetRequests.FetchAll([group]), OffsetRequests.ManyGroups.Highest)
+                is OffsetFetchResponse { Groups: [{ ErrorCode: ErrorCode.None } found] })
+            {
+                return found.Topics is [{ Partitions: [var only] }] ? only.CommittedOffset : -1;
+            }
+
+            await client.WaitAsync(100, 100);
+        }
     }
 
     private static long Take(FetchResponse.PartitionData data, long next, List<ReadRecord> seen)

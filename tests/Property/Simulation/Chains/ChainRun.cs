@@ -13,11 +13,13 @@ internal sealed class ChainRun
 {
     private const string Complete = "a copy has all records, or a command has named what it lacks";
     private const string Faithful = "a copy shows no record that the original hides";
+    private const string Continues = "a group continues in a copy where it was in the original";
     private const int MaxSteps = 3;
     private const int ToolId = 100;
 
     // The lag of a mirror that a copy of it need not mention.
     private const int UsualLagMs = 1000;
+    private const int UsualGroupLagMs = 10_000;
 
     private readonly SimWorld _world;
     private readonly SimClient _client;
@@ -26,6 +28,8 @@ internal sealed class ChainRun
     private readonly List<ChainSite> _sites = [];
     private readonly List<ChainWriter> _writers = [];
     private long _completeUntilMs = long.MaxValue;
+    private long _groupsUntilMs = long.MaxValue;
+    private bool _hadStandby;
     private int _followers;
     private int _cuts;
 
@@ -102,6 +106,7 @@ internal sealed class ChainRun
         {
             await _tool.FollowAsync(from, to);
             _followers++;
+            _hadStandby = true;
             return true;
         }
 
@@ -116,11 +121,14 @@ internal sealed class ChainRun
             return false;
         }
 
+        // The restore from a tier says that it has no groups.
+        _groupsUntilMs = Math.Min(_groupsUntilMs, step == Step.Tier ? -1 : atMs - (_followers * UsualGroupLagMs));
         (_completeUntilMs, _followers) = (Math.Min(_completeUntilMs, atMs - (_followers * UsualLagMs)), 0);
         await StopWritersAsync();
         foreach (OriginalTopic topic in _topics)
         {
             Check(topic, await ChainReader.ReadAsync(_client, to, topic.Name), to);
+            CheckGroup(topic, await ChainReader.PositionAsync(_client, to, topic.Group), to);
         }
 
         return true;
@@ -157,6 +165,16 @@ internal sealed class ChainRun
         ReadRecord? foreign = topic.FindForeign(seen, topic.NamedFrom == long.MaxValue ? _completeUntilMs : -1);
         _world.Violations.Require(missing is null, Complete, () => $"{Story}: {topic.Name} lacks {missing}");
         _world.Violations.Require(foreign is null, Faithful, () => $"{Story}: {topic.Name} has {foreign}");
+    }
+
+    private void CheckGroup(OriginalTopic topic, long offset, ChainSite copy)
+    {
+        long end = copy.ReplicaOf(topic.Name)?.Log.LogEndOffset ?? 0;
+
+        // A standby limits an offset to its end of that moment, so a group can repeat records, but never skips one.
+        bool fits = topic.HadPosition(offset, _groupsUntilMs, end) || (_hadStandby
+            && (offset >= 0 || topic.NamedFrom == 0) && topic.Positions.Exists(one => offset <= one.Offset));
+        _world.Violations.Require(fits, Continues, () => $"{Story}: the group of {topic.Name} is at {offset}");
     }
 
     private void Name(string line)

@@ -58,6 +58,8 @@ internal sealed class ChainSite
     {
         ["default.replication.factor"] = "1",
         ["min.insync.replicas"] = "1",
+        ["offsets.topic.num.partitions"] = "1",
+        ["offsets.topic.replication.factor"] = "1",
         ["transaction.partition.verification.enable"] = "false",
         ["log.message.timestamp.after.max.ms"] = "86400000",
         ["log.roll.ms"] = $"{world.Rng.Between(200, 900)}",

@@ -1,5 +1,6 @@
 using System.Text;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
@@ -9,8 +10,8 @@ using KRaftSharp.Tests.Property.Simulation.Mirrors;
 
 namespace KRaftSharp.Tests.Property.Simulation.Chains;
 
-/// <summary>The only writer of an original topic: records, tombstones, transactions and deletions. No fault hits it, so
-/// it knows the result of each request. It writes its own markers.</summary>
+/// <summary>The only writer of an original topic: records, tombstones, transactions, deletions and group offsets. No
+/// fault hits it, so it knows the result of each request. It writes its own markers.</summary>
 internal sealed class ChainWriter(SimClient client, ChainSite site, OriginalTopic topic)
 {
     private const short LastVersionWithoutCoordinator = 11;
@@ -35,6 +36,7 @@ internal sealed class ChainWriter(SimClient client, ChainSite site, OriginalTopi
             {
                 0 when topic.Expires => TrimAsync(),
                 < 8 => EndAsync(),
+                >= 36 => MoveGroupAsync(),
                 var draw => ProduceAsync(isTransactional: draw < 20),
             });
             await client.WaitAsync(10, 200);
@@ -112,6 +114,18 @@ internal sealed class ChainWriter(SimClient client, ChainSite site, OriginalTopi
         _end++;
         Commit(marker.TransactionResult ? _open : []);
         _open.Clear();
+    }
+
+    private async Task MoveGroupAsync()
+    {
+        long offset = Math.Max(0, _end - client.Rng.Below(30));
+        await ChainReader.FindCoordinatorAsync(client, site, topic.Group);
+        OffsetCommitRequest request = OffsetRequests.Commit(topic.Group, [new(new(topic.Name, 0), new(offset))]);
+        if (await client.CallAsync(site.Id, request, OffsetRequests.ByTopicName.Highest) is OffsetCommitResponse done
+            && OffsetRequests.FirstError(done) == ErrorCode.None)
+        {
+            topic.Positions.Add((offset, NowMs));
+        }
     }
 
     private async Task TrimAsync()

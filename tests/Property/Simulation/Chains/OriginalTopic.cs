@@ -28,6 +28,12 @@ internal sealed class OriginalTopic(string name)
     /// <summary>The DeleteRecords requests. The time of one without a response is the maximum.</summary>
     public List<(long Offset, long AtMs)> Trims { get; } = [];
 
+    /// <summary>The group that reads the topic. A line that names it does not name the topic.</summary>
+    public string Group => $"readers-{name[^3..]}";
+
+    /// <summary>The acknowledged commits of the group. A reset lowers the offset.</summary>
+    public List<(long Offset, long AtMs)> Positions { get; } = [];
+
     /// <summary>The offset from which a command of the chain has said that records can be missing.</summary>
     public long NamedFrom { get; set; } = long.MaxValue;
 
@@ -40,6 +46,11 @@ internal sealed class OriginalTopic(string name)
            where !Expires || one.Record.TimestampMs > wallClockMs - RetentionMs + SkewMs
            select one.Record,
     ];
+
+    /// <summary>True if the group had an offset at a time or later. A copy limits it to its own end.</summary>
+    /// <param name="offset">-1 for none.</param>
+    public bool HadPosition(long offset, long sinceMs, long end) => Positions.Select(one => one.Offset).Prepend(-1)
+        .Skip(Positions.Count(one => one.AtMs <= sinceMs)).Any(one => Math.Min(one, end) == offset);
 
     /// <summary>Returns a record that was never committed, or that was deleted before a time.</summary>
     public ReadRecord? FindForeign(List<ReadRecord> seen, long untilMs) =>

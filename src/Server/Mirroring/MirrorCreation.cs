@@ -32,8 +32,9 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         MetadataResponse found = await source.DescribeRightsAsync(default);
         if (found.ClusterId == node.ClusterId)
         {
-            throw Invalid($"The source is this cluster: both have the cluster id {node.ClusterId}. If they are two "
-                + "clusters, format this one again with another CLUSTER_ID");
+            throw Invalid($"The source is this cluster: both have the cluster id {node.ClusterId}. Check -b, "
+                + "which names the cluster that gets the copy. If they are two clusters, format the empty one again "
+                + "with another CLUSTER_ID");
         }
 
         await CheckClusterRightAsync(source, command.CopiesAcls);

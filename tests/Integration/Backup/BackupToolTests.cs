@@ -197,6 +197,8 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         Assert.Equal(0, points[^1].GetProperty("bytes").GetInt64());
         Assert.Contains($"/again\"}} {times[^1] / 1000}", await File.ReadAllTextAsync(metrics));
         Succeeded(await RunAsync(Source, "backup", "prune", folder, "--before", $"{times[1]}", "--execute"));
+        ToolRun late = await RunAsync(Target, "restore", folder, "--until", $"{times[^1] + 1}");
+        Assert.Contains("the backup ends at", Succeeded(late).Error);
         ToolRun broken = await clusters.RestoreAsync("again", "--until", $"{times[1] + 1}");
         Assert.True(broken.Code == 1 && broken.Error.Contains("lost: topic again"), broken.Error);
         Succeeded(await clusters.RestoreAsync("again", "--until", $"{times[1]}"));

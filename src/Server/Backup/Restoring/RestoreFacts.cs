@@ -73,6 +73,13 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
                 "compaction removed records before the next point could save them, so keys can be missing or have an "
                 + "older value", earlier)),
         ];
+        if (options.Until > point.Time && cut is null)
+        {
+            gaps.Add(PlanItem.LeftOut(
+                PlanKinds.Cluster, "", $"the backup ends at {PointChoice.TextOf(point.Time)}, before --until",
+                "If the original still has the later records, add a point first"));
+        }
+
         if (options.RestoresAcls && (point.Acls is null || point.Quotas is null))
         {
             gaps.Add(PlanItem.Unread(

@@ -159,9 +159,10 @@ groups:
         expr: >-
           max_over_time(kraftsharp_backup_newest_point_missing_topics[6h]) > 0
           or kraftsharp_backup_newest_point_incomplete_topics > 0
+          or kraftsharp_backup_newest_point_unsaved_parts > min_over_time(kraftsharp_backup_newest_point_unsaved_parts[6h])
         labels: {severity: warning}
         annotations:
-          summary: "The backup {{ $labels.backup }} lacks all or a part of {{ $value }} topics that it had or was asked for. The output of kraftsharp backup create names them."
+          summary: "The backup {{ $labels.backup }} lacks topics, records or groups that it had or was asked for. The output of kraftsharp backup create names them."
       - alert: KafkaDeadLetters
         expr: >-
           sum by (job, namespace, topic) (delta(kafka_topic_partition_current_offset{topic=~".+[.]dlq|dlq[.].+"}[30m])) > 0

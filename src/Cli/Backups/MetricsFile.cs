@@ -16,6 +16,7 @@ internal static class MetricsFile
     private const string TopicsMetric = "kraftsharp_backup_newest_point_topics";
     private const string MissingMetric = "kraftsharp_backup_newest_point_missing_topics";
     private const string IncompleteMetric = "kraftsharp_backup_newest_point_incomplete_topics";
+    private const string UnsavedMetric = "kraftsharp_backup_newest_point_unsaved_parts";
 
     public static Option<FileInfo?> Option() => new("--metrics-file")
     {
@@ -67,6 +68,8 @@ internal static class MetricsFile
         text.Sample(MissingMetric, newest?.MissingTopics ?? 0, "backup", backup);
         text.Metric(IncompleteMetric, "gauge", "Its topics that are behind their original, or may have wrong keys.");
         text.Sample(IncompleteMetric, newest?.IncompleteTopics ?? 0, "backup", backup);
+        text.Metric(UnsavedMetric, "gauge", "The other parts that it lacks, such as the offsets of a group.");
+        text.Sample(UnsavedMetric, newest?.UnsavedParts ?? 0, "backup", backup);
 
         // The exporter must never read half of the file.
         string temporary = $"{file.FullName}.{Environment.ProcessId}.new";

@@ -31,7 +31,8 @@ internal sealed class MirrorChangeRun(ToolContext context)
         PrintResult(result.Change!, isRefused ? "nothing was changed" : sentence(result.Change!));
         return result.Error == ErrorCode.None ? 0 : throw new ToolException(result.Message ?? "", result.Error switch
         {
-            ErrorCode.PolicyViolation => "follow the remedy of the plan, or add --accept-loss",
+            ErrorCode.PolicyViolation when result.Change!.Plan?.Exists(item => item.Result == PlanResults.Lost) == true
+                => "follow the remedy of the plan, or add --accept-loss",
             ErrorCode.RequestTimedOut when !isRefused =>
                 "the command is safe to repeat, and then finishes the failover",
             _ => MirrorCalls.HintFor(command, result.Error),

@@ -51,16 +51,13 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
             {
                 _facts = await SurveyAsync(sync, limit.Token);
                 await PlanAsync();
-                await (command.IsPlanOnly
-                    ? Task.CompletedTask
-                    : node.Mirrors.RehearseAsync(mirror.Name, _pattern.Matches, command.TimeoutMs));
+                await (command.IsPlanOnly ? Task.CompletedTask : RehearseAsync(sync));
                 plan = Plan();
             }
 
             Check(plan); // without a closed topic, no round has run
         }
-        catch (MirrorException error)
-            when (error == _refusal || (command.IsDryRun && _facts is not null && ErrorCodes.IsRetriable(error.Error)))
+        catch (MirrorException error) when (error == _refusal || (command.IsDryRun && _facts is not null))
         {
             return Changed([], [], plan) with { Error = error.Error, Message = error.Message };
         }
@@ -154,6 +151,11 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
             }
         }
     }
+
+    // A promotion needs a complete round, and a dry run must not start one.
+    private Task RehearseAsync(MirrorSync sync) => sync.Obstacle is { } error
+        ? throw new MirrorException(error.Error, $"A promotion would fail now. {error.Message}")
+        : node.Mirrors.RehearseAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
 
     /// <summary>Keeps the last lags for the status. A repeated failover no longer knows them.</summary>
     private Task RememberAsync(PlanItem[] ends)

@@ -1,3 +1,4 @@
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Security;
 using KRaftSharp.Testing;
@@ -68,6 +69,12 @@ public sealed class SecureMirrorTests(SecureFixture ours) : IClassFixture<Secure
             async () => (await here.Acls.DescribeAsync(ofApp)).ToHashSet().SetEquals([copied, onBoth]));
         (await there.Acls.DeleteAsync([ofApp])).ThrowIfAnyFailed();
         await Wait.UntilAsync(async () => await here.Acls.DescribeAsync(ofApp) is [var left] && left == onBoth);
+
+        (await there.Groups.AlterOffsetsAsync(
+            "hidden", new Dictionary<TopicPartition, OffsetAndMetadata> { [new("orders", 0)] = new(1) }))
+            .ThrowIfAnyFailed();
+        await Wait.UntilAsync(async () => (await _tool.RunAsync("status old")).Error.Contains("group hidden"));
+        await _tool.RefusesAsync("promote old --dry-run --timeout-ms 60000", "would fail", "group hidden");
 
         _tool.CommandConfig = _tool.Write(Here.ClientProperties(await Here.CreateUserAsync("watcher")));
         await _tool.RefusesAsync("status", "CLUSTER_AUTHORIZATION_FAILED");

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
@@ -19,6 +20,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     private const int GroupWidth = 8;
 
     private readonly HashSet<string> _warnings = [];
+    private readonly ConcurrentQueue<string> _unsaved = [];
     private readonly TopicListing _topics = new(link);
 
     private KafkaAdmin Admin => link.Admin;
@@ -28,6 +30,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 
     public async Task<SourceState> ReadStateAsync(TopicPattern topics, CancellationToken cancellation)
     {
+        _unsaved.Clear();
         SavedGroup[] groups = await ReadGroupsAsync(topics, cancellation);
         SavedAcl[]? acls = await IfAllowedAsync(
             "the ACLs", "DESCRIBE on the cluster",
@@ -35,11 +38,17 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         SavedQuota[]? quotas = await IfAllowedAsync(
             "the quotas", "DESCRIBE_CONFIGS on the cluster",
             () => ClusterRights.ReadQuotasAsync(Admin, cancellation), cancellation);
+        if (acls is null)
+        {
+            Skip("groups on which the login lacks DESCRIBE are not saved. Only with DESCRIBE on the cluster can it "
+                + "see if there are any");
+        }
+
         IReadOnlyList<TopicView> all = await _topics.ListAsync(cancellation);
         TopicView[] views = [.. all.Where(topic => topic.Partitions.Count > 0 && topics.Matches(topic.Name))];
         if (!topics.Matches(SchemasTopic.Name) && all.Any(topic => topic.Name == SchemasTopic.Name))
         {
-            WarnOnce($"the schemas are not saved: if the topics use the registry, add {SchemasTopic.Name} to --topics");
+            Skip($"the schemas are not saved: if the topics use the registry, add {SchemasTopic.Name} to --topics");
         }
 
         var configs = await EachAsync(
@@ -51,7 +60,10 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
                     topic.Name, topic.Id, topic.Partitions.Count, topic.Partitions[0].Replicas.Count,
                     configs[ResourceOf(topic)])),
             ],
-            groups, acls, quotas);
+            groups, acls, quotas)
+        {
+            Unsaved = [.. _unsaved.Distinct().Order(StringComparer.Ordinal)],
+        };
 
         static ConfigResource ResourceOf(TopicView topic) => ConfigResource.Topic(topic.Name);
     }
@@ -174,7 +186,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
             () => GroupReads.DescribeAsync(Admin, readers.Select(i => all[i]), cancellation), cancellation);
         if (groups.FindAll(group => group.Configs is null) is [var first, ..] unread)
         {
-            WarnOnce($"the configs of {Amounts.Of(unread.Count, "group")}, such as {first.Id}, are not saved: the "
+            Skip($"the configs of {Amounts.Of(unread.Count, "group")}, such as {first.Id}, are not saved: the "
                 + "login needs DESCRIBE_CONFIGS on groups");
         }
 
@@ -208,7 +220,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         }
         catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion && group.Type == GroupType.Share)
         {
-            WarnOnce($"the share group {group.Id} is not saved: the cluster does not tell its start offsets");
+            Skip($"the share group {group.Id} is not saved: the cluster does not tell its start offsets");
         }
 
         return [.. saved];
@@ -225,14 +237,21 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         catch (KafkaException error) when (
             error.Code is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed)
         {
-            WarnOnce($"{part} are not saved: the login lacks {right}");
+            Skip($"{part} are not saved: the login lacks {right}");
             return null;
         }
         catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
         {
-            WarnOnce($"{part} are not saved: {error.Message}");
+            Skip($"{part} are not saved: {error.Message}");
             return null;
         }
+    }
+
+    /// <summary>Notes a part that the point lacks.</summary>
+    private void Skip(string warning)
+    {
+        _unsaved.Enqueue(warning);
+        WarnOnce(warning);
     }
 
     private void WarnOnce(string warning)

@@ -44,7 +44,11 @@ internal enum LogOffset
 
 /// <inheritdoc cref="BackupPoint"/>
 internal sealed record SourceState(
-    IReadOnlyList<SourceTopic> Topics, SavedGroup[] Groups, SavedAcl[]? Acls, SavedQuota[]? Quotas);
+    IReadOnlyList<SourceTopic> Topics, SavedGroup[] Groups, SavedAcl[]? Acls, SavedQuota[]? Quotas)
+{
+    /// <inheritdoc cref="BackupPoint.Unsaved"/>
+    public string[] Unsaved { get; init; } = [];
+}
 
 /// <param name="Configs">All configs, also those with their default.</param>
 internal sealed record SourceTopic(

@@ -46,10 +46,12 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
             if (isLast)
             {
                 long lost = await CountLostAsync(copy, state, pattern, cancellation);
+                PointSummary summary = Coverage.CheckTopics(point, pattern, previous, _warn);
                 WarnOfGroups(point, previous);
                 return point with
                 {
-                    Summary = Coverage.CheckTopics(point, pattern, previous, _warn) with { Lost = lost },
+                    Summary = summary with { Lost = lost, UnsavedParts = state.Unsaved.Length },
+                    Unsaved = state.Unsaved,
                     Listing = files.ChecksumBefore(point.Number),
                 };
             }

@@ -21,6 +21,9 @@ internal sealed record BackupPoint(
     /// <summary>A checksum of the list of all earlier runs' files, at a time when it had those that this point needs.
     /// </summary>
     public string? Listing { get; init; }
+
+    /// <summary>The groups, schemas, ACLs and quotas that the point lacks, as sentences with the cause.</summary>
+    public string[]? Unsaved { get; init; }
 }
 
 /// <param name="Time">Unix milliseconds. It rises with the number.</param>
@@ -36,6 +39,9 @@ internal sealed record PointSummary(int Number, long Time, string ClusterId, int
 
     /// <summary>The number of topics whose restore would name a loss.</summary>
     public int IncompleteTopics { get; init; }
+
+    /// <summary>The length of <see cref="BackupPoint.Unsaved"/>.</summary>
+    public int UnsavedParts { get; init; }
 }
 
 /// <param name="Id">The topic id as text. A source without ids has the id zero.</param>

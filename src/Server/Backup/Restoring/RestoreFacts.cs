@@ -56,6 +56,8 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
         List<PlanItem> gaps =
         [
             .. options.Gaps,
+            .. (point.Unsaved ?? []).Select(part => PlanItem.LeftOut(
+                PlanKinds.Cluster, "", $"in this point, {part}", "Check if your applications need them")),
             .. choice.Lacks.Select(lack => lack.IsLoss
                 ? PlanItem.Lost(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)
                 : PlanItem.LeftOut(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)),
@@ -80,7 +82,7 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
                 "If the original still has the later records, add a point first"));
         }
 
-        if (options.RestoresAcls && (point.Acls is null || point.Quotas is null))
+        if (options.RestoresAcls && point.Unsaved is null && (point.Acls is null || point.Quotas is null))
         {
             gaps.Add(PlanItem.Unread(
                 point.Acls is null ? "the ACLs" : "the quotas", "the login of 'backup create' lacked the right"));

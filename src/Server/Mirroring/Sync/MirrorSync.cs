@@ -34,6 +34,9 @@ internal sealed partial class MirrorSync(
 
     public Task FirstRound => _firstRound.Task;
 
+    /// <summary>The error of the last round, unless waiting can mend it.</summary>
+    public MirrorException? Obstacle => _lastError is { } error && !ErrorCodes.IsRetriable(error.Error) ? error : null;
+
     /// <summary>Runs rounds until this is disposed or the mirror has ended.</summary>
     public async Task RunAsync()
     {

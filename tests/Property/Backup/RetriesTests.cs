@@ -1,4 +1,3 @@
-using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Backup.Running;
@@ -10,14 +9,21 @@ public sealed class RetriesTests
 {
     private const int Attempts = 200;
 
-    [Fact]
-    public void Write_DiskIsFull_WaitsForRoom() =>
-        Assert.Equal(Attempts, Write(new ReplicaSpace(null, "orders", 1).Reason));
+    [Theory]
+    [InlineData(ErrorCode.KafkaStorageError)]
+    [InlineData(ErrorCode.NotEnoughReplicas)]
+    public void Write_LeaderOrFollowersAreFull_WaitsForRoom(ErrorCode error) =>
+        Assert.Equal(Attempts, Call(_ => error, isWrite: true));
 
     [Fact]
-    public void Write_DiskHasFailed_GivesUp() => Assert.Throws<KafkaException>(() => Write("disk error"));
+    public void Write_DiskHasFailedAndNobodyLeads_GivesUp() => Assert.Throws<KafkaException>(
+        () => Call(attempt => attempt < 9 ? ErrorCode.KafkaStorageError : ErrorCode.LeaderNotAvailable, isWrite: true));
 
-    private static int Write(string refusal)
+    [Fact]
+    public void Read_StorageError_GivesUp() =>
+        Assert.Throws<KafkaException>(() => Call(_ => ErrorCode.KafkaStorageError, isWrite: false));
+
+    private static int Call(Func<int, ErrorCode> errorOf, bool isWrite)
     {
         BackupWorld world = new(seed: 0);
         Retries retries = new(world.Archive.Services, firstRetryMs: 10_000);
@@ -25,7 +31,7 @@ public sealed class RetriesTests
         return world.Run(() => retries.RunAsync(
             () => ++attempts == Attempts
                 ? Task.FromResult(attempts)
-                : throw new KafkaException(ErrorCode.KafkaStorageError, refusal),
-            default));
+                : throw new KafkaException(errorOf(attempts)),
+            default, isWrite));
     }
 }

@@ -182,8 +182,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
             _ when state.IsUnderMinIsr && (!append.Batches.IsEmpty || append.LogStartOffset > end) =>
                 (ErrorCode.NotEnoughReplicas, "has fewer in-sync replicas here than min.insync.replicas"),
             _ when !append.Batches.IsEmpty && !partition.Space.Admit(SpaceUse.NewData, append.Batches.Length) =>
-                (ErrorCode.KafkaStorageError,
-                    $"waits for room, because the disk of its leader {ReplicaSpace.FullWords}"),
+                (ErrorCode.KafkaStorageError, "waits for room, because the disk of its leader is full"),
             _ => (ErrorCode.None, (string?)null),
         };
         return cause is null ? null : new CopyResult(error, $"Partition {partition.TopicPartition} {cause}.", end);

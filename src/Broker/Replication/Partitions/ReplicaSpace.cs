@@ -10,9 +10,6 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 /// <param name="directory">Null on a node without a reserve.</param>
 internal sealed class ReplicaSpace(DirectorySpace? directory, string topic, int brokerId)
 {
-    /// <summary>The words by which a restore tells a full disk from a failed one. Both have one error code.</summary>
-    public const string FullWords = "is full";
-
     private readonly bool _isOwnTopic =
         TopicNames.IsInternal(topic) || topic is TopicNames.RemoteLogMetadata or SchemasTopic.Name;
 
@@ -25,7 +22,7 @@ internal sealed class ReplicaSpace(DirectorySpace? directory, string topic, int 
 
     /// <summary>The reason for a refusal. It names no path, because any producer can read it.</summary>
     public string Reason =>
-        $"The disk of broker {brokerId} {FullWords}. Writes resume when it has room: delete a topic, "
+        $"The disk of broker {brokerId} is full. Writes resume when it has room: delete a topic, "
         + "lower a retention, or enlarge the disk.";
 
     public bool HasRoom(SpaceUse use, long bytes = 0) =>

@@ -58,10 +58,10 @@ internal sealed class ClusterLink : IAsyncDisposable
     /// <summary>Repeats an exchange with a partition's leader, each time with new metadata.</summary>
     /// <param name="exchange">Receives the way to send a request. It throws a retriable error to be repeated.</param>
     public Task<T> WithLeaderAsync<T>(
-        TopicPartition partition, Func<Leader, Task<T>> exchange, CancellationToken cancellation)
+        TopicPartition partition, Func<Leader, Task<T>> exchange, CancellationToken cancellation, bool isWrite = false)
     {
         bool isStale = false;
-        return RetryAsync(
+        return _retries.RunAsync(
             async () =>
             {
                 if (isStale || _cluster.View.Find(partition) is null)
@@ -72,7 +72,7 @@ internal sealed class ClusterLink : IAsyncDisposable
                 isStale = true;
                 return await exchange(new Leader(this, partition, cancellation));
             },
-            cancellation);
+            cancellation, isWrite);
     }
 
     /// <summary>Makes one attempt with any broker. The caller disposes the response.</summary>

@@ -87,7 +87,7 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
                     ? end + count
                     : throw NewOffsetsCopy.ForeignRecords(partition);
             },
-            cancellation);
+            cancellation, isWrite: true);
     }
 
     public override Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)

@@ -73,7 +73,7 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
                 ClusterLink.ThrowIfFailed(partition, result.ErrorCode, result.ErrorMessage);
                 return result.EndOffset;
             },
-            cancellation);
+            cancellation, isWrite: true);
     }
 
     public override async Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)

@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.ForeignLogs;
-using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Client;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol;
@@ -18,7 +17,8 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
     private volatile bool _hasSucceeded;
     private int _hasWarned;
 
-    public async Task<T> RunAsync<T>(Func<Task<T>> call, CancellationToken cancellation)
+    /// <param name="isWrite">True for a write to a partition, which waits for room without a limit.</param>
+    public async Task<T> RunAsync<T>(Func<Task<T>> call, CancellationToken cancellation, bool isWrite = false)
     {
         long startMs = services.Time.MonotonicMs();
         long failingSinceMs = startMs;
@@ -39,7 +39,7 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
                 && services.Time.MonotonicMs() - failingSinceMs < (_hasSucceeded ? services.RetryMs : firstRetryMs))
             {
                 // An operator can need hours to make room, so that time does not count.
-                failingSinceMs = IsDiskFull(error) ? services.Time.MonotonicMs() : failingSinceMs;
+                failingSinceMs = isWrite && IsHeldBack(error) ? services.Time.MonotonicMs() : failingSinceMs;
                 if (services.Time.MonotonicMs() - startMs >= WarnMs && Interlocked.Exchange(ref _hasWarned, 1) == 0)
                 {
                     services.Warn($"{error.Message.TrimEnd('.')}; trying again");
@@ -58,8 +58,12 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
         },
         cancellation);
 
-    private static bool IsDiskFull(Exception error) => error is KafkaException { Code: ErrorCode.KafkaStorageError }
-        && error.Message.Contains(ReplicaSpace.FullWords, StringComparison.Ordinal);
+    // Full followers leave the ISR. A failed disk has the code of a full one, but its replica then stops leading
+    // (KIP-858), so the write moves on or gets an error that counts.
+    private static bool IsHeldBack(Exception error) => error is KafkaException
+    {
+        Code: ErrorCode.KafkaStorageError or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend,
+    };
 
     private static bool CanPass(Exception error) => error is KafkaException kafka
         ? ForeignLog.CanPass(kafka.Code)

@@ -13,7 +13,7 @@ namespace KRaftSharp.Client.Hosting.Sections;
 /// </summary>
 /// <remarks>The values become Kafka's properties, so that <c>FromProperties</c> validates them. Unlike there, an
 /// unknown key is an error.</remarks>
-internal sealed class ClientSections(ILoggerFactory loggers)
+internal sealed partial class ClientSections(ILoggerFactory loggers)
 {
     public const string Producer = nameof(Producer);
     public const string Consumer = nameof(Consumer);
@@ -60,7 +60,9 @@ internal sealed class ClientSections(ILoggerFactory loggers)
     {
         int? level = TakeNumber(OptionNames.CompressionLevel, min: int.MinValue);
         ProducerOptions options = Read(ProducerOptions.FromProperties);
-        return options with { CompressionLevel = level ?? options.CompressionLevel };
+
+        // In Confluent.Kafka, -1 is the default level of each codec.
+        return level is null or -1 ? options : options with { CompressionLevel = level };
     }
 
     public ConsumerOptions ToConsumer()
@@ -75,6 +77,11 @@ internal sealed class ClientSections(ILoggerFactory loggers)
             Set(OptionNames.Reset, "by_duration:" + XmlConvert.ToString(duration), back);
         }
 
+        if (!_entries.ContainsKey(OptionNames.Group) && Take("enable.auto.commit") is { } commits)
+        {
+            SectionValues.Bool(commits); // it is meant for the consumers that add a group to this section
+        }
+
         ConsumerOptions options = Read(ConsumerOptions.FromProperties);
         return options with { PrefetchMaxBytes = prefetch ?? options.PrefetchMaxBytes };
     }
@@ -82,6 +89,9 @@ internal sealed class ClientSections(ILoggerFactory loggers)
     public ShareConsumerOptions ToShareConsumer() => Read(ShareConsumerOptions.FromProperties);
 
     public AdminOptions ToAdmin() => Read(AdminOptions.FromProperties);
+
+    [LoggerMessage(15, LogLevel.Warning, "{Path} has no effect: {Reason}")]
+    private static partial void LogIgnored(ILogger logger, string path, string reason);
 
     private void Add(IConfigurationSection entry, string name, bool isShared)
     {
@@ -119,11 +129,13 @@ internal sealed class ClientSections(ILoggerFactory loggers)
             throw new KafkaConfigException($"{path}: {error.Message}", error);
         }
 
-        if (unknown.Keys.Find(key => !(_entries[key].IsShared && OptionNames.IsOption(key))) is { } wrong)
+        foreach (string key in unknown.Keys.Where(key => !(_entries[key].IsShared && OptionNames.IsOption(key))))
         {
-            throw SectionValues.Error(
-                _entries[wrong].Source!,
+            IConfigurationSection entry = _entries[key].Source!;
+            string reason = ConfluentNames.Advice(key) ?? throw SectionValues.Error(
+                entry,
                 $"{typeof(T).Name} has no such option that a configuration can set. Check its spelling and section");
+            LogIgnored(loggers.CreateLogger<T>(), entry.Path, reason);
         }
 
         return options with

@@ -50,7 +50,7 @@ internal static partial class OptionNames
     private static readonly string[] EnumKeys =
     [
         "acks", "compression.type", "isolation.level", "sasl.mechanism", "security.protocol",
-        "share.acknowledgement.mode", "share.acquire.mode",
+        "share.acknowledgement.mode", "share.acquire.mode", "sasl.oauthbearer.grant.type",
     ];
 
     private static readonly string[] Spellings =
@@ -61,7 +61,7 @@ internal static partial class OptionNames
 
     private static readonly Dictionary<string, string> KeyByName = Regular
         .Select(key => (Name: key.Replace(Milliseconds, "", StringComparison.Ordinal), Key: key)).Concat(Irregular)
-        .SelectMany(option => new[] { option, (Name: option.Key, option.Key) })
+        .Concat(ConfluentNames.Keys).SelectMany(option => new[] { option, (Name: option.Key, option.Key) })
         .DistinctBy(option => Letters(option.Name)).ToDictionary(option => Letters(option.Name), option => option.Key);
 
     /// <summary>Returns true for the key of an option that at least one kind of client has.</summary>
@@ -82,8 +82,13 @@ internal static partial class OptionNames
             return Math.Ceiling(milliseconds).ToString("F0", CultureInfo.InvariantCulture);
         }
 
+        value = ConfluentNames.MemberOf(Letters(name), value);
         return (key, Letters(value)) switch
         {
+            _ when ConfluentNames.Refusal(key, value) is { } reason => throw SectionValues.Error(entry, reason),
+            ("linger.ms", _) when decimal.TryParse(
+                value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal fraction) =>
+                Math.Ceiling(fraction).ToString(CultureInfo.InvariantCulture),
             ("acks", "none") => "0",
             ("acks", "leader") => "1",
             ("ssl.endpoint.identification.algorithm", "true") => "https",

@@ -25,7 +25,9 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
 
     private volatile int _preferred;
 
-    public async Task<T> SendAsync<T>(HttpMethod method, string path, JsonMap? body, CancellationToken cancellation)
+    /// <param name="field">A field of the result, which tells it from the JSON of another server.</param>
+    public async Task<T> SendAsync<T>(
+        HttpMethod method, string path, JsonMap? body, CancellationToken cancellation, string? field = null)
         where T : class
     {
         (long start, int first) = (TimeProvider.System.GetTimestamp(), _preferred);
@@ -39,20 +41,15 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
             {
                 (int status, object? json) = await CallAsync(_urls[index], method, path, body, limit.Token)
                     .ConfigureAwait(false);
-                if (status == 200 && json is T result)
+                if (status == 200 && json is T result && (field is null || (json as JsonMap)?.Get(field) is not null))
                 {
                     _preferred = index;
                     return result;
                 }
 
-                error = new SchemaRegistryException(
-                    (json as JsonMap)?.Int("error_code") ?? status,
-                    (json as JsonMap)?.String("message")
-                    ?? $"{_urls[index].Authority} did not respond as a schema registry (HTTP {status})",
-                    status is 404 or 409 or 422 && json is JsonMap
-                        ? null
-                        : new HttpRequestException($"HTTP {status}", null, (HttpStatusCode)status));
-                if (status is not (408 or 429 or >= 500))
+                error = ErrorOf(_urls[index], status, json as JsonMap);
+                bool hasOtherUrl = error.IsTransient && attempt + 1 < _urls.Length;
+                if (status is not (408 or 429 or >= 500) && !hasOtherUrl)
                 {
                     throw error;
                 }
@@ -80,6 +77,26 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
 
     public void Dispose() => _http.Dispose();
 
+    private static SchemaRegistryException ErrorOf(Uri url, int status, JsonMap? json)
+    {
+        int? code = json?.Get("error_code") is JsonNumber ? json.Int("error_code") : null;
+        string? message = json?.Get("message") as string;
+
+        // A proxy or another API also responds with 404, but without a code for the thing that is missing.
+        if (message is not null && (status, code) is (404, > 40400 and < 40500) or (409 or 422, not null))
+        {
+            return new(code!.Value, message);
+        }
+
+        string text = message is not null && code is not null && status is not (200 or 404)
+            ? $"schema registry {url.Authority}: {message}"
+            : $"{BaseOf(url)} did not respond as a schema registry (HTTP {status}). {message ?? "Check the URL"}";
+        return new(code ?? status, text, new HttpRequestException($"HTTP {status}", null, (HttpStatusCode)status));
+    }
+
+    // It leaves out the login.
+    private static string BaseOf(Uri url) => $"{url.Scheme}://{url.Authority}{url.AbsolutePath.TrimEnd('/')}";
+
     private static Uri ParseUrl(string text) =>
         Uri.TryCreate(
             text.Contains("://", StringComparison.Ordinal) ? text : "http://" + text, UriKind.Absolute, out Uri? url)
@@ -90,8 +107,7 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
     private async Task<(int Status, object? Json)> CallAsync(
         Uri url, HttpMethod method, string path, JsonMap? body, CancellationToken cancellation)
     {
-        using HttpRequestMessage request =
-            new(method, $"{url.Scheme}://{url.Authority}{url.AbsolutePath.TrimEnd('/')}/{path}");
+        using HttpRequestMessage request = new(method, $"{BaseOf(url)}/{path}");
         request.Headers.Accept.ParseAdd(MediaType);
         request.Content = body is null ? null : new StringContent(JsonText.Print(body), Encoding.UTF8, MediaType);
         string login = options.Credentials is { } user

@@ -43,8 +43,11 @@ public sealed record RegisteredSchema(int Id, Guid? Guid, string Subject, int Ve
 /// <summary>The registry rejected a request or could not be reached.</summary>
 /// <param name="cause">Set when the error does not depend on the schema: the registry is down or denies access.</param>
 public sealed class SchemaRegistryException(int errorCode, string message, HttpRequestException? cause = null)
-    : IOException(message, cause)
+    : IOException(message, cause), ITransientError
 {
     /// <summary>The registry's code, such as 40901 for an incompatible schema. 0 if there was no response.</summary>
     public int ErrorCode => errorCode;
+
+    /// <summary>True if the registry is down or denies access, or if another server has responded.</summary>
+    public bool IsTransient => InnerException is not null;
 }

@@ -33,7 +33,7 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
     /// <summary>Returns a version of a subject; by default the latest.</summary>
     public async Task<RegisteredSchema> GetVersionAsync(
         string subject, int? version = null, CancellationToken cancellation = default) => RegisteredSchema.From(
-        await GetAsync<JsonMap>(PathOf(subject, version), cancellation).ConfigureAwait(false));
+        await GetSchemaAsync(PathOf(subject, version), cancellation).ConfigureAwait(false));
 
     /// <summary>Returns a schema by its id. The subject selects the context.</summary>
     public async Task<RegisteredSchema> GetByIdAsync(
@@ -116,7 +116,7 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
             {
                 bool inheritsContext = referrer is [':', '.', ..] && reference.Subject is not [':', '.', ..];
                 string target = inheritsContext ? $":{referrer.Split(':')[1]}:{reference.Subject}" : reference.Subject;
-                RegisteredSchema found = RegisteredSchema.From(await GetAsync<JsonMap>(
+                RegisteredSchema found = RegisteredSchema.From(await GetSchemaAsync(
                     $"{PathOf(target, reference.Version)}?deleted=true", cancellation).ConfigureAwait(false));
                 await CollectAsync(found.Schema, found.Subject).ConfigureAwait(false);
                 imports.Add(new SchemaImport(reference.Name, found.Schema.Text));
@@ -145,11 +145,14 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
     private Task<T> GetAsync<T>(string path, CancellationToken cancellation)
         where T : class => _connection.SendAsync<T>(HttpMethod.Get, path, null, cancellation);
 
+    private Task<JsonMap> GetSchemaAsync(string path, CancellationToken cancellation) =>
+        _connection.SendAsync<JsonMap>(HttpMethod.Get, path, null, cancellation, "schema");
+
     // Older registries respond with the id alone.
     private async Task<RegisteredSchema> PostAsync(
         string subject, string suffix, SchemaDefinition schema, CancellationToken cancellation) =>
         RegisteredSchema.From(schema.ToJson().Set("subject", subject).SetAll(await _connection.SendAsync<JsonMap>(
-            HttpMethod.Post, PathOf(subject) + suffix, schema.ToJson(), cancellation).ConfigureAwait(false)));
+            HttpMethod.Post, PathOf(subject) + suffix, schema.ToJson(), cancellation, "id").ConfigureAwait(false)));
 
     private async Task<RegisteredSchema> CachedAsync(string path, CancellationToken cancellation)
     {
@@ -160,7 +163,7 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
                 _cache.Clear();
             }
 
-            _cache[path] = json = await GetAsync<JsonMap>(path, cancellation).ConfigureAwait(false);
+            _cache[path] = json = await GetSchemaAsync(path, cancellation).ConfigureAwait(false);
         }
 
         return RegisteredSchema.From(json);

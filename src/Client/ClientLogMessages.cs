@@ -55,4 +55,7 @@ internal static partial class ClientLogMessages
 
     [LoggerMessage(34, LogLevel.Information, "Obtained producer id {ProducerId}, epoch {Epoch}")]
     public static partial void IdentityObtained(ILogger logger, long producerId, short epoch);
+
+    [LoggerMessage(70, LogLevel.Warning, "The client keeps trying {Reason}")]
+    public static partial void Waiting(ILogger logger, string reason);
 }

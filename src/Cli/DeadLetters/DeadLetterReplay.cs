@@ -124,7 +124,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
             }
         }
 
-        throw new KafkaException(ErrorCode.RequestTimedOut, $"reading partition '{partition}' timed out");
+        string cause = consumer.WaitReason is { } reason ? $", waiting for {reason}" : "";
+        throw new KafkaException(ErrorCode.RequestTimedOut, $"reading partition '{partition}' timed out{cause}");
     }
 
     private async Task ReplayAsync(ConsumerRecord[] letters, ReplayProgress progress, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Cli.Records;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
@@ -56,6 +57,7 @@ internal sealed class PerfConsumeCommand
         TopicPartition[] partitions = [.. starts.Keys];
         long total = Math.Min(max, partitions.Sum(one => ends[one] - starts[one]));
         consumer.Assign(partitions);
+        WaitWarnings waits = new(context);
         PerfResult result = new(name);
         using (ProgressLine progress = new(context.Configuration))
         {
@@ -68,6 +70,7 @@ internal sealed class PerfConsumeCommand
                     Count(records, result);
                 }
 
+                waits.Update(consumer.WaitReason);
                 progress.Update(result.Records, total, result.Progress);
             }
         }

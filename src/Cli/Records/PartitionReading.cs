@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Cli.Records;
@@ -22,15 +23,17 @@ internal sealed class PartitionReading(
         !_skipped.Contains(partition)
         && (ends is null || (ends.TryGetValue(partition, out long end) && !(consumer.Position(partition) >= end))));
 
-    /// <param name="timeout">The time without records after which the partitions are checked for leaders.</param>
+    /// <param name="timeout">The time without records after which a read with an end stops waiting.</param>
     public async Task RunAsync(KafkaAdmin admin, long maxRecords, TimeSpan timeout, CancellationToken cancellation)
     {
         _left = maxRecords;
+        WaitWarnings waits = new(context);
         Stopwatch idle = Stopwatch.StartNew();
         while (_left > 0 && (consumer.Assigned.Count == 0 || Unfinished.Any()))
         {
             using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation);
             Print(fetched);
+            waits.Update(consumer.WaitReason);
             if (fetched.Partitions.Count > 0)
             {
                 idle.Restart();
@@ -40,6 +43,11 @@ internal sealed class PartitionReading(
                 TopicPartition[] waiting = [.. Unfinished];
                 _skipped.UnionWith(waiting.Except(
                     (await TopicLookup.OffsetsAsync(context, admin, waiting, OffsetSpec.Latest, cancellation)).Keys));
+                if (!waiting.Any(_skipped.Contains) && consumer.WaitReason is { } reason)
+                {
+                    throw new KafkaException(ErrorCode.RequestTimedOut, $"gave up waiting for {reason}");
+                }
+
                 idle.Restart();
             }
         }

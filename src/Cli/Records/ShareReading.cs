@@ -43,7 +43,7 @@ internal static class ShareReading
         consumer.Subscribe(topics);
         try
         {
-            await PrintAsync(consumer, maxRecords, printer, cancellation);
+            await PrintAsync(consumer, maxRecords, printer, new(context), cancellation);
         }
         finally
         {
@@ -52,11 +52,13 @@ internal static class ShareReading
     }
 
     private static async Task PrintAsync(
-        KafkaShareConsumer consumer, long left, RecordPrinter printer, CancellationToken cancellation)
+        KafkaShareConsumer consumer, long left, RecordPrinter printer, WaitWarnings waits,
+        CancellationToken cancellation)
     {
         while (left > 0)
         {
             IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(PollTime, cancellation);
+            waits.Update(consumer.WaitReason);
             int count = (int)Math.Min(records.Count, left);
             foreach (ConsumerRecord record in records.Take(count))
             {

@@ -36,6 +36,7 @@ internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
         }
 
         _states = states;
+        cluster.Waits.EndWhere(partition => !states.ContainsKey(partition));
     }
 
     /// <summary>Returns the view of a partition with a leader. Otherwise requests metadata and returns null.</summary>
@@ -48,15 +49,16 @@ internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
             ? state.PreferredReplica
             : leader.LeaderId;
 
-    /// <summary>Starts a backoff for a partition after a retriable error.</summary>
-    public void BackOff(AssignedPartitionState state, long nowMs, bool isAboutMetadata)
+    /// <summary>Starts a backoff for a partition after an error.</summary>
+    public void BackOff(AssignedPartitionState state, ErrorCode error, string? reason = null)
     {
         state.Failures++;
-        state.RetryAtMs = nowMs + (long)cluster.Rng.Backoff(
+        state.RetryAtMs = cluster.Runtime.NowMs + (long)cluster.Rng.Backoff(
             options.RetryBackoff, options.RetryBackoffMax, state.Failures).TotalMilliseconds;
-        if (isAboutMetadata)
+        _metadata.RequestRefresh();
+        if (Find(state.Partition) == state)
         {
-            _metadata.RequestRefresh();
+            cluster.Waits.Note(state.Partition, error, reason);
         }
     }
 

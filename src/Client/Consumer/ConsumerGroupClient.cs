@@ -51,6 +51,8 @@ internal sealed class ConsumerGroupClient
 
     public bool IsSubscribed => _pattern is not null || !Subscription.IsEmpty;
 
+    public string? MissingTopic => IsSubscribed ? _missing.Reason : null;
+
     public GroupCommits Commits => _commits;
 
     public ConsumerGroupMetadata Metadata => _loop.Invoke(member => member.Metadata);
@@ -94,7 +96,7 @@ internal sealed class ConsumerGroupClient
     });
 
     /// <summary>Runs the pending rebalance steps, and an automatic commit if one is due.</summary>
-    /// <exception cref="KafkaException">The membership failed permanently.</exception>
+    /// <exception cref="KafkaException">The membership failed.</exception>
     public async ValueTask RunPendingStepsAsync(CancellationToken cancellation)
     {
         if (IsSubscribed)
@@ -105,7 +107,7 @@ internal sealed class ConsumerGroupClient
                 await ExecuteAsync(step, cancellation);
             }
 
-            if (_loop.Invoke(static member => member.Failure) is { } failure)
+            if (_loop.Invoke(static member => member.TakeFailure()) is { } failure)
             {
                 ConsumerLogMessages.MembershipFailed(_logger, _options.GroupId!, failure.Code, failure.Message);
                 throw failure;
@@ -143,6 +145,7 @@ internal sealed class ConsumerGroupClient
             _assignment.Assign([]);
             GroupAction.Send? leaveRequest = _loop.Invoke(member => member.Leave(isPermanent));
             SetTopics(GroupSubscription.Nothing);
+            _cluster.Waits.End(GroupLoop.WaitSubject);
             (_pattern, _listener, _identity) = (null, null, null);
             if (leaveRequest is not null && notifiesCoordinator)
             {

@@ -11,7 +11,7 @@ internal static partial class ConsumerLogMessages
     public static partial void Rebalanced(
         ILogger logger, string group, RebalanceStepKind kind, int partitions, int owned);
 
-    [LoggerMessage(51, LogLevel.Warning, "Group {Group}: membership failed permanently: {Error}: {Reason}")]
+    [LoggerMessage(51, LogLevel.Warning, "Group {Group}: membership failed: {Error}: {Reason}")]
     public static partial void MembershipFailed(ILogger logger, string group, ErrorCode error, string reason);
 
     [LoggerMessage(52, LogLevel.Warning, "Group {Group}: a commit of {Partitions} partitions failed: {Error}: "
@@ -19,7 +19,7 @@ internal static partial class ConsumerLogMessages
     public static partial void CommitFailed(
         ILogger logger, string group, int partitions, ErrorCode error, string reason);
 
-    [LoggerMessage(53, LogLevel.Information, "{Partition}: offset {Offset} is out of range; resetting to "
+    [LoggerMessage(53, LogLevel.Warning, "{Partition}: offset {Offset} is out of range; resetting to "
         + "{Policy}")]
     public static partial void OffsetOutOfRange(
         ILogger logger, TopicPartition partition, long offset, OffsetReset policy);

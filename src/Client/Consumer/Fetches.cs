@@ -20,6 +20,7 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
     public void Start(long nowMs, ref long nextMs)
     {
         Dictionary<int, Dictionary<TopicPartition, FetchTarget>> byNode = [];
+        cluster.Waits.EndWhere(partition => assignment.Find(partition)?.IsPaused != false);
         foreach (AssignedPartitionState state in assignment.States)
         {
             if (state.Position < 0 || state.IsPaused || state.IsLookupInFlight)
@@ -115,7 +116,7 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
         {
             ConsumerLogMessages.FetchFailed(_logger, nodeId, response.TransportError, response.Reason);
             node.Session.Restart(); // the broker may or may not have processed the request
-            Postpone(wanted.Keys, isAboutMetadata: true);
+            Postpone(wanted.Keys, response.TransportError, response.Reason);
             response.Dispose();
             return;
         }
@@ -125,13 +126,14 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
             ConsumerLogMessages.FetchFailed(_logger, nodeId, result.ErrorCode, null);
             if (result.ErrorCode is not (ErrorCode.FetchSessionIdNotFound or ErrorCode.InvalidFetchSessionEpoch))
             {
-                Postpone(wanted.Keys, isAboutMetadata: true);
+                Postpone(wanted.Keys, result.ErrorCode, reason: null);
             }
 
             response.Dispose();
             return;
         }
 
+        long nowMs = cluster.Runtime.NowMs;
         List<FetchedPart> parts = [];
         foreach (FetchResponse.FetchableTopicResponse topic in result.Responses)
         {
@@ -147,6 +149,9 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
             }
         }
 
+        // A fetch session omits a partition that is well and has no news.
+        cluster.Waits.EndWhere(
+            partition => wanted.ContainsKey(partition) && assignment.Find(partition)?.RetryAtMs <= nowMs);
         Keep(parts, node, response);
     }
 
@@ -205,20 +210,17 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
                 ConsumerLogMessages.OffsetOutOfRange(_logger, partition, target.Offset, options.OffsetReset);
                 state.Reset(timestamp: null);
                 return null;
-            case ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownTopicOrPartition
-                or ErrorCode.UnknownTopicId or ErrorCode.InconsistentTopicId or ErrorCode.UnknownLeaderEpoch
-                or ErrorCode.LeaderNotAvailable or ErrorCode.ReplicaNotAvailable or ErrorCode.KafkaStorageError
-                or ErrorCode.OffsetNotAvailable:
+            case var error when ErrorRules.RepeatsRead(error):
                 state.Prefer(-1, 0);
                 if (!LearnLeader(partition, part, response))
                 {
-                    assignment.BackOff(state, cluster.Runtime.NowMs, isAboutMetadata: true);
+                    assignment.BackOff(state, error);
                 }
 
                 return null;
             default:
                 assignment.Fail(partition, part.ErrorCode);
-                assignment.BackOff(state, cluster.Runtime.NowMs, isAboutMetadata: false);
+                assignment.BackOff(state, part.ErrorCode);
                 return null;
         }
     }
@@ -238,7 +240,7 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
         if (fetched.NextOffset == target.Offset)
         {
             assignment.Fail(state.Partition, ErrorCode.CorruptMessage, $"no batch can be read at {target.Offset}");
-            assignment.BackOff(state, cluster.Runtime.NowMs, isAboutMetadata: false);
+            assignment.BackOff(state, ErrorCode.CorruptMessage);
             return null;
         }
 
@@ -262,14 +264,14 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
         return true;
     }
 
-    private void Postpone(IEnumerable<TopicPartition> partitions, bool isAboutMetadata)
+    private void Postpone(IEnumerable<TopicPartition> partitions, ErrorCode error, string? reason)
     {
         foreach (TopicPartition partition in partitions)
         {
             if (assignment.Find(partition) is { } state)
             {
                 state.Prefer(-1, 0);
-                assignment.BackOff(state, cluster.Runtime.NowMs, isAboutMetadata);
+                assignment.BackOff(state, error, reason);
             }
         }
     }

@@ -70,6 +70,10 @@ public sealed class KafkaConsumer : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The consumer has no group id.</exception>
     public ConsumerGroupMetadata GroupMetadata => Group.Identity;
 
+    /// <summary>A partition, topic or coordinator that the consumer keeps trying, with its error; null if there is
+    /// none. Any thread can read it.</summary>
+    public string? WaitReason => _cluster.Waits.Reason ?? _group?.MissingTopic;
+
     private ConsumerGroupClient Group =>
         _group ?? throw new InvalidOperationException("the consumer has no GroupId");
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Consumer;
 
@@ -21,6 +22,8 @@ internal sealed class MetadataRefresher(ClusterClient cluster)
             return view;
         }
 
+        ErrorCode error = cluster.View.Topics.GetValueOrDefault(partition.Topic)?.Error ?? ErrorCode.None;
+        cluster.Waits.Note(partition, error, error == ErrorCode.None ? "no leader is known" : null);
         _isWanted = true;
         return null;
     }

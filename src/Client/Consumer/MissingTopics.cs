@@ -18,6 +18,9 @@ internal sealed class MissingTopics(ClusterClient cluster)
     private int _attempts;
     private long _refreshAtMs;
 
+    /// <summary>A subscribed topic that is not available, with its error; or null. Any thread.</summary>
+    public string? Reason { get; private set; }
+
     /// <summary>Returns true, once, for a topic that was created after the consumer subscribed to it.</summary>
     public bool TakeCreatedLater(string topic) =>
         _errors.Remove(topic, out ErrorCode error) && error == ErrorCode.UnknownTopicOrPartition;
@@ -55,6 +58,8 @@ internal sealed class MissingTopics(ClusterClient cluster)
         _checked = (view, own, others);
         _isAnyMissing = own.Count == 0
             || own.Concat(others).Any(name => view.Topics.GetValueOrDefault(name) is not { Partitions.Count: > 0 });
+        Reason = own.Select(name => view.Topics.GetValueOrDefault(name)).Where(topic => topic?.Partitions.Count == 0)
+            .Select(topic => $"topic '{topic!.Name}': {ErrorCodes.Message(topic.Error).TrimEnd('.')}").FirstOrDefault();
         _errors.Keys.Except(own).ToList().ForEach(name => _errors.Remove(name));
         foreach (string name in own)
         {

@@ -128,7 +128,7 @@ internal sealed class OffsetLookups(
                 }
                 else
                 {
-                    states.ForEach(state => assignment.BackOff(state, cluster.Runtime.NowMs, isAboutMetadata: true));
+                    states.ForEach(state => assignment.BackOff(state, response.TransportError, response.Reason));
                 }
             }
         });
@@ -274,11 +274,11 @@ internal sealed class OffsetLookups(
     {
         bool isAboutMembership = error is ErrorCode.StaleMemberEpoch or ErrorCode.UnknownMemberId
             or ErrorCode.IllegalGeneration; // the membership detects these itself
-        if (!ErrorCodes.IsRetriable(error) && error != ErrorCode.UnknownServerError && !isAboutMembership)
+        if (!ErrorRules.RepeatsRead(error) && !isAboutMembership)
         {
             assignment.Fail(state.Partition, error);
         }
 
-        assignment.BackOff(state, cluster.Runtime.NowMs, isAboutMetadata: true);
+        assignment.BackOff(state, error);
     }
 }

@@ -40,7 +40,7 @@ internal static class PartitionOffsets
                 return found;
             }
 
-            if (!ErrorCodes.IsRetriable(last))
+            if (!ErrorRules.RepeatsRead(last))
             {
                 throw new KafkaException(last);
             }

@@ -41,6 +41,7 @@ internal sealed class ClusterClient : IAsyncDisposable
         _logger = options.Loggers.CreateLogger(ClientLogMessages.MetadataCategory);
         _stalls = new StallMonitor(this);
         Rng = new Prng(runtime.Seed);
+        Waits = new ClientWaits(options, runtime);
         Bootstrap = new BootstrapState(
             options.BootstrapTimeout, options is { HasConfiguredCallTimeout: true, ConfiguredBootstrapTimeout: null });
     }
@@ -52,6 +53,8 @@ internal sealed class ClusterClient : IAsyncDisposable
     public Prng Rng { get; }
 
     public BootstrapState Bootstrap { get; }
+
+    public ClientWaits Waits { get; }
 
     /// <summary>The latest cluster metadata.</summary>
     public ClusterView View => Volatile.Read(ref _view);

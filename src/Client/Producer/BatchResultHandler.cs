@@ -151,6 +151,11 @@ internal sealed class BatchResultHandler(
                 batch.Queue.LastMessage = message;
             }
 
+            if (error != ErrorCode.OutOfOrderSequenceNumber)
+            {
+                cluster.Waits.Note(batch.Queue.Partition, error, message);
+            }
+
             ClientMetrics.BatchRetried(options.ClientId, batch.Queue.Partition.Topic, batch.Count);
             ClientLogMessages.BatchRetried(
                 _logger, batch.Count, batch.Queue.Partition, batch.Attempts, error, message);
@@ -206,6 +211,7 @@ internal sealed class BatchResultHandler(
     private void Finish(ProducerBatch batch, in BatchResult result)
     {
         batch.Queue.Unacknowledged.Remove(batch);
+        cluster.Waits.End(batch.Queue.Partition);
         if (result.Error == ErrorCode.None)
         {
             batch.Queue.AcknowledgedId = batch.Queue.Identity.Id;

@@ -20,16 +20,19 @@ internal sealed class IdentitySource(
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.ProducerCategory);
     private ProducerIdentity _identity = ProducerIdentity.None;
     private Task<ProducerIdentity>? _initRequest;
+    private KafkaException? _newError;
+    private KafkaException? _scanError;
     private int _attempts;
     private long _retryAtMs;
 
     public bool IsIdempotent { get; } = options.IsIdempotent;
 
-    /// <summary>The permanent failure to obtain a producer id, or null.</summary>
-    public KafkaException? Fatal { get; private set; }
-
     /// <summary>The error with which queued batches must fail, or null.</summary>
-    public KafkaException? SendError => transaction is null ? Fatal : transaction.SendError;
+    public KafkaException? SendError => transaction is null ? _scanError : transaction.SendError;
+
+    /// <summary>Begins a scan of the queues. A refused producer id fails the batches of one scan, and later ones ask
+    /// again, because a missing right can be granted.</summary>
+    public void BeginScan() => (_scanError, _newError) = (_newError, null);
 
     /// <summary>True when the producer id and the ordering rules allow sending the queue's oldest batch.</summary>
     public bool MaySend(PartitionQueue queue, long nowMs, ref long nextMs)
@@ -172,7 +175,12 @@ internal sealed class IdentitySource(
 
         if (_initRequest is { IsFaulted: true } failed)
         {
-            Fatal = (failed.Exception!.InnerException as KafkaException) is { IsRetriable: false } fatal ? fatal : null;
+            if (failed.Exception!.InnerException is KafkaException { IsRetriable: false } refusal)
+            {
+                _newError = refusal;
+                wake();
+            }
+
             _attempts++;
             _retryAtMs = nowMs + (long)cluster.Rng.Backoff(
                 options.RetryBackoff, options.RetryBackoffMax, _attempts).TotalMilliseconds;

@@ -64,6 +64,9 @@ public sealed class KafkaProducer : IAsyncDisposable
 
     internal UnobservedSends? Unobserved => _accumulator.Unobserved;
 
+    /// <summary>A partition whose batch the producer keeps sending, with its error; null if there is none.</summary>
+    public string? WaitReason => _cluster.Waits.Reason;
+
     /// <summary>Creates a producer. It connects on first use.</summary>
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static KafkaProducer Create(ProducerOptions options) => Create(options, SocketRuntime.Create(options));

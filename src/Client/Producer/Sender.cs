@@ -106,6 +106,7 @@ internal sealed class Sender
     {
         long nextMs = long.MaxValue;
         List<PartitionQueue> queues = _schedule.BeginScan();
+        _identity.BeginScan();
         _turn = queues.Count == 0 ? 0 : (_turn + 1) % queues.Count;
         for (int i = 0; i < queues.Count; i++)
         {

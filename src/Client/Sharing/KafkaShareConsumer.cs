@@ -66,6 +66,9 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
     /// <summary>The currently assigned partitions. Other members may read them too.</summary>
     public IReadOnlyCollection<TopicPartition> Assigned => _assignment.Partitions;
 
+    /// <inheritdoc cref="KafkaConsumer.WaitReason"/>
+    public string? WaitReason => Subscription.Count == 0 ? null : _cluster.Waits.Reason ?? _missing.Reason;
+
     /// <summary>The duration of acquisition locks (<c>share.record.lock.duration.ms</c>); null until a broker reports
     /// it.</summary>
     public TimeSpan? AcquisitionLockTimeout =>

@@ -60,19 +60,20 @@ internal sealed class ShareGroupClient
     });
 
     /// <summary>Applies the coordinator's assignment.</summary>
-    /// <exception cref="KafkaException">The membership failed permanently.</exception>
+    /// <exception cref="KafkaException">The membership failed.</exception>
     public void ApplyAssignment()
     {
         while (_loop.Invoke(static member => member.TakeStep()) is { } step)
         {
             _assignment.Assign(step.Owned);
+            _cluster.Waits.EndWhere(partition => !step.Owned.Contains(partition));
             ConsumerLogMessages.Rebalanced(
                 _logger, _options.GroupId, step.Kind, step.Partitions.Count, step.Owned.Count);
             ConsumerMetrics.Rebalanced(_options.ClientId, _options.GroupId, step.Kind);
             _loop.InvokeAndWake(member => member.StepDone(step));
         }
 
-        if (_loop.Invoke(static member => member.Failure) is { } failure)
+        if (_loop.Invoke(static member => member.TakeFailure()) is { } failure)
         {
             ConsumerLogMessages.MembershipFailed(_logger, _options.GroupId, failure.Code, failure.Message);
             throw failure;

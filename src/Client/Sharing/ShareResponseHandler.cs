@@ -66,9 +66,15 @@ internal sealed class ShareResponseHandler
                 ConsumerLogMessages.FetchFailed(_logger, node.Id, error, reason);
                 Fail(acks, error, reason);
                 ResetSession(node, error, reason);
+                foreach (SharedPartition partition in wanted)
+                {
+                    NoteWait(partition.Name, error, reason);
+                }
+
                 return;
             }
 
+            long nowMs = _cluster.Runtime.NowMs;
             AdvanceEpoch(node, result.AcquisitionLockTimeoutMs);
             foreach (ShareFetchResponse.ShareFetchableTopicResponse topic in result.Responses)
             {
@@ -83,6 +89,8 @@ internal sealed class ShareResponseHandler
                 }
             }
 
+            _cluster.Waits.EndWhere(
+                name => _assignment.RetryAtMs(name) <= nowMs && wanted.Any(partition => partition.Name == name));
             FailOmitted(acks, result.Responses.SelectMany(topic => topic.Partitions.Select(
                 part => (topic.TopicId, part.PartitionIndex))));
         }
@@ -219,8 +227,7 @@ internal sealed class ShareResponseHandler
         }
 
         node.Failures++;
-        if (!ErrorCodes.IsRetriable(error)
-            && error is not (ErrorCode.ShareSessionNotFound or ErrorCode.InvalidShareSessionEpoch))
+        if (!ErrorRules.RepeatsRead(error))
         {
             _failure ??= new KafkaException(error, reason);
         }
@@ -229,31 +236,33 @@ internal sealed class ShareResponseHandler
     private void Take(
         ShareNode node, SharedPartition partition, ShareFetchResponse.PartitionData part, ShareFetchResponse response)
     {
-        switch (part.ErrorCode)
+        if (part.ErrorCode == ErrorCode.None)
         {
-            case ErrorCode.None:
-                _assignment.Succeeded(partition.Name);
-                TakeRecords(node, partition, part);
-                break;
-            case ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownTopicOrPartition
-                or ErrorCode.UnknownTopicId or ErrorCode.InconsistentTopicId or ErrorCode.LeaderNotAvailable
-                or ErrorCode.ReplicaNotAvailable or ErrorCode.KafkaStorageError:
-                ConsumerLogMessages.FetchRejected(_logger, partition.Name, part.ErrorCode);
-                LearnLeader(partition.Name, part, response);
-                _metadata.RequestRefresh();
-                _assignment.Failed(partition.Name, BackoffMs, _cluster.Runtime.NowMs);
-                break;
-            default:
-                ConsumerLogMessages.FetchRejected(_logger, partition.Name, part.ErrorCode);
-                _assignment.Failed(partition.Name, BackoffMs, _cluster.Runtime.NowMs);
-                if (!ErrorCodes.IsRetriable(part.ErrorCode))
-                {
-                    _failure ??= new KafkaException(
-                        part.ErrorCode,
-                        $"{partition.Name}: {part.ErrorMessage ?? ErrorCodes.Message(part.ErrorCode)}");
-                }
+            _assignment.Succeeded(partition.Name);
+            TakeRecords(node, partition, part);
+            return;
+        }
 
-                break;
+        ConsumerLogMessages.FetchRejected(_logger, partition.Name, part.ErrorCode);
+        _assignment.Failed(partition.Name, BackoffMs, _cluster.Runtime.NowMs);
+        NoteWait(partition.Name, part.ErrorCode, part.ErrorMessage);
+        _metadata.RequestRefresh();
+        if (part.ErrorCode is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch)
+        {
+            LearnLeader(partition.Name, part, response);
+        }
+        else if (!ErrorRules.RepeatsRead(part.ErrorCode))
+        {
+            _failure ??= new KafkaException(
+                part.ErrorCode, $"{partition.Name}: {part.ErrorMessage ?? ErrorCodes.Message(part.ErrorCode)}");
+        }
+    }
+
+    private void NoteWait(TopicPartition partition, ErrorCode error, string? reason)
+    {
+        if (_assignment.Partitions.Contains(partition))
+        {
+            _cluster.Waits.Note(partition, error, reason);
         }
     }
 

@@ -45,6 +45,13 @@ internal sealed class ClassicMemberStateMachine : IMembership
 
     private bool IsMember => _generation >= 0 && _memberId.Length > 0;
 
+    public KafkaException? TakeFailure()
+    {
+        KafkaException? failure = Failure;
+        Failure = failure is { IsTransient: true } ? null : failure;
+        return failure;
+    }
+
     public void Subscribe(GroupSubscription subscription) => _subscription = subscription;
 
     public bool OnPollStarted(long nowMs)
@@ -169,7 +176,7 @@ internal sealed class ClassicMemberStateMachine : IMembership
         _pending = null;
         if (assignment is null)
         {
-            Fail(new KafkaException(ErrorCode.UnknownServerError, reason));
+            Fail(new KafkaException(ErrorCode.UnknownServerError, reason) { IsFatal = true });
             return;
         }
 
@@ -372,14 +379,12 @@ internal sealed class ClassicMemberStateMachine : IMembership
                 _retryAtMs = nowMs + _options.BackoffMs(++_failures);
                 break;
             default:
+                _retryAtMs = nowMs + _options.BackoffMs(++_failures);
                 if (!ErrorCodes.IsRetriable(error))
                 {
                     Fail(new KafkaException(error, reason));
-                    break;
                 }
-
-                _retryAtMs = nowMs + _options.BackoffMs(++_failures);
-                if (_phase == ClassicPhase.Syncing)
+                else if (_phase == ClassicPhase.Syncing)
                 {
                     Rejoin("the assignment did not come"); // a new coordinator cannot repeat the sync
                 }

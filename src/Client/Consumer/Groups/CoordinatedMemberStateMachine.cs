@@ -57,6 +57,13 @@ internal abstract class CoordinatedMemberStateMachine : IMembership
     /// <summary>True when a fenced member is ready to rejoin.</summary>
     protected virtual bool MayJoin => true;
 
+    public KafkaException? TakeFailure()
+    {
+        KafkaException? failure = Failure;
+        Failure = failure is { IsTransient: true } ? null : failure;
+        return failure;
+    }
+
     public void Subscribe(GroupSubscription subscription) => Subscription = subscription;
 
     public bool OnPollStarted(long nowMs)
@@ -240,6 +247,8 @@ internal abstract class CoordinatedMemberStateMachine : IMembership
         else
         {
             Failure = new KafkaException(error, reason);
+            _retryAtMs = nowMs + _backoffMs(++_failures);
+            _isInside = false; // until the application polls again
             Lose();
         }
     }

@@ -13,6 +13,8 @@ namespace KRaftSharp.Client.Consumer.Groups;
 /// lock.</remarks>
 internal sealed class GroupLoop
 {
+    public const string WaitSubject = "the group's coordinator";
+
     private readonly ClusterClient _cluster;
     private readonly IMembership _membership;
     private readonly CoordinatorLink _link;
@@ -132,10 +134,23 @@ internal sealed class GroupLoop
         {
             LeaderTopics = send.Request is JoinGroupRequest ? [] : LeaderTopics;
             _link.InvalidateIfMoved(ErrorOf(response?.Message));
+            ReportWait(response is null ? error : ErrorOf(response.Message), reason);
             lock (_gate)
             {
                 _membership.OnResponse(send, response?.Message, error, reason, _cluster.Runtime.NowMs);
             }
+        }
+    }
+
+    private void ReportWait(ErrorCode error, string? reason)
+    {
+        if (ErrorRules.IsTransient(error))
+        {
+            _cluster.Waits.Note(WaitSubject, error, reason);
+        }
+        else
+        {
+            _cluster.Waits.End(WaitSubject);
         }
     }
 

@@ -11,8 +11,9 @@ internal interface IMembership
     /// <summary>The identity for offset commits.</summary>
     ConsumerGroupMetadata Metadata { get; }
 
-    /// <summary>The error that ended the membership permanently, or null.</summary>
-    KafkaException? Failure { get; }
+    /// <summary>Returns the error that ended the membership, or null. A transient one is returned once, and the next
+    /// poll joins again.</summary>
+    KafkaException? TakeFailure();
 
     /// <summary>Replaces the subscription. With an empty one, the member does not join.</summary>
     void Subscribe(GroupSubscription subscription);

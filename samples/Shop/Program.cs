@@ -27,4 +27,11 @@ app.MapPost("/orders", async (Order order, TopicProducer<string, Order> orders, 
 });
 app.MapGet("/mail/{customer}", (string customer, Mailboxes mailboxes) => mailboxes.Read(customer));
 app.MapHealthChecks("/health");
+
+// The causes name hosts and topics, so keep this route away from the public.
+app.MapHealthChecks("/health/details", new()
+{
+    ResponseWriter = (http, report) =>
+        http.Response.WriteAsJsonAsync(new { Status = $"{report.Status}", report.Entries["kafka"].Description }),
+});
 app.Run();

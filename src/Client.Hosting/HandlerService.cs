@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>Runs an <see cref="IKafkaHandler{TKey, TValue}"/> in a new scope for each attempt.</summary>
+/// <summary>Runs a handler of records or of batches in a new scope for each attempt.</summary>
 /// <remarks>It has a producer of its own, because the application's can be transactional, have weaker
 /// acknowledgements, or belong to another cluster.</remarks>
 internal sealed class HandlerService<TKey, TValue>(
@@ -20,6 +20,9 @@ internal sealed class HandlerService<TKey, TValue>(
     private readonly IServiceScopeFactory _scopes = provider.GetRequiredService<IServiceScopeFactory>();
 
     private protected override Type Handler => handler;
+
+    private protected override Func<IReadOnlyList<TypedRecord<TKey, TValue>>, CancellationToken, ValueTask>?
+        BatchHandler => handler.IsAssignableTo(typeof(IKafkaBatchHandler<TKey, TValue>)) ? HandleBatchAsync : null;
 
     public static HandlerService<TKey, TValue> Create(
         Type handler, ResilientConsumerOptions options, IServiceProvider provider)
@@ -51,23 +54,34 @@ internal sealed class HandlerService<TKey, TValue>(
     protected override async ValueTask HandleAsync(TypedRecord<TKey, TValue> record, CancellationToken stopping)
     {
         await using AsyncServiceScope scope = _scopes.CreateAsyncScope();
-        await HandlerOf(scope).HandleAsync(record, stopping);
+        object instance = HandlerOf(scope);
+        await (instance is IKafkaBatchHandler<TKey, TValue> batches
+            ? batches.HandleAsync([record], stopping)
+            : ((IKafkaHandler<TKey, TValue>)instance).HandleAsync(record, stopping));
     }
 
     protected override async ValueTask<RecordErrorAction> OnErrorAsync(
         ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping)
     {
         await using AsyncServiceScope scope = _scopes.CreateAsyncScope();
-        RecordErrorAction? chosen = TryHandlerOf(scope) is { } deciding
-            ? await deciding.OnErrorAsync(record, exception, attempt, stopping)
-            : null;
+        RecordErrorAction? chosen = TryHandlerOf(scope) switch
+        {
+            IKafkaHandler<TKey, TValue> single => await single.OnErrorAsync(record, exception, attempt, stopping),
+            IKafkaBatchHandler<TKey, TValue> batch => await batch.OnErrorAsync(record, exception, attempt, stopping),
+            _ => null,
+        };
         return chosen ?? await base.OnErrorAsync(record, exception, attempt, stopping);
     }
 
-    private IKafkaHandler<TKey, TValue> HandlerOf(AsyncServiceScope scope) =>
-        (IKafkaHandler<TKey, TValue>)scope.ServiceProvider.GetRequiredService(handler);
+    private async ValueTask HandleBatchAsync(IReadOnlyList<TypedRecord<TKey, TValue>> batch, CancellationToken stopping)
+    {
+        await using AsyncServiceScope scope = _scopes.CreateAsyncScope();
+        await ((IKafkaBatchHandler<TKey, TValue>)HandlerOf(scope)).HandleAsync(batch, stopping);
+    }
 
-    private IKafkaHandler<TKey, TValue>? TryHandlerOf(AsyncServiceScope scope)
+    private object HandlerOf(AsyncServiceScope scope) => scope.ServiceProvider.GetRequiredService(handler);
+
+    private object? TryHandlerOf(AsyncServiceScope scope)
     {
         try
         {

@@ -1,10 +1,12 @@
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>A typed consumer service, as the start of its host sees it.</summary>
+/// <summary>A consumer service, as the start of its host and the health check see it.</summary>
 internal interface IConsumerService
 {
     /// <summary>The application's class that handles the records.</summary>
     Type Handler { get; }
+
+    ServiceState State { get; }
 
     /// <summary>Null for a service that subscribes by itself.</summary>
     ResilientConsumerOptions? Options { get; }

@@ -3,8 +3,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>A class that <c>AddKafkaWorker</c> accepts. Implement <see cref="IKafkaHandler{TKey, TValue}"/>, or derive
-/// from <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
+/// <summary>A class that <c>AddKafkaWorker</c> accepts. Implement <see cref="IKafkaHandler{TKey, TValue}"/> or
+/// <see cref="IKafkaBatchHandler{TKey, TValue}"/>, or derive from <see cref="ResilientConsumerService{TKey, TValue}"/>.
+/// </summary>
 public interface IKafkaWorker
 {
     // A static member finds the key and value types of a class without reflection.

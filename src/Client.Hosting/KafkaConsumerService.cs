@@ -7,12 +7,14 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>A background service that consumes until the host stops. Override <see cref="BeginAsync"/> to subscribe and
 /// <see cref="HandleAsync"/> to process records.</summary>
 /// <remarks>
-/// The service owns its consumer and closes it. A retriable error (<see cref="KafkaException.IsRetriable"/>) is logged
-/// and retried after <see cref="RetryPause"/>. Any other error stops the service, and by default the host. If
-/// <see cref="HandleAsync"/> throws, its records are not committed and are read again.
+/// The service owns its consumer and closes it. A transient error (<see cref="KafkaException.IsTransient"/>) is logged
+/// and retried after <see cref="RetryPause"/>. Any other error stops the service, and by default the host, with exit
+/// code 1. If <see cref="HandleAsync"/> throws, its records are not committed and are read again.
 /// </remarks>
-public abstract class KafkaConsumerService(KafkaConsumer consumer, ILogger logger) : BackgroundService
+public abstract class KafkaConsumerService(KafkaConsumer consumer, ILogger logger) : BackgroundService, IConsumerService
 {
+    private readonly ServiceState _state = new(consumer, logger);
+
     /// <summary>The maximum time that one poll waits for records. Default: 1 s.</summary>
     protected virtual TimeSpan PollTimeout => TimeSpan.FromSeconds(1);
 
@@ -22,6 +24,17 @@ public abstract class KafkaConsumerService(KafkaConsumer consumer, ILogger logge
     /// <summary>The consumer, to commit, seek or pause.</summary>
     protected KafkaConsumer Consumer => consumer;
 
+    Type IConsumerService.Handler => GetType();
+
+    ServiceState IConsumerService.State => _state;
+
+    ResilientConsumerOptions? IConsumerService.Options => null;
+
+    void IConsumerService.UseClock(TimeProvider time)
+    {
+        // This service waits only for the cluster, which needs the real time.
+    }
+
     /// <summary>Subscribes to topics, or assigns partitions.</summary>
     protected abstract ValueTask BeginAsync(KafkaConsumer consumer, CancellationToken stopping);
 
@@ -30,7 +43,7 @@ public abstract class KafkaConsumerService(KafkaConsumer consumer, ILogger logge
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        ServiceLoop.RunAsync(Consumer, BeginAsync, StepAsync, RetryPause, logger, stoppingToken);
+        ServiceLoop.RunAsync(Consumer, BeginAsync, StepAsync, RetryPause, _state, stoppingToken);
 
     private async Task StepAsync(CancellationToken stopping)
     {
@@ -42,10 +55,13 @@ public abstract class KafkaConsumerService(KafkaConsumer consumer, ILogger logge
                 await HandleOrRewindAsync(records, stopping);
             }
         }
-        catch (KafkaException error) when (error.IsRetriable)
+        catch (KafkaException error) when (_state.Outlasts(error))
         {
-            ServiceLogMessages.PollFailed(logger, error.Message);
-            await Task.Delay(RetryPause, TimeProvider.System, stopping);
+            await _state.BackOffAfterPollAsync(error, RetryPause, stopping);
+        }
+        catch (Exception error) when (error is not KafkaException && Outages.Include(error))
+        {
+            await _state.BackOffAfterPollAsync(new KafkaException(error.Message, error), RetryPause, stopping);
         }
     }
 

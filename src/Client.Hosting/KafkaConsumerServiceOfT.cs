@@ -20,15 +20,15 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
 
     protected KafkaConsumerService(
         KafkaConsumer consumer, IDeserializer<TKey> keys, IDeserializer<TValue> values, ILogger logger) =>
-        (Consumer, _typed, Logger) = (consumer, new(consumer, keys, values), logger);
+        (Consumer, _typed, State) = (consumer, new(consumer, keys, values), new(consumer, logger));
 
     protected KafkaConsumerService(
         KafkaConsumer consumer, IDeserializer<TKey> keys, IAsyncDeserializer<TValue> values, ILogger logger) =>
-        (Consumer, _typed, Logger) = (consumer, new(consumer, keys, values), logger);
+        (Consumer, _typed, State) = (consumer, new(consumer, keys, values), new(consumer, logger));
 
     protected KafkaConsumerService(
         KafkaConsumer consumer, IAsyncDeserializer<TKey> keys, IAsyncDeserializer<TValue> values, ILogger logger) =>
-        (Consumer, _typed, Logger) = (consumer, new(consumer, keys, values), logger);
+        (Consumer, _typed, State) = (consumer, new(consumer, keys, values), new(consumer, logger));
 
     /// <summary>The backoff before a record or a poll is retried. Default: 1 s.</summary>
     protected virtual TimeSpan RetryPause => TimeSpan.FromSeconds(1);
@@ -36,7 +36,9 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
     /// <summary>The consumer, to commit, seek or pause.</summary>
     protected KafkaConsumer Consumer { get; }
 
-    private protected ILogger Logger { get; }
+    private protected ServiceState State { get; }
+
+    private protected ILogger Logger => State.Logger;
 
     /// <summary>The clock of the pauses between attempts.</summary>
     private protected TimeProvider Clock { get; set; } = TimeProvider.System;
@@ -46,6 +48,8 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
     private protected virtual ResilientConsumerOptions? ResilientOptions => null;
 
     Type IConsumerService.Handler => Handler;
+
+    ServiceState IConsumerService.State => State;
 
     ResilientConsumerOptions? IConsumerService.Options => ResilientOptions;
 
@@ -57,17 +61,19 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
     /// <summary>Handles one record. Automatic commits include it only after this has returned.</summary>
     protected abstract ValueTask HandleAsync(TypedRecord<TKey, TValue> record, CancellationToken stopping);
 
-    /// <summary>Decides how to continue after a record has failed. The default retries a retriable
-    /// <see cref="KafkaException"/> and stops on any other error.</summary>
+    /// <summary>Decides how to continue after a record has failed. The default retries during an outage of the
+    /// cluster or the schema registry, and stops on any other error.</summary>
     /// <param name="exception">A <see cref="RecordDeserializationException"/>, or the handler's exception.</param>
     /// <param name="attempt">1 for the first failure of this record.</param>
     protected virtual ValueTask<RecordErrorAction> OnErrorAsync(
         ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) =>
-        new(exception is KafkaException { IsRetriable: true } ? RecordErrorAction.Retry : RecordErrorAction.Stop);
+        new(exception is KafkaException { IsRetriable: true } || Outages.Include(exception)
+            ? RecordErrorAction.Retry
+            : RecordErrorAction.Stop);
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        ServiceLoop.RunAsync(Consumer, BeginAsync, StepAsync, RetryPause, Logger, stoppingToken);
+        ServiceLoop.RunAsync(Consumer, BeginAsync, StepAsync, RetryPause, State, stoppingToken);
 
     /// <summary>Deserializes and handles a record within its span.</summary>
     private protected async ValueTask ProcessAsync(ConsumerRecord record, CancellationToken stopping)
@@ -79,13 +85,51 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
         }
         catch (Exception error) when (span is not null && !stopping.IsCancellationRequested)
         {
-            span.SetStatus(ActivityStatusCode.Error, error.Message).SetTag("error.type", error.GetType().FullName);
+            MarkFailed(span, error);
             throw;
         }
     }
 
+    /// <summary>Deserializes records and handles them in one call, which the span of each record covers.</summary>
+    private protected async ValueTask ProcessAsync(
+        IReadOnlyList<ConsumerRecord> records,
+        Func<IReadOnlyList<TypedRecord<TKey, TValue>>, CancellationToken, ValueTask> handle, CancellationToken stopping)
+    {
+        List<TypedRecord<TKey, TValue>> batch = new(records.Count);
+        List<Activity> spans = [];
+        Activity? outer = Activity.Current;
+        try
+        {
+            foreach (ConsumerRecord record in records)
+            {
+                Activity.Current = outer; // the spans must not be each other's parents
+                if (Consumer.StartProcess(record) is { } span)
+                {
+                    spans.Add(span);
+                }
+
+                batch.Add(await _typed.DeserializeAsync(record, stopping));
+            }
+
+            await handle(batch, stopping);
+        }
+        catch (Exception error) when (!stopping.IsCancellationRequested)
+        {
+            spans.ForEach(span => MarkFailed(span, error));
+            throw;
+        }
+        finally
+        {
+            spans.ForEach(span => span.Dispose());
+        }
+    }
+
+    private static void MarkFailed(Activity span, Exception error) =>
+        span.SetStatus(ActivityStatusCode.Error, error.Message).SetTag("error.type", error.GetType().FullName);
+
     private async Task StepAsync(CancellationToken stopping)
     {
+        ForgetPastFailures();
         ConsumerRecord? unfinished = null;
         try
         {
@@ -102,16 +146,27 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
                 unfinished = null;
             }
         }
-        catch (KafkaException error) when (error.IsRetriable && unfinished is null)
+        catch (KafkaException error) when (State.Outlasts(error) && unfinished is null)
         {
-            ServiceLogMessages.PollFailed(Logger, error.Message);
-            await Task.Delay(RetryPause, TimeProvider.System, stopping);
+            await State.BackOffAfterPollAsync(error, RetryPause, stopping);
         }
         finally
         {
             if (unfinished is not null)
             {
                 TrySeekTo(unfinished); // keeps it from being committed
+            }
+        }
+    }
+
+    private void ForgetPastFailures()
+    {
+        foreach ((TopicPartition partition, (long offset, _)) in _failures)
+        {
+            if (!Consumer.Assigned.Contains(partition) || Consumer.Position(partition) > offset)
+            {
+                _failures.Remove(partition);
+                State.EndWait(partition);
             }
         }
     }
@@ -173,6 +228,11 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
             if (action == RecordErrorAction.Stop)
             {
                 throw;
+            }
+
+            if (action == RecordErrorAction.Retry)
+            {
+                State.BeginWait(record.TopicPartition, record, error);
             }
 
             return action is RecordErrorAction.Skip or RecordErrorAction.Retry

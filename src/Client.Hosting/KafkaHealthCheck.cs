@@ -1,16 +1,62 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Producer;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>A health check that verifies that the cluster responds and has enough brokers.</summary>
+/// <remarks>Registered by <c>AddKafka</c>, it also names each consumer service that waits or has stopped.</remarks>
 /// <param name="admin">The client that queries the cluster.</param>
 /// <param name="leastBrokers">The minimum number of brokers. With fewer, the status is degraded.</param>
 public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : IHealthCheck
 {
+    internal IReadOnlyList<IConsumerService> Services { get; init; } = [];
+
+    internal KafkaProducer? Producer { get; init; }
+
     /// <inheritdoc/>
     public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        HealthCheckResult cluster;
+        try
+        {
+            cluster = await CheckClusterAsync(context, cancellationToken);
+        }
+        catch (OperationCanceledException error) when (FindProblems(context).Any())
+        {
+            // The host's own report of a timeout would hide the causes.
+            cluster = new(context.Registration.FailureStatus, "the cluster does not respond in time", error);
+        }
+
+        HealthCheckResult[] all = [.. FindProblems(context), cluster];
+        return new(all.Min(it => it.Status), string.Join("; ", all.Select(it => it.Description)), cluster.Exception);
+    }
+
+    // A wait is only degraded, because a restart of the application would not end it.
+    private IEnumerable<HealthCheckResult> FindProblems(HealthCheckContext context)
+    {
+        foreach (IConsumerService service in Services)
+        {
+            if (service.State.Failure is { } error)
+            {
+                yield return new(
+                    context.Registration.FailureStatus, $"{service.Handler.Name} has stopped: {error.Message}");
+            }
+            else if (service.State.WaitReason is { } reason)
+            {
+                yield return HealthCheckResult.Degraded($"{service.Handler.Name} waits: {reason}");
+            }
+        }
+
+        if (Producer?.WaitReason is { } cause)
+        {
+            yield return HealthCheckResult.Degraded($"the producer waits: {cause}");
+        }
+    }
+
+    private async Task<HealthCheckResult> CheckClusterAsync(
+        HealthCheckContext context, CancellationToken cancellationToken)
     {
         try
         {

@@ -1,6 +1,8 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Producer;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -8,7 +10,7 @@ namespace KRaftSharp.Client.Hosting;
 public static class KafkaHealthChecksBuilderExtensions
 {
     /// <summary>Adds a check that queries the cluster with the admin client registered by
-    /// <c>AddKafkaAdmin</c>.</summary>
+    /// <c>AddKafkaAdmin</c>. A consumer service or a producer that waits makes the status degraded.</summary>
     /// <param name="leastBrokers">The minimum number of brokers. With fewer, the status is degraded.</param>
     /// <param name="key">The service key of the admin client; null for the one without a key.</param>
     /// <param name="timeout">The time after which the cluster is reported as unhealthy. Default: 5 s.</param>
@@ -21,6 +23,10 @@ public static class KafkaHealthChecksBuilderExtensions
                 key is null
                     ? provider.GetRequiredService<KafkaAdmin>()
                     : provider.GetRequiredKeyedService<KafkaAdmin>(key),
-                leastBrokers),
+                leastBrokers)
+            {
+                Services = [.. provider.GetServices<IHostedService>().OfType<IConsumerService>()],
+                Producer = provider.GetKeyedService<KafkaProducer>(key),
+            },
             HealthStatus.Unhealthy, tags: null, timeout ?? TimeSpan.FromSeconds(5)));
 }

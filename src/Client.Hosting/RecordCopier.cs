@@ -5,14 +5,13 @@ using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Writes failed records to retry and dead letter topics. Thread-safe.</summary>
 /// <remarks>The original can have been written with higher limits or with compression. A copy that the application's
 /// producer cannot write is therefore compressed by a second producer without a size limit.</remarks>
-internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, TimeProvider time, ILogger logger)
+internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, TimeProvider time, ServiceState state)
     : IAsyncDisposable
 {
     private const int MaxReasonLength = 1000;
@@ -97,9 +96,9 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
 
     // The delay of a retry counts from its timestamp, so both use one clock.
     private Task SendAsync(KafkaProducer through, ProducerRecord copy, CancellationToken cancellation) =>
-        ServiceLoop.RepeatAsync(
-            $"Writing to {copy.Topic}",
+        state.RepeatAsync(
+            $"write to {copy.Topic}",
             () => through.SendAsync(
                 copy with { TimestampMs = time.GetUtcNow().ToUnixTimeMilliseconds() }, cancellation).AsTask(),
-            logger, cancellation);
+            cancellation);
 }

@@ -1,14 +1,13 @@
 using System.Diagnostics;
 using KRaftSharp.Client.Consumer;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>The poll loop of a resilient service: hands out records, pauses full partitions and commits.</summary>
 /// <remarks>It continues to poll while handlers are slow or paused, so the member stays in its group.</remarks>
 internal sealed class RecordPump(
-    KafkaConsumer source, RetryTopics topics, RetryTopicSetup setup, RecordRunner runner, TimeSpan retryPause,
-    TimeProvider time, ILogger logger) : IRebalanceListener
+    KafkaConsumer source, RetryTopics topics, StartOffsets starts, RecordRunner runner, TimeSpan retryPause,
+    TimeProvider time, ServiceState state) : IRebalanceListener
 {
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(200);
 
@@ -18,6 +17,7 @@ internal sealed class RecordPump(
     private readonly Dictionary<TopicPartition, PendingRecords> _partitions = [];
     private readonly Stopwatch _sinceCommit = Stopwatch.StartNew();
     private long _heldBytes;
+    private bool _hasCommitFailed;
 
     private PendingLimit Limit => new(topics.Options.MaxPendingBytes, _partitions.Count);
 
@@ -31,10 +31,9 @@ internal sealed class RecordPump(
             _heldBytes = CountBytes();
             fetched.CopyWhile(TryStart);
         }
-        catch (KafkaException error) when (error.IsRetriable)
+        catch (KafkaException error) when (state.Outlasts(error))
         {
-            ServiceLogMessages.PollFailed(logger, error.Message);
-            await Task.Delay(retryPause, stopping);
+            await state.BackOffAfterPollAsync(error, retryPause, stopping);
         }
         catch (OperationCanceledException)
         {
@@ -42,7 +41,8 @@ internal sealed class RecordPump(
             throw;
         }
 
-        if (_sinceCommit.Elapsed >= topics.Options.Consumer.AutoCommitInterval)
+        if (_sinceCommit.Elapsed >= topics.Options.Consumer.AutoCommitInterval
+            || (runner.Batching is not null && !_hasCommitFailed))
         {
             await CommitAsync(stopping);
         }
@@ -55,7 +55,12 @@ internal sealed class RecordPump(
             _partitions[partition] = new PendingRecords(runner, topics.Stages[partition.Topic], topics.Options);
         }
 
-        await setup.SeekUncommittedAsync(consumer, partitions, runner.Halted);
+        await state.RepeatAsync(
+            "find its first offsets", () => starts.SeekAsync(partitions, runner.Halted), runner.Halted);
+        if (starts.Uncommitted().Count > 0)
+        {
+            await CommitAsync(runner.Halted);
+        }
     }
 
     public ValueTask OnRevokedAsync(KafkaConsumer consumer, IReadOnlyList<TopicPartition> partitions) =>
@@ -118,6 +123,7 @@ internal sealed class RecordPump(
             if (pending.IsPaused)
             {
                 source.Pause(partition);
+                pending.EndBatchWait();
             }
             else
             {
@@ -128,7 +134,7 @@ internal sealed class RecordPump(
 
     private async Task CommitAsync(CancellationToken cancellation)
     {
-        Dictionary<TopicPartition, OffsetAndMetadata> offsets = [];
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = starts.Uncommitted();
         foreach ((TopicPartition partition, OffsetAndMetadata position) in source.Positions())
         {
             PendingRecords pending = _partitions[partition];
@@ -142,14 +148,20 @@ internal sealed class RecordPump(
         try
         {
             await source.CommitAsync(offsets, cancellation);
-            foreach ((TopicPartition partition, OffsetAndMetadata committed) in offsets)
+            starts.MarkCommitted();
+            foreach (TopicPartition partition in offsets.Keys.Where(_partitions.ContainsKey))
             {
-                _partitions[partition].Committed = committed.Offset;
+                _partitions[partition].Committed = offsets[partition].Offset;
             }
+
+            _hasCommitFailed = false;
+            state.EndWait(this);
         }
         catch (KafkaException error)
         {
-            ServiceLogMessages.CommitFailed(logger, error.Message);
+            _hasCommitFailed = true;
+            state.BeginWait(this, $"cannot commit: {error.Message}");
+            ServiceLogMessages.CommitFailed(state.Logger, error.Message);
         }
 
         _sinceCommit.Restart();

@@ -9,33 +9,61 @@ namespace KRaftSharp.Client.Hosting;
 internal sealed class RecordRunner(
     RetryTopics topics, RecordCopier copier, Func<ConsumerRecord, CancellationToken, ValueTask> handle,
     Func<ConsumerRecord, Exception, int, CancellationToken, ValueTask<RecordErrorAction>> onError,
-    TimeSpan retryPause, TimeProvider time, ILogger logger, CancellationToken stopping) : IDisposable
+    TimeSpan retryPause, TimeProvider time, ServiceState state, CancellationToken stopping) : IDisposable
 {
     private readonly SemaphoreSlim _slots = new(topics.Options.MaxConcurrency);
     private readonly CancellationTokenSource _halt = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+    private readonly ILogger _logger = state.Logger;
     private TaskCompletionSource? _pause;
     private ExceptionDispatchInfo? _failure;
 
     /// <summary>Cancelled when the service stops or fails.</summary>
     public CancellationToken Halted => _halt.Token;
 
+    /// <summary>Null for a handler of single records.</summary>
+    public Batching? Batching { get; init; }
+
     public void ThrowIfFailed() => Volatile.Read(ref _failure)?.Throw();
 
-    /// <summary>Returns true if the record is finished and may be committed. Never throws.</summary>
+    /// <summary>Returns true if all records are finished. Never throws.</summary>
+    /// <param name="release">Receives the records that may be committed, in order.</param>
     /// <param name="closed">Prevents further attempts.</param>
     /// <param name="aborted">Cancels the running attempt.</param>
     public async Task<bool> RunAsync(
-        ConsumerRecord record, RetryStage stage, CancellationToken closed, CancellationToken aborted)
+        ConsumerRecord[] records, RetryStage stage, Action<ArraySegment<ConsumerRecord>> release,
+        CancellationToken closed, CancellationToken aborted)
     {
         try
         {
-            await FinishAsync(record, stage, closed, aborted);
+            List<ArraySegment<ConsumerRecord>> parts = [records];
+            while (parts is [var part, ..])
+            {
+                parts.RemoveAt(0);
+                if (part is [var record])
+                {
+                    await FinishAsync(record, stage, closed, aborted);
+                }
+                else if (await TryHandleBatchAsync(part, closed, aborted) is { } error)
+                {
+                    if (part.Count == records.Length)
+                    {
+                        ServiceLogMessages.BatchFailed(
+                            _logger, part.Count, part[0].TopicPartition, part[0].Offset, error);
+                    }
+
+                    parts.InsertRange(0, Batching.Split(part, error));
+                    continue;
+                }
+
+                aborted.ThrowIfCancellationRequested();
+                release(part);
+            }
+
             return true;
         }
         catch (Exception error)
         {
-            if (!aborted.IsCancellationRequested
-                && !(error is OperationCanceledException && closed.IsCancellationRequested))
+            if (!IsInterruption(error, closed, aborted))
             {
                 Interlocked.CompareExchange(ref _failure, ExceptionDispatchInfo.Capture(error), null);
                 await _halt.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -66,19 +94,12 @@ internal sealed class RecordRunner(
                     await Task.Delay(delay, time, closed);
                 }
 
-                await _slots.WaitAsync(closed);
-                while (Volatile.Read(ref _pause) is { } pause && pause != own)
-                {
-                    _slots.Release();
-                    await pause.Task.WaitAsync(closed);
-                    await _slots.WaitAsync(closed);
-                }
-
+                await TakeSlotAsync(own, closed);
                 Failure? failure;
                 try
                 {
                     closed.ThrowIfCancellationRequested();
-                    failure = await TryHandleAsync(record, attempt, aborted);
+                    failure = await TryHandleAsync(record, attempt, isPaused: own is not null, aborted);
                     if (failure?.Action == RecordErrorAction.Pause)
                     {
                         own ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -104,14 +125,50 @@ internal sealed class RecordRunner(
         finally
         {
             EndPause(ref own);
+            state.EndWait(record);
         }
     }
+
+    private async ValueTask TakeSlotAsync(TaskCompletionSource? ownPause, CancellationToken closed)
+    {
+        await _slots.WaitAsync(closed);
+        while (Volatile.Read(ref _pause) is { } pause && pause != ownPause)
+        {
+            _slots.Release();
+            await pause.Task.WaitAsync(closed);
+            await _slots.WaitAsync(closed);
+        }
+    }
+
+    /// <returns>Null if the batch is handled.</returns>
+    private async Task<Exception?> TryHandleBatchAsync(
+        ArraySegment<ConsumerRecord> batch, CancellationToken closed, CancellationToken aborted)
+    {
+        await TakeSlotAsync(ownPause: null, closed);
+        try
+        {
+            closed.ThrowIfCancellationRequested();
+            await Batching!.Handle(batch, aborted);
+            return null;
+        }
+        catch (Exception error) when (!IsInterruption(error, closed, aborted))
+        {
+            return error;
+        }
+        finally
+        {
+            _slots.Release();
+        }
+    }
+
+    private static bool IsInterruption(Exception error, CancellationToken closed, CancellationToken aborted) =>
+        aborted.IsCancellationRequested || (error is OperationCanceledException && closed.IsCancellationRequested);
 
     private void EndPause(ref TaskCompletionSource? own)
     {
         if (own is not null && Interlocked.CompareExchange(ref _pause, null, own) == own)
         {
-            ServiceLogMessages.PauseEnded(logger);
+            ServiceLogMessages.PauseEnded(_logger);
             own.SetResult();
         }
 
@@ -119,7 +176,8 @@ internal sealed class RecordRunner(
     }
 
     /// <returns>Null if the record is handled or skipped.</returns>
-    private async ValueTask<Failure?> TryHandleAsync(ConsumerRecord record, int attempt, CancellationToken aborted)
+    private async ValueTask<Failure?> TryHandleAsync(
+        ConsumerRecord record, int attempt, bool isPaused, CancellationToken aborted)
     {
         try
         {
@@ -129,9 +187,15 @@ internal sealed class RecordRunner(
         catch (Exception error) when (!aborted.IsCancellationRequested)
         {
             RecordErrorAction action = await onError(record, error, attempt, aborted);
-            if (action is not (RecordErrorAction.RetryLater or RecordErrorAction.DeadLetter))
+            if (action is RecordErrorAction.Pause or RecordErrorAction.Retry)
             {
-                ServiceLogMessages.RecordFailed(logger, record.TopicPartition, record.Offset, attempt, action, error);
+                state.BeginWait(record, record, error);
+            }
+
+            if (action is not (RecordErrorAction.RetryLater or RecordErrorAction.DeadLetter)
+                && !(isPaused && action == RecordErrorAction.Pause))
+            {
+                ServiceLogMessages.RecordFailed(_logger, record.TopicPartition, record.Offset, attempt, action, error);
             }
 
             if (action == RecordErrorAction.Stop)
@@ -159,15 +223,15 @@ internal sealed class RecordRunner(
         {
             if (topics.Stages.GetValueOrDefault(topic) is { Delay: { } delay } skipped)
             {
-                ServiceLogMessages.RetriedInPlace(logger, record.TopicPartition, record.Offset, attempt, topic, error);
+                ServiceLogMessages.RetriedInPlace(_logger, record.TopicPartition, record.Offset, attempt, topic, error);
                 return (skipped, delay);
             }
 
-            ServiceLogMessages.TooLarge(logger, record.TopicPartition, record.Offset, topic);
+            ServiceLogMessages.TooLarge(_logger, record.TopicPartition, record.Offset, topic);
             await copier.ReferAsync(record, topic, error, attempt, aborted);
         }
 
-        ServiceLogMessages.Forwarded(logger, record.TopicPartition, record.Offset, attempt, topic, error);
+        ServiceLogMessages.Forwarded(_logger, record.TopicPartition, record.Offset, attempt, topic, error);
         return null;
     }
 

@@ -45,6 +45,13 @@ public sealed class ResilientConsumerOptions
     /// keep their order. Default: 1.</summary>
     public int MaxConcurrency { get; init; } = 1;
 
+    /// <summary>The most records in one call of an <see cref="IKafkaBatchHandler{TKey, TValue}"/>. Default: null, for
+    /// 100.</summary>
+    public int? MaxBatchSize { get; init; }
+
+    /// <summary>The longest time that the first record of a batch waits for more. Default: null, for 100 ms.</summary>
+    public TimeSpan? MaxBatchWait { get; init; }
+
     /// <summary>The number of unfinished records at which a partition is paused. Default: 1000.</summary>
     public int MaxPendingRecords { get; init; } = 1000;
 
@@ -61,7 +68,14 @@ public sealed class ResilientConsumerOptions
     {
         Validate();
         clock = new ServiceClock();
-        ConsumerOptions options = Consumer with { EnableAutoCommit = false };
+
+        // StartOffsets applies the application's policy, which is only for the group's first start.
+        ConsumerOptions options = Consumer with
+        {
+            EnableAutoCommit = false,
+            OffsetReset = Consumer.OffsetReset == OffsetReset.None ? OffsetReset.None : OffsetReset.Earliest,
+            OffsetResetDuration = null,
+        };
         return KafkaConsumer.Create(options, SocketRuntime.Create(options) with { Time = clock });
     }
 
@@ -82,6 +96,10 @@ public sealed class ResilientConsumerOptions
         { Consumer: null or { GroupId: null or "" } } => "Consumer.GroupId must be set",
         { Topics: null or [] } => "Topics must name at least one topic",
         { MaxConcurrency: < 1 } => "MaxConcurrency must be at least 1",
+        { Consumer: { OffsetReset: OffsetReset.ByDuration, OffsetResetDuration: not { Ticks: >= 0 } } } =>
+            "OffsetReset.ByDuration needs an OffsetResetDuration of zero or more",
+        { MaxBatchSize: < 1 } => "MaxBatchSize must be at least 1",
+        { MaxBatchWait: { Ticks: < 0 } or { TotalHours: > 1 } } => "MaxBatchWait must be from zero to one hour",
         { MaxPendingRecords: < 1 } => "MaxPendingRecords must be at least 1",
         { MaxPendingBytes: < 1 } => "MaxPendingBytes must be at least 1",
         _ when Topics.Any(string.IsNullOrWhiteSpace) => "Topics must not have an empty name",

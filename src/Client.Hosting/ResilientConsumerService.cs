@@ -44,6 +44,10 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
 
     private protected sealed override ResilientConsumerOptions ResilientOptions => _topics.Options;
 
+    /// <summary>Null for a service that takes one record at a time.</summary>
+    private protected virtual Func<IReadOnlyList<TypedRecord<TKey, TValue>>, CancellationToken, ValueTask>?
+        BatchHandler => null;
+
     static IHostedService IKafkaWorker.CreateService(
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type worker,
         ResilientConsumerOptions options, IServiceProvider provider) =>
@@ -54,12 +58,12 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
         _setup.CreateMissingAsync(stopping);
 
     /// <summary>Decides how to continue after a failure. By default a handler's error is retried later, an unreadable
-    /// record is a dead letter, and a deserializer that cannot reach its schema registry pauses the service.</summary>
+    /// record is a dead letter, and an outage of the cluster or the schema registry pauses the service.</summary>
     /// <param name="attempt">1 for the first failure. It counts across retry topics, but not during a pause.</param>
     protected override ValueTask<RecordErrorAction> OnErrorAsync(
         ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) => new(exception switch
         {
-            RecordDeserializationException when IsOutage(exception) => RecordErrorAction.Pause,
+            _ when Outages.Include(exception) => RecordErrorAction.Pause,
             RecordDeserializationException => RecordErrorAction.DeadLetter,
             _ => RecordErrorAction.RetryLater,
         });
@@ -68,11 +72,17 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         _clock.Follow(Clock);
-        await using RecordCopier copier = new(_topics, _producer, Clock, Logger);
+        await using RecordCopier copier = new(_topics, _producer, Clock, State);
         using RecordRunner runner =
-            new(_topics, copier, ProcessAsync, OnErrorAsync, RetryPause, Clock, Logger, stoppingToken);
-        RecordPump pump = new(Consumer, _topics, _setup, runner, RetryPause, Clock, Logger);
-        await ServiceLoop.RunAsync(Consumer, SubscribeAsync, pump.StepAsync, RetryPause, Logger, stoppingToken);
+            new(_topics, copier, ProcessAsync, OnErrorAsync, RetryPause, Clock, State, stoppingToken)
+            {
+                Batching = BatchHandler is { } handle
+                    ? new((records, aborted) => ProcessAsync(records, handle, aborted), _topics.Options, _clock)
+                    : null,
+            };
+        StartOffsets starts = new(Consumer, _topics, _setup.CreatedLater);
+        RecordPump pump = new(Consumer, _topics, starts, runner, RetryPause, Clock, State);
+        await ServiceLoop.RunAsync(Consumer, SubscribeAsync, pump.StepAsync, RetryPause, State, stoppingToken);
 
         async ValueTask SubscribeAsync(KafkaConsumer consumer, CancellationToken stopping)
         {
@@ -86,12 +96,15 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
     private (RetryTopics, RetryTopicSetup, KafkaProducer, ServiceClock) Assemble(
         ResilientConsumerOptions options, KafkaProducer producer, ServiceClock clock)
     {
+        if (BatchHandler is null && options is not { MaxBatchSize: null, MaxBatchWait: null })
+        {
+            throw new KafkaConfigException(
+                $"MaxBatchSize and MaxBatchWait have no effect on {Handler.Name}. Implement IKafkaBatchHandler");
+        }
+
+        State.Producer = producer;
         Clock = producer.Time; // until the host's start sets its own
         RetryTopics topics = new(options);
         return (topics, new(topics, Logger), producer, clock);
     }
-
-    private static bool IsOutage(Exception? error) => error is HttpRequestException http
-        ? (int?)http.StatusCode is null or 401 or 403 or 408 or 429 or >= 500
-        : error is not null && IsOutage(error.InnerException);
 }

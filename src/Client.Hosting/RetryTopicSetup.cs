@@ -1,6 +1,5 @@
 using System.Globalization;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
 using Microsoft.Extensions.Logging;
@@ -8,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>Creates the retry and dead letter topics of a service, and finds their first offsets.</summary>
+/// <summary>Creates the retry and dead letter topics of a service.</summary>
 internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
 {
     private const string MaxMessageBytes = "max.message.bytes";
@@ -19,6 +18,9 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
     private static readonly TimeSpan RetentionAfterDelay = TimeSpan.FromDays(7);
 
     private readonly HashSet<string> _createdLater = [];
+
+    /// <summary>The source topics that did not exist when the service started.</summary>
+    public IReadOnlySet<string> CreatedLater => _createdLater;
 
     /// <exception cref="KafkaException">A source topic does not exist, or a topic cannot be created.</exception>
     public async ValueTask CreateMissingAsync(CancellationToken cancellation)
@@ -58,40 +60,6 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
             configs.TryGetValue(new(ConfigResourceType.Topic, topic), out var entries) ? Number(entries, key) : null;
     }
 
-    /// <summary>Starts a partition without a valid commit at its first record, whatever the reset policy is, if it
-    /// belongs to a retry topic or to a topic that the service has waited for.</summary>
-    public async Task SeekUncommittedAsync(
-        KafkaConsumer consumer, IEnumerable<TopicPartition> assigned, CancellationToken cancellation)
-    {
-        ConsumerOptions options = topics.Options.Consumer;
-        TopicPartition[] partitions =
-        [
-            .. assigned.Where(it => topics.Stages[it.Topic].Delay is not null || _createdLater.Contains(it.Topic)),
-        ];
-        if (partitions.Length == 0 || options.OffsetReset == OffsetReset.Earliest)
-        {
-            return;
-        }
-
-        // The consumer's own lookup fails if the next rebalance has begun.
-        await using KafkaAdmin admin = KafkaAdmin.Create(options);
-        await ServiceLoop.RepeatAsync("Reading the offsets of the retry topics", SeekAsync, logger, cancellation);
-
-        async Task SeekAsync()
-        {
-            var commits = await admin.Groups.ListOffsetsAsync(
-                options.GroupId!, partitions, requireStable: false, cancellation);
-            var starts = await consumer.BeginningOffsetsAsync(partitions, cancellation);
-            foreach (TopicPartition partition in partitions)
-            {
-                if (commits.GetValueOrDefault(partition).Offset <= starts[partition].Offset)
-                {
-                    consumer.SeekToBeginning(partition);
-                }
-            }
-        }
-    }
-
     private static TopicView Require(string source, Outcome<TopicView> found) => found.Error switch
     {
         ErrorCode.None => found.Value,
@@ -123,7 +91,10 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
         {
             if (!result.IsOk && result.Error != ErrorCode.TopicAlreadyExists)
             {
-                throw new KafkaException(result.Error, $"cannot create topic '{name}': {result.Text}");
+                // The replication factor is that of the source, so it is invalid only while brokers are away.
+                ErrorCode error =
+                    result.Error == ErrorCode.InvalidReplicationFactor ? ErrorCode.BrokerNotAvailable : result.Error;
+                throw new KafkaException(error, $"cannot create topic '{name}': {result.Text}");
             }
         }
     }

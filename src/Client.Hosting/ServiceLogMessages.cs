@@ -16,8 +16,8 @@ internal static partial class ServiceLogMessages
     [LoggerMessage(3, LogLevel.Error, "The handler failed on {Records}. These records are not committed")]
     public static partial void RecordsFailed(ILogger logger, string records, Exception error);
 
-    [LoggerMessage(4, LogLevel.Warning, "The service waits, and starts by itself when it can: {Reason}")]
-    public static partial void Waiting(ILogger logger, string reason);
+    [LoggerMessage(4, LogLevel.Warning, "The service waits until it can {Operation}: {Reason}")]
+    public static partial void Waiting(ILogger logger, string operation, string reason);
 
     [LoggerMessage(5, LogLevel.Warning, "The record at {Partition} offset {Offset} failed (attempt {Attempt}) and was "
         + "moved to {Topic}")]
@@ -27,9 +27,6 @@ internal static partial class ServiceLogMessages
     [LoggerMessage(6, LogLevel.Error, "The record at {Partition} offset {Offset} is too large for {Topic}, so its "
         + "dead letter only refers to it. Raise max.message.bytes of that topic")]
     public static partial void TooLarge(ILogger logger, TopicPartition partition, long offset, string topic);
-
-    [LoggerMessage(7, LogLevel.Warning, "{Operation} failed and will be retried: {Reason}")]
-    public static partial void CallFailed(ILogger logger, string operation, string reason);
 
     [LoggerMessage(8, LogLevel.Warning, "A commit failed, so finished records can be handled again: {Reason}")]
     public static partial void CommitFailed(ILogger logger, string reason);
@@ -52,4 +49,9 @@ internal static partial class ServiceLogMessages
 
     [LoggerMessage(13, LogLevel.Warning, "The section {Path} has no effect: no worker has this group")]
     public static partial void SectionUnused(ILogger logger, string path);
+
+    [LoggerMessage(14, LogLevel.Warning, "The batch of {Count} records at {Partition} offset {Offset} failed, and is "
+        + "repeated in parts")]
+    public static partial void BatchFailed(
+        ILogger logger, int count, TopicPartition partition, long offset, Exception error);
 }

@@ -12,7 +12,8 @@ internal static class WorkerSection
         ClientSections.Consumer, nameof(ResilientConsumerOptions.Topics), nameof(ResilientConsumerOptions.RetryDelays),
         nameof(ResilientConsumerOptions.DeadLetterTopic), nameof(ResilientConsumerOptions.MaxConcurrency),
         nameof(ResilientConsumerOptions.MaxPendingRecords), nameof(ResilientConsumerOptions.MaxPendingBytes),
-        nameof(ResilientConsumerOptions.DrainTimeout),
+        nameof(ResilientConsumerOptions.DrainTimeout), nameof(ResilientConsumerOptions.MaxBatchSize),
+        nameof(ResilientConsumerOptions.MaxBatchWait),
     ];
 
     /// <param name="group">The group, unless the section names another.</param>
@@ -37,6 +38,10 @@ internal static class WorkerSection
                 entry => [.. SectionValues.List(entry).Select(text => SectionValues.Duration(entry, text))]),
             DeadLetterTopic = section[nameof(defaults.DeadLetterTopic)] is { Length: > 0 } topic ? topic : null,
             MaxConcurrency = Value(nameof(defaults.MaxConcurrency), defaults.MaxConcurrency, Count),
+            MaxBatchSize = Value(nameof(defaults.MaxBatchSize), defaults.MaxBatchSize, entry => Count(entry)),
+            MaxBatchWait = Value(
+                nameof(defaults.MaxBatchWait), defaults.MaxBatchWait,
+                entry => SectionValues.Duration(entry, entry.Value)),
             MaxPendingRecords = Value(nameof(defaults.MaxPendingRecords), defaults.MaxPendingRecords, Count),
             MaxPendingBytes = Value(
                 nameof(defaults.MaxPendingBytes), defaults.MaxPendingBytes,

@@ -152,15 +152,16 @@ public sealed class ResilientServiceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Forward_WriteIsDenied_StopsWithoutCommittingTheRecord()
+    public async Task Forward_WriteIsInvalid_StopsWithoutCommittingTheRecord()
     {
         await ProduceAsync("a:1", "a:bad", "a:2");
-        using IDisposable fault = _cluster.Faults.Fail(ApiKey.Produce, ErrorCode.TopicAuthorizationFailed);
+        using IDisposable fault = _cluster.Faults.Fail(ApiKey.Produce, ErrorCode.InvalidRecord);
 
         Worker worker = await StartAsync();
 
         await Assert.ThrowsAnyAsync<KafkaException>(() => worker.ExecuteTask!.WaitAsync(Wait.Timeout));
         Assert.Equal(1, await CommittedAsync("t"));
+        Assert.Equal(1, Environment.ExitCode);
     }
 
     [Theory]

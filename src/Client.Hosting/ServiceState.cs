@@ -1,0 +1,101 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>The things that a consumer service waits for, and the error that has stopped it. The health check reads
+/// them. Thread-safe.</summary>
+internal sealed class ServiceState(KafkaConsumer consumer, ILogger logger)
+{
+    // An error that lasts does not fail every poll, because the consumer backs off in between.
+    private const int StepsToRecover = 10;
+    private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<object, string> _waits = [];
+    private volatile KafkaException? _pollError;
+    private volatile bool _hasFetched;
+    private int _stepsSinceError;
+
+    public ILogger Logger => logger;
+
+    /// <summary>The producer of the retries and dead letters, if the service has one.</summary>
+    public KafkaProducer? Producer { get; set; }
+
+    public Exception? Failure { get; set; }
+
+    public string? WaitReason => _waits.Values.Min(StringComparer.Ordinal) ?? consumer.WaitReason
+        ?? _pollError?.Message ?? Producer?.WaitReason;
+
+    /// <summary>True if the service outlasts an error. A login that has never worked is a wrong option.</summary>
+    public bool Outlasts(KafkaException error) =>
+        error.IsTransient && (_hasFetched || error.Code != ErrorCode.SaslAuthenticationFailed);
+
+    public void BeginWait(object waiter, string reason) => _waits[waiter] = reason;
+
+    public void BeginWait(object waiter, ConsumerRecord record, Exception error) => BeginWait(
+        waiter,
+        error is RecordDeserializationException
+            ? error.Message
+            : $"the record at {record.TopicPartition} offset {record.Offset} cannot be handled: {error.Message}");
+
+    public void EndWait(object waiter) => _waits.TryRemove(waiter, out _);
+
+    public Task BackOffAfterPollAsync(KafkaException error, TimeSpan pause, CancellationToken stopping)
+    {
+        if (IsNew(error, _pollError))
+        {
+            ServiceLogMessages.PollFailed(logger, error.Message);
+        }
+
+        (_pollError, _stepsSinceError) = (error, 0);
+        return Task.Delay(pause, stopping);
+    }
+
+    /// <summary>Counts a step of the poll loop, which alone may call this.</summary>
+    public void EndStep()
+    {
+        _hasFetched = _hasFetched || consumer.Assigned.Any(partition => consumer.HighWatermark(partition) is not null);
+        if (_pollError is not null && ++_stepsSinceError > StepsToRecover)
+        {
+            _pollError = null;
+        }
+    }
+
+    /// <summary>Repeats a call until it succeeds or has an error that the service does not outlast.</summary>
+    public async Task RepeatAsync(
+        string operation, Func<Task> call, CancellationToken cancellation, TimeSpan? pause = null)
+    {
+        try
+        {
+            for (KafkaException? last = null; ; await Task.Delay(pause ?? Backoff, cancellation))
+            {
+                try
+                {
+                    await call();
+                    return;
+                }
+                catch (KafkaException error) when (Outlasts(error))
+                {
+                    BeginWait(call, $"cannot {operation}: {error.Message}");
+                    if (IsNew(error, last))
+                    {
+                        ServiceLogMessages.Waiting(logger, operation, error.Message);
+                    }
+
+                    last = error;
+                }
+            }
+        }
+        finally
+        {
+            EndWait(call);
+        }
+    }
+
+    // The text of a network error changes with each attempt.
+    private static bool IsNew(KafkaException error, KafkaException? last) =>
+        error.Code != last?.Code || (error.Code == ErrorCode.UnknownTopicOrPartition && error.Message != last.Message);
+}

@@ -53,6 +53,8 @@ jobs:
           - name: soak-client
             command: scripts/soak.sh client && scripts/soak.sh compaction && scripts/soak.sh operations
             kafka: true
+          - name: soak-service
+            command: scripts/soak.sh service
           - name: soak-java
             command: scripts/soak.sh groups java && scripts/soak.sh exactly-once java && scripts/soak.sh share
             kafka: true

@@ -4,6 +4,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 using KRaftSharp.Tests.Interop.Groups;
 using KRaftSharp.Tests.Interop.Migration;
 using KRaftSharp.Tests.Interop.Native;
+using KRaftSharp.Tests.Interop.Service;
 using KRaftSharp.Tests.Interop.Tiering;
 using Xunit.Sdk;
 
@@ -22,6 +23,11 @@ internal static class Program
         if (arguments is ["migrate", .. var ways])
         {
             return await ReportAsync(MigrationRun.RunAsync(ways));
+        }
+
+        if (arguments is ["service"])
+        {
+            return await ReportAsync(ShopRun.RunAsync());
         }
 
         if (arguments is ["tiered", var plugin, var storeUrl, var portBase])

@@ -14,6 +14,9 @@ public class ThreeNodes : LocalNodes
     /// <summary>Sends SIGKILL to a node.</summary>
     public Task KillAsync(int node) => _nodes[node].KillAsync();
 
+    /// <summary>Sends SIGTERM to a node.</summary>
+    public Task StopAsync(int node) => _nodes[node].StopAsync();
+
     public Task StartAsync(int node) => _nodes[node].StartAsync();
 
     protected override Task UpAsync()

@@ -125,6 +125,10 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         using HttpResponseMessage response = await admin.Http.SendAsync(request);
         string text = await response.Content.ReadAsStringAsync();
         Assert.True(known.Status == (int)response.StatusCode, $"{change}: {(int)response.StatusCode} {text}");
+        JsonNode? described = operation["responses"]![response.IsSuccessStatusCode ? $"{known.Status}" : "default"];
+        Assert.True(
+            described is not null && (described["content"] is null) == (text.Length == 0),
+            $"{change} is described as {described}, and responds with {known.Status} {text}");
     }
 
     /// <summary>Returns a logger, a config or a user that is valid in the path.</summary>

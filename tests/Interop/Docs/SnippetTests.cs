@@ -77,7 +77,7 @@ public sealed class SnippetTests
         await Task.Run(() => program.EntryPoint!.Invoke(null, [null])).WaitAsync(TimeSpan.FromMinutes(2));
     }
 
-    private static Assembly Compile(string code, OutputKind kind)
+    internal static Assembly Compile(string code, OutputKind kind)
     {
         CSharpCompilation compilation = CSharpCompilation.Create(
             "Snippet", [CSharpSyntaxTree.ParseText(code), CSharpSyntaxTree.ParseText(Project)], References,

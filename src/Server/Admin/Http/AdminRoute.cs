@@ -22,6 +22,9 @@ internal sealed record AdminRoute(string Method, string Path, Right Right, strin
     /// <summary>The HTTP status of a successful response.</summary>
     public int Success { get; init; } = 200;
 
+    /// <summary>A second status with the same type of body.</summary>
+    public (int Status, string Meaning)? OtherStatus { get; init; }
+
     /// <summary>The body type of a successful response, or null if there is none.</summary>
     public JsonTypeInfo? Response { get; init; }
 

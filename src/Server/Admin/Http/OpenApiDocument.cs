@@ -1,7 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.Json.Schema;
-using System.Text.Json.Serialization.Metadata;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Http;
@@ -11,6 +9,7 @@ internal static class OpenApiDocument
 {
     public static byte[] Of(IEnumerable<AdminRoute> routes)
     {
+        OpenApiSchemas schemas = new();
         JsonObject paths = [];
         foreach (AdminRoute route in routes)
         {
@@ -20,7 +19,7 @@ internal static class OpenApiDocument
                 paths[route.Path] = path;
             }
 
-            path[route.Method.ToLowerInvariant()] = Operation(route);
+            path[route.Method.ToLowerInvariant()] = Operation(route, schemas);
         }
 
         JsonObject document = new()
@@ -41,13 +40,13 @@ internal static class OpenApiDocument
                     ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer" },
                     ["user"] = new JsonObject { ["type"] = "http", ["scheme"] = "basic" },
                 },
-                ["schemas"] = new JsonObject { ["Error"] = SchemaOf(AdminJson.Default.ErrorBody) },
+                ["schemas"] = schemas.Named,
             },
         };
         return Encoding.UTF8.GetBytes(document.ToJsonString());
     }
 
-    private static JsonObject Operation(AdminRoute route)
+    private static JsonObject Operation(AdminRoute route, OpenApiSchemas schemas)
     {
         JsonArray parameters = [];
         foreach (string name in ParametersOf(route.Path))
@@ -66,12 +65,7 @@ internal static class OpenApiDocument
             ["summary"] = route.Summary,
             ["tags"] = new JsonArray(route.Tag),
             ["parameters"] = parameters,
-            ["responses"] = new JsonObject
-            {
-                [$"{route.Success}"] = Response("Success.", route.Media, ResponseSchema(route)),
-                ["default"] = Response("An error, with its code and message.", "application/json",
-                    new JsonObject { ["$ref"] = "#/components/schemas/Error" }),
-            },
+            ["responses"] = Responses(route, schemas),
         };
         if (route.Body is { } body)
         {
@@ -80,7 +74,7 @@ internal static class OpenApiDocument
                 ["required"] = !route.IsBodyOptional,
                 ["content"] = new JsonObject
                 {
-                    ["application/json"] = new JsonObject { ["schema"] = SchemaOf(body) },
+                    ["application/json"] = new JsonObject { ["schema"] = schemas.Of(body) },
                 },
             };
         }
@@ -94,12 +88,26 @@ internal static class OpenApiDocument
         return operation;
     }
 
-    private static JsonObject? ResponseSchema(AdminRoute route) => route switch
+    private static JsonObject Responses(AdminRoute route, OpenApiSchemas schemas)
     {
-        { Response: { } response } => SchemaOf(response),
-        { Success: 204 } => null,
-        _ => new JsonObject { ["type"] = "string" },
-    };
+        JsonObject responses = new() { [$"{route.Success}"] = Response("Success.", route.Media, Body()) };
+        if (route.OtherStatus is var (status, meaning))
+        {
+            responses[$"{status}"] = Response(meaning, route.Media, Body());
+        }
+
+        responses["default"] = Response(
+            "An error, with its code and message.", "application/json", schemas.Of(AdminJson.Default.ErrorBody));
+        return responses;
+
+        JsonObject? Body() => route switch
+        {
+            { Response: { } response } => schemas.Of(response),
+            { IsChange: true } => null,
+            { Media: "application/json" } => [],
+            _ => new JsonObject { ["type"] = "string" },
+        };
+    }
 
     private static JsonObject Response(string description, string media, JsonObject? schema)
     {
@@ -125,6 +133,11 @@ internal static class OpenApiDocument
             ["required"] = place == "path",
             ["schema"] = new JsonObject { ["type"] = type },
         };
+        if (type == "integer")
+        {
+            parameter["schema"]!["format"] = "int64";
+        }
+
         if (meaning is not null)
         {
             parameter["description"] = meaning;
@@ -132,12 +145,6 @@ internal static class OpenApiDocument
 
         return parameter;
     }
-
-    private static JsonObject SchemaOf(JsonTypeInfo type) => type.GetJsonSchemaAsNode() switch
-    {
-        JsonObject schema => schema,
-        _ => new JsonObject(),
-    };
 
     private static IEnumerable<string> ParametersOf(string path) =>
         path.Split('{').Skip(1).Select(part => part[..part.IndexOf('}', StringComparison.Ordinal)]);

@@ -47,7 +47,7 @@ internal sealed record ProduceBatchEntryBody(
     string Id, int? PartitionId = null, IReadOnlyList<ProduceHeaderBody>? Headers = null, ProduceDataBody? Key = null,
     ProduceDataBody? Value = null, DateTimeOffset? Timestamp = null)
 {
-    public ProduceBody Record => new(PartitionId, Headers, Key, Value, Timestamp);
+    internal ProduceBody Record => new(PartitionId, Headers, Key, Value, Timestamp);
 }
 
 /// <summary>The result of producing one record.</summary>

@@ -26,6 +26,7 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         new("POST", Topics, Right.PerItem, "Creates a topic.", Create)
         {
             Body = AdminJson.Default.CreateTopicBody, Response = AdminJson.Default.TopicData, Success = 201,
+            OtherStatus = (200, "The dry run has passed."),
             Query = [AdminQuery.DryRun],
         },
         new("GET", One, Right.DescribeTopic, "A topic.", Get)

@@ -23,6 +23,12 @@ internal sealed class IdleBench(ILookup<string, string> options)
             await MeasureCpuAsync(sides, turns);
         }
 
+        foreach (Side side in parts.Contains("ids") ? sides : [])
+        {
+            EndedIds ids = new(side, async () => (await SettledPercentsAsync([side], turns))[0].Median());
+            Console.WriteLine($"\n{await ids.MeasureAsync(Number("--ids", 1_000_000))}");
+        }
+
         if (parts.Contains("start"))
         {
             BrokerFigures figures = new(sides, turns);
@@ -40,10 +46,7 @@ internal sealed class IdleBench(ILookup<string, string> options)
             await side.CreateTopicAsync();
         }
 
-        turns.Say("the nodes settle");
-        await Task.Delay(TimeSpan.FromSeconds(Number("--settle", 300)));
-        List<double>[] runs =
-            await IdleCpu.PercentsAsync(sides, turns.Rounds, TimeSpan.FromSeconds(Number("--seconds", 20)));
+        List<double>[] runs = await SettledPercentsAsync(sides, turns);
         Figures shares = new("idle", $"{nodes} nodes, % of a core", "median", "least", "most");
         foreach ((Side side, List<double> percents) in sides.Zip(runs))
         {
@@ -52,6 +55,13 @@ internal sealed class IdleBench(ILookup<string, string> options)
         }
 
         Console.WriteLine($"\n{shares}");
+    }
+
+    private async Task<List<double>[]> SettledPercentsAsync(Side[] sides, Turns turns)
+    {
+        turns.Say("the nodes settle");
+        await Task.Delay(TimeSpan.FromSeconds(Number("--settle", 300)));
+        return await IdleCpu.PercentsAsync(sides, turns.Rounds, TimeSpan.FromSeconds(Number("--seconds", 20)));
     }
 
     private int Number(string name, int otherwise) =>

@@ -60,11 +60,11 @@ internal sealed class LoadConnection : IDisposable
         ApiKey.Fetch => 12,
         ApiKey.Produce or ApiKey.Metadata or ApiKey.ListOffsets => 9,
         ApiKey.CreateTopics or ApiKey.DeleteTopics => 5,
-        ApiKey.CreateAcls => 2,
+        ApiKey.CreateAcls or ApiKey.FindCoordinator => 2,
         _ => 0,
     };
 
-    private T Receive<T>(ApiKey key)
+    public T Receive<T>(ApiKey key)
     {
         _stream.ReadExactly(_buffer, 0, sizeof(int));
         int size = BinaryPrimitives.ReadInt32BigEndian(_buffer);

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures nodes without clients: the CPU time of a cluster with one topic, and the start and memory of one node.
 #   bench.sh idle [--parts cpu,start] [--nodes 3] [--settle 300] [--seconds 20] [--rounds 3]
+#     --parts ids        one node with 100 ended transactional ids, with --ids 1000000, and after their expiry
 #     --against FOLDER   also measures another checkout of KRaftSharp
 # --settle is the time in seconds before the first round, in which the JIT compiler does most of its work.
 # Environment: as for bench.sh broker.
@@ -13,7 +14,7 @@ source "$root/scripts/lib/sides.sh"
 options=(--script "$(cluster_script ours)")
 while [ $# -gt 0 ]; do
   case $1 in
-    --parts | --nodes | --settle | --seconds | --rounds) need_value "$@"; options+=("$1" "$2"); shift 2 ;;
+    --parts | --ids | --nodes | --settle | --seconds | --rounds) need_value "$@"; options+=("$1" "$2"); shift 2 ;;
     --against) need_value "$@"; against=$2; add_other; options+=(--script "$(cluster_script other)"); shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $1 (see --help)" ;;

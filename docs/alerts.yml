@@ -128,10 +128,11 @@ groups:
           kafka_consumergroup_lag{topic!~".+[.]retry-[0-9]+"} > 0
           and changes(kafka_consumergroup_current_offset[5m]) == 0
           and ignoring (topic, partition) kafka_consumergroup_members > 0
+          unless kraftsharp_consumergroup_empty_lag
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.consumergroup }} has members and lag in {{ $labels.topic }}, but commits nothing. Check its handlers."
+          summary: "Group {{ $labels.consumergroup }} has members and unread records in {{ $labels.topic }}, but commits nothing. Check its handlers."
       - alert: KafkaMirrorBehind
         expr: >-
           kraftsharp_mirror_state{state=~"stopped|unreachable"} == 1

@@ -204,7 +204,8 @@ internal sealed class ShareGroupOffsets(
         ShareStateResult response = await state.SummarizeAsync(new SharePartitionKey(groupId, topic.Id, index));
         if (response.Error != ErrorCode.None)
         {
-            return Unknown(index);
+            // A state that cannot be read must not look like one that does not exist.
+            return response.Error == ErrorCode.UnknownTopicOrPartition ? Unknown(index) : Failed(response.Error);
         }
 
         PersistedState kept = response.State!;
@@ -222,16 +223,14 @@ internal sealed class ShareGroupOffsets(
         (ErrorCode error, long end) = await ends.LatestAsync(new TopicPartition(topic.Name, index));
         if (error != ErrorCode.None)
         {
-            return new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition
-            {
-                PartitionIndex = index,
-                ErrorCode = error,
-                ErrorMessage = ErrorCodes.KafkaMessage(error),
-            };
+            return Failed(error);
         }
 
         described.Lag = end - kept.StartOffset - kept.DeliveryCompleteCount;
         return described;
+
+        DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition Failed(ErrorCode cause) =>
+            new() { PartitionIndex = index, ErrorCode = cause, ErrorMessage = ErrorCodes.KafkaMessage(cause) };
     }
 
     /// <summary>Validates each partition of the request and collects the share partitions to initialize.</summary>

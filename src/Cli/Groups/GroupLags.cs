@@ -4,12 +4,15 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Groups;
 
-/// <summary>The progress of a group in one partition. A number that is not known is -1.</summary>
+/// <summary>The progress of a group in one partition. A number that is not known is negative.</summary>
 internal sealed record GroupLag(TopicPartition Partition, long Committed, long LogEnd, long Lag, string? Member);
 
 /// <summary>Computes the lag of a group from its offsets, its assignments and the log end offsets.</summary>
 internal static class GroupLags
 {
+    /// <summary>The offset of a share partition that cannot be read now, unlike one that has none yet.</summary>
+    public const long Unreadable = -2;
+
     public static async Task<IReadOnlyList<GroupLag>> OfAsync(
         KafkaAdmin admin, GroupDescription group, CancellationToken cancellation)
     {
@@ -57,7 +60,8 @@ internal static class GroupLags
             bool isShare = group.Type == GroupType.Share;
             try
             {
-                return (await OffsetsAsync(admin, group.Id, isShare, cancellation)).Where(one => one.Value.Offset >= 0)
+                return (await OffsetsAsync(admin, group.Id, isShare, cancellation))
+                    .Where(one => one.Value.Offset is >= 0 or Unreadable)
                     .Select(one => (group.Id, one.Key, one.Value.Offset, isShare ? one.Value.Lag : (long?)null));
             }
             catch (KafkaException)
@@ -67,14 +71,15 @@ internal static class GroupLags
         }
     }
 
-    /// <summary>Returns a group's offsets. Only a share group knows its lags. An unknown number is -1.</summary>
+    /// <summary>Returns a group's offsets, and the lags of a share group. Unknown numbers are negative.</summary>
     public static async Task<Dictionary<TopicPartition, (long Offset, long Lag)>> OffsetsAsync(
         KafkaAdmin admin, string group, bool isShare, CancellationToken cancellation)
     {
         if (isShare)
         {
             return (await admin.ShareGroups.ListOffsetsAsync(group, partitions: null, cancellation)).ToDictionary(
-                one => one.Key, one => one.Value.IsOk ? (one.Value.Value.StartOffset, one.Value.Value.Lag) : (-1, -1));
+                one => one.Key,
+                one => one.Value.IsOk ? (one.Value.Value.StartOffset, one.Value.Value.Lag) : (Unreadable, -1));
         }
 
         return (await admin.Groups.ListOffsetsAsync(group, partitions: null, requireStable: false, cancellation))

@@ -1,7 +1,9 @@
 using System.CommandLine;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -50,6 +52,11 @@ internal static class GroupsDescribeCommand
             }
 
             context.Screen.Show(pages);
+            if (context.Value(ids) is not { Length: > 0 })
+            {
+                await context.CheckCoordinatorsAsync(admin, TopicNames.ConsumerOffsets, cancellation);
+            }
+
             return 0;
         });
         return command;
@@ -74,13 +81,20 @@ internal static class GroupsDescribeCommand
                     topic => $"{topic.Key}:{string.Join(',', topic.Select(one => one.Partition).Order())}")]);
         }
 
-        return new Page("group", group.Id)
-            .Fact("type", group.Type.ToString().ToLowerInvariant())
+        Page page = new Page("group", group.Id).Fact("type", group.Type.ToString().ToLowerInvariant());
+        bool hasLag = !lags.Any(lag => lag is { Lag: < 0, Committed: >= 0 or GroupLags.Unreadable });
+        if (GroupPurposes.Of(group.Protocol) is { } purpose)
+        {
+            page.Fact("protocol", Cell.Of(group.Protocol, $"{group.Protocol} ({purpose})"));
+            hasLag &= lags.Count > 0;
+        }
+
+        return page
             .Fact("state", GroupStates.Of(group.State))
             .Fact("assignor", group.Assignor)
             .Fact("epoch", Cell.Known(group.Epoch))
             .Fact("members", group.Members.Count)
-            .Fact("lag", lags.Sum(lag => Math.Max(lag.Lag, 0)))
+            .Fact("lag", hasLag ? lags.Sum(lag => Math.Max(lag.Lag, 0)) : Cell.None)
             .Add("offsets", offsets)
             .Add("memberStates", members);
     }

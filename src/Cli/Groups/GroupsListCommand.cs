@@ -1,4 +1,5 @@
 using System.CommandLine;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 
@@ -28,6 +29,7 @@ internal static class GroupsListCommand
             GroupProgress progress =
                 measured.Count > 0 ? await GroupProgress.ReadAsync(context, endpoints, [], cancellation) : new();
             context.Screen.Show(ReportOf(groups, await counting, await summing, progress));
+            await context.CheckCoordinatorsAsync(admin, TopicNames.ConsumerOffsets, cancellation);
         });
     }
 

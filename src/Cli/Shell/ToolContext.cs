@@ -4,6 +4,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Security;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli;
 
@@ -105,6 +106,15 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
         string? hint = ExitCode == 0 ? Hints.For(result.Error, result.Text, Servers) : null;
         CommandErrors.PrintError(this, $"skipped {item}: {result.Text}", result.Error, hint);
         ExitCode = CommandErrors.Failed;
+    }
+
+    /// <summary>Reports a list of groups or transactions that lacks a coordinator's part.</summary>
+    public async Task CheckCoordinatorsAsync(KafkaAdmin admin, string topic, CancellationToken cancellation)
+    {
+        if (await Coordinators.CheckAsync(admin, topic, cancellation) is { IsOk: false } gap)
+        {
+            Skip("a part of the list", gap);
+        }
     }
 
     /// <summary>Prints successful changes to standard output and failures to standard error.</summary>

@@ -1,5 +1,8 @@
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Transactions;
 
@@ -27,9 +30,12 @@ internal static class OpenTransactions
         TransactionFilter filter = new() { ProducerIds = [.. open.Select(one => one.Producer.ProducerId).Distinct()] };
         IReadOnlyList<TransactionListing> listed = await admin.Transactions.ListAsync(filter, cancellation);
         var described = await admin.Transactions.DescribeAsync(listed.Select(one => one.TransactionalId), cancellation);
+
+        // A transaction that cannot be read would look hanging, and its abort would break a commit.
+        (await Coordinators.CheckAsync(admin, TopicNames.TransactionState, cancellation)).ThrowIfFailed();
         var tracked = (
             from result in described.Values
-            where result.IsOk
+            where result.Error != ErrorCode.TransactionalIdNotFound
             from partition in result.Value.Partitions
             select (result.Value.ProducerId, partition)).ToHashSet();
         return open.Where(one => !tracked.Contains((one.Producer.ProducerId, one.Partition)));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 
@@ -31,6 +32,7 @@ internal static class TransactionsListCommand
             }
 
             context.Screen.Show(report);
+            await context.CheckCoordinatorsAsync(admin, TopicNames.TransactionState, cancellation);
             return 0;
         });
     }

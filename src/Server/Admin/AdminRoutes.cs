@@ -22,7 +22,6 @@ internal static class AdminRoutes
     public static IReadOnlyList<AdminRoute> Of(
         AdminServices services, EventHub hub, IReadOnlyList<IMetricsSource> metrics, NodeHistory history)
     {
-        UnreadRecords unread = new(services);
         List<AdminRoute> routes =
         [
             .. new ClusterRoutes(services).Routes,
@@ -39,8 +38,8 @@ internal static class AdminRoutes
             .. new GroupAdminRoutes(services).Routes,
             .. new BrowseRoutes(services).Routes,
             .. new SearchRoutes(services).Routes,
-            .. new ListRoutes(services, history.Usage, unread).Routes,
-            .. new GroupAgeRoutes(services, unread).Routes,
+            .. new ListRoutes(services, history.Usage).Routes,
+            .. new GroupAgeRoutes(services).Routes,
             .. new SeriesRoutes(services, history).Routes,
             .. new TopicSpaceRoutes(services).Routes,
             .. new TieringRoutes(services).Routes,

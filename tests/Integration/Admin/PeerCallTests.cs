@@ -21,7 +21,8 @@ public sealed class PeerCallTests
         long joinedAt = second.MetadataOffset;
         await Wait.UntilAsync(() => first.MetadataOffset >= joinedAt);
 
-        Assert.Single(JsonNode.Parse(await http.GetStringAsync("/v1/connections"))!.AsArray());
+        JsonNode other = JsonNode.Parse(await http.GetStringAsync("/v1/connections"))![1]!;
+        Assert.Contains("broker 2 does not respond", (string?)other["error"]);
         using HttpResponseMessage fence = await http.PostAsync("/v1/brokers/2:fence?force=true", null);
         Assert.Contains("leads to node 1", await fence.Content.ReadAsStringAsync());
     }

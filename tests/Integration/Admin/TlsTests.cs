@@ -55,7 +55,7 @@ public sealed class TlsTests : IDisposable
         using HttpClient client = NewClient(known);
 
         await Wait.UntilAsync(async () => (await client.GetStringAsync(new Uri(first.AdminAddress, "/v1/invariants")))
-            .Contains("\"node\":2", StringComparison.Ordinal));
+            .Contains("\"node\":2,\"invariants\":[{", StringComparison.Ordinal));
 
         Assert.False(ProxySpy.WasQueriedFor(port));
     }

@@ -47,6 +47,20 @@ tests:
       - expr: count(ALERTS{alertname="KafkaBackupLacksTopics"})
         eval_time: 5m
         exp_samples: [{labels: '{}', value: 1}]
+  # Two groups have a lag of 1. That of the sink is a commit marker.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_consumergroup_lag{consumergroup="sink"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_current_offset{consumergroup="sink"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_members{consumergroup="sink"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_lag{consumergroup="stuck"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_current_offset{consumergroup="stuck"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_members{consumergroup="stuck"}', values: 1+0x20}
+      - {series: 'kraftsharp_consumergroup_empty_lag{consumergroup="sink"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (consumergroup) (ALERTS)
+        eval_time: 20m
+        exp_samples: [{labels: '{consumergroup="stuck"}', value: 1}]
   # Of two old CronJobs, one has never succeeded.
   - interval: 1m
     input_series:

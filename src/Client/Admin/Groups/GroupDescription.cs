@@ -6,6 +6,9 @@ public sealed record GroupDescription(string Id, GroupType Type)
     /// <summary>The group state, such as <c>Stable</c> or <c>Empty</c>.</summary>
     public string State { get; init; } = "";
 
+    /// <summary>The protocol type of a classic group, such as <c>consumer</c> or <c>connect</c>; else empty.</summary>
+    public string Protocol { get; init; } = "";
+
     /// <summary>The assignor; empty while a classic group has none.</summary>
     public string Assignor { get; init; } = "";
 

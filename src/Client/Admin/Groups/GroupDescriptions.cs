@@ -19,6 +19,7 @@ internal static class GroupDescriptions
                     group.ErrorCode, group.ErrorMessage, new GroupDescription(group.GroupId, GroupType.Classic)
                     {
                         State = group.GroupState,
+                        Protocol = group.ProtocolType,
                         Assignor = group.ProtocolData,
                         Members = [.. group.Members.Select(
                             member => ClassicMember(member, group.ProtocolType == ConsumerProtocol))],

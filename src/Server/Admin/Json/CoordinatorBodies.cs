@@ -2,9 +2,11 @@ namespace KRaftSharp.Server.Admin.Json;
 
 internal sealed record GroupSummary(string GroupId, string Type, string State, string ProtocolType, int Coordinator);
 
+/// <param name="Purpose">The kind of its members, or null if they read topics.</param>
 internal sealed record GroupData(
     string GroupId, string Type, string State, int Coordinator, string Assignor, int? Epoch,
-    IReadOnlyList<GroupMemberData> Members, IReadOnlyList<GroupLagData> Lags, long TotalLag);
+    IReadOnlyList<GroupMemberData> Members, IReadOnlyList<GroupLagData> Lags, long TotalLag,
+    string ProtocolType = "", string? Purpose = null);
 
 internal sealed record GroupMemberData(
     string MemberId, string? InstanceId, string ClientId, string Host, int? Epoch,

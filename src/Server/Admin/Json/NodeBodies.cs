@@ -33,6 +33,10 @@ internal sealed record NodeSample(
     /// <summary>Null if all mirrored partitions that the node leads are current.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<MirrorFault>? MirrorFaults { get; init; }
+
+    /// <summary>Null if the cluster's own topics have the settings that this node wants.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TopicFault>? TopicFaults { get; init; }
 }
 
 /// <summary>The topics of a mirror that are not current on one node, for one kind of cause.</summary>
@@ -57,9 +61,15 @@ internal sealed record ConfigSchemaData(
     string Resource, string Name, string Type, string? Default, string? Allowed, string Doc, bool IsDynamic,
     bool IsSensitive, string? DefaultInWords, string? Ignored);
 
-internal sealed record NodeConnections(int Node, IReadOnlyList<ConnectionView> Connections);
+/// <param name="Error">The reason why the node's connections are unknown.</param>
+internal sealed record NodeConnections(
+    int Node, IReadOnlyList<ConnectionView> Connections,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Error = null);
 
-internal sealed record NodeInvariants(int Node, IReadOnlyList<InvariantData> Invariants);
+/// <param name="Error">The reason why the node was not checked.</param>
+internal sealed record NodeInvariants(
+    int Node, IReadOnlyList<InvariantData> Invariants,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Error = null);
 
 /// <param name="Checked">The number of checked items, such as partitions.</param>
 /// <param name="Violations">The items that violate the invariant.</param>

@@ -20,7 +20,8 @@ internal sealed record ListedGroup(string Id, int Coordinator, string ProtocolTy
 /// <param name="Lag">The lag that a share coordinator reports, or -1.</param>
 /// <param name="Activity">Null for a share group, and from a coordinator that does not report it.</param>
 internal sealed record GroupPosition(
-    string Group, string Topic, int Partition, long Offset, long Lag = -1, OffsetActivity? Activity = null);
+    string Group, string Topic, int Partition, long Offset, long Lag = -1, OffsetActivity? Activity = null,
+    bool IsKnown = true);
 
 /// <summary>A group with its members.</summary>
 /// <param name="Epoch">Null for a classic group, because DescribeGroups omits the generation.</param>

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Coordination;
@@ -13,7 +14,7 @@ internal sealed class GroupCalls(KafkaGateway kafka)
     /// <summary>Lists the groups of all coordinators, sorted by id.</summary>
     public async Task<IReadOnlyList<ListedGroup>> ListAsync()
     {
-        IReadOnlyList<ListedGroup[]> lists = await kafka.CallEachAsync(ListAsync);
+        IReadOnlyList<ListedGroup[]> lists = await kafka.CallCoordinatorsAsync(TopicNames.ConsumerOffsets, ListAsync);
         return [.. lists.SelectMany(list => list).OrderBy(group => group.Id, StringComparer.Ordinal)];
     }
 
@@ -64,13 +65,24 @@ internal sealed class GroupCalls(KafkaGateway kafka)
         request.UnknownTags = OwnMessages.CommitActivity.ToFields(true);
         return kafka.CallAsync(coordinator, request, (OffsetFetchResponse response) => (
             from one in response.Groups
+            where IsFound(one.ErrorCode)
             from topic in one.Topics
             from partition in topic.Partitions
-            where partition.ErrorCode == ErrorCode.None
+            where IsFound(partition.ErrorCode)
             select new GroupPosition(
                 one.GroupId, topic.Name, partition.PartitionIndex, partition.CommittedOffset,
                 Activity: OwnMessages.CommitActivity.Response.Read(partition.UnknownTags))).ToList(),
             OffsetRequests.ManyGroups.Highest);
+    }
+
+    /// <summary>Returns false for a group or topic that is deleted, or hidden from the caller.</summary>
+    /// <exception cref="AdminHttpException">Its offsets cannot be read now.</exception>
+    public static bool IsFound(ErrorCode error)
+    {
+        bool isAbsent = error is ErrorCode.GroupIdNotFound or ErrorCode.UnknownTopicOrPartition
+            or ErrorCode.UnknownTopicId or ErrorCode.TopicAuthorizationFailed;
+        AdminHttpException.ThrowIf(isAbsent ? ErrorCode.None : error);
+        return !isAbsent;
     }
 
     /// <summary>Checks that the offsets of a group can be changed from outside.</summary>

@@ -7,6 +7,7 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 
@@ -91,6 +92,20 @@ internal sealed class KafkaGateway(
     /// seconds.</exception>
     public async Task<IReadOnlyList<T>> CallEachAsync<T>(Func<int, Task<T>> send) =>
         await RetryAsync(() => Task.WhenAll(AliveBrokers.Select(send)));
+
+    /// <summary>Works like <see cref="CallEachAsync"/>, and also fails if a partition of the coordinators' topic stays
+    /// without a leader.</summary>
+    public async Task<IReadOnlyList<T>> CallCoordinatorsAsync<T>(string topic, Func<int, Task<T>> send) =>
+        await RetryAsync(async () =>
+        {
+            T[] results = await Task.WhenAll(AliveBrokers.Select(send));
+            (ErrorCode error, string? message) = Coordinators.Check(topic, Leaderless(topic).Select(one => one.Key));
+            AdminHttpException.ThrowIf(error, message);
+            return results;
+        });
+
+    public IEnumerable<KeyValuePair<int, PartitionRegistration>> Leaderless(string topic) =>
+        Image.Topics.TryGet(topic, out TopicImage? found) ? found.Partitions.Where(one => !one.Value.HasLeader) : [];
 
     /// <summary>Calls the leader of a partition. Retries during a leader change, so <paramref name="send"/> must be
     /// idempotent, or <paramref name="mayRetry"/> must limit the retries.</summary>

@@ -29,9 +29,9 @@ internal sealed class ShareOffsetCalls(KafkaGateway kafka)
                 AdminHttpException.ThrowIf(result.ErrorCode, result.ErrorMessage);
                 return (from topic in result.Topics
                         from partition in topic.Partitions
-                        where partition.ErrorCode == ErrorCode.None
+                        let isKnown = partition.ErrorCode == ErrorCode.None
                         select (Key: (topic.TopicName, partition.PartitionIndex), Value: new ShareOffset(
-                            partition.StartOffset, partition.Lag < 0 ? null : partition.Lag)))
+                            isKnown ? partition.StartOffset : -1, partition.Lag < 0 ? null : partition.Lag)))
                     .ToDictionary(entry => entry.Key, entry => entry.Value);
             }));
     }
@@ -69,6 +69,6 @@ internal sealed class ShareOffsetCalls(KafkaGateway kafka)
     }
 }
 
-/// <param name="Start">The offset below which all records are complete, or -1 before the first fetch.</param>
+/// <param name="Start">The offset below which all records are complete, or -1 if it is not known.</param>
 /// <param name="Lag">The number of unacknowledged records from the start offset, or null if unknown.</param>
 internal readonly record struct ShareOffset(long Start, long? Lag);

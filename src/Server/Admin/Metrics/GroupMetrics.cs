@@ -13,11 +13,13 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
     private const string ClassicGroups = "kafka_coordinator_group_groupmetadatamanager_numgroups";
     private static readonly TimeSpan MaxCacheAge = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxReadTime = TimeSpan.FromSeconds(2);
     private static readonly string[] ClassicStates =
         ["Stable", "Empty", "Dead", "PreparingRebalance", "CompletingRebalance"];
 
     private readonly Lock _lock = new();
     private volatile IReadOnlyList<GroupSnapshot> _groups = [];
+    private volatile bool _isComplete = true;
     private Task _refresh = Task.CompletedTask;
     private Task _wait = Task.CompletedTask;
     private long _refreshedAt;
@@ -51,9 +53,16 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
             sink.Sample(Prefix + "members", group.Members, "consumergroup", group.Id);
         }
 
-        Gauge(sink, groups, "current_offset", "The committed offset or share start offset.", lag => lag.Current);
-        Gauge(sink, groups, "lag", "Records between the committed offset and the end.",
-            lag => lag is { Current: null } or { End: null, KnownLag: null } ? null : lag.Lag);
+        Gauge(sink, groups, Prefix + "current_offset", "The committed offset or share start offset.",
+            (_, lag) => lag.Current);
+        Gauge(sink, groups, Prefix + "lag", "Records between the committed offset and the end.",
+            (_, lag) => lag is { Current: null } or { End: null, KnownLag: null } ? null : lag.Lag);
+        Gauge(sink, groups, "kraftsharp_consumergroup_empty_lag",
+            "The lag of a group with members, if it has only markers, and aborted or deleted records.",
+            (group, lag) => group.EmptyLags.Contains(lag) ? lag.Lag : null);
+        sink.Gauge(
+            "kraftsharp_consumergroup_metrics_complete", "0 if some groups of this node could not be read.",
+            _isComplete ? 1 : 0);
         sink.Gauge(ClassicGroups, "Classic groups.", groups.Count(group => group.ClassicState is not null));
         foreach (string state in ClassicStates)
         {
@@ -64,17 +73,17 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
 
     private static void Gauge(
         MetricsSink sink, IReadOnlyList<GroupSnapshot> groups, string name, string help,
-        Func<PartitionLag, long?> value)
+        Func<GroupSnapshot, PartitionLag, long?> value)
     {
-        sink.Metric(Prefix + name, "gauge", help);
+        sink.Metric(name, "gauge", help);
         foreach (GroupSnapshot group in groups)
         {
             foreach (PartitionLag lag in group.Lags)
             {
-                if (value(lag) is { } known)
+                if (value(group, lag) is { } known)
                 {
                     sink.Sample(
-                        Prefix + name, known, "consumergroup", group.Id, "topic", lag.Topic, "partition",
+                        name, known, "consumergroup", group.Id, "topic", lag.Topic, "partition",
                         lag.Partition.ToString(CultureInfo.InvariantCulture));
                 }
             }
@@ -84,6 +93,7 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
     private async Task CallAsync()
     {
         List<GroupSnapshot> groups = [];
+        bool isComplete = true;
         try
         {
             foreach (ListedGroup group in await services.Groups.ListAsync(services.Node.Config.NodeId))
@@ -96,10 +106,30 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         }
         catch (AdminHttpException)
         {
-            // The coordinator is moving. Its new node reports these groups.
+            isComplete = !services.Node.Config.IsBroker;
         }
 
-        _groups = groups;
+        await FindEmptyLagsAsync(groups);
+        (_groups, _isComplete) = (groups, isComplete);
+    }
+
+    /// <summary>Looks into the lag behind each offset that has not moved. The smallest is most likely empty.</summary>
+    private async Task FindEmptyLagsAsync(List<GroupSnapshot> groups)
+    {
+        var before = _groups.SelectMany(group => group.Lags, (group, lag) => (group.Id, Lag: lag))
+            .ToLookup(one => (one.Id, one.Lag.Topic, one.Lag.Partition), one => one.Lag.Current);
+        using CancellationTokenSource limit = new(MaxReadTime, services.Time);
+        foreach ((GroupSnapshot group, PartitionLag lag) in groups.Where(group => group.Members > 0)
+            .SelectMany(group => group.Lags, (group, lag) => (group, lag)).OrderBy(one => one.lag.Lag))
+        {
+            if (lag is { Lag: > 0, Current: { } offset }
+                && (before[(group.Id, lag.Topic, lag.Partition)].FirstOrDefault() ?? offset) == offset
+                && await services.Unread.FindAsync(lag.Topic, lag.Partition, offset, lag.End, limit.Token)
+                    is { Exists: false })
+            {
+                group.EmptyLags.Add(lag);
+            }
+        }
     }
 
     private async Task<GroupSnapshot?> TryDescribeAsync(ListedGroup group)
@@ -117,5 +147,8 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         }
     }
 
-    private sealed record GroupSnapshot(string Id, int Members, IReadOnlyList<PartitionLag> Lags, string? ClassicState);
+    private sealed record GroupSnapshot(string Id, int Members, IReadOnlyList<PartitionLag> Lags, string? ClassicState)
+    {
+        public HashSet<PartitionLag> EmptyLags { get; } = [];
+    }
 }

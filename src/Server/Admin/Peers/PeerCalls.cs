@@ -23,15 +23,19 @@ internal sealed class PeerCalls(
 
     private int Self => node.Config.NodeId;
 
-    /// <summary>Collects a value from every broker, this node first. Omits brokers that time out.</summary>
+    /// <summary>Collects a value from every broker, this node first.</summary>
     /// <param name="path">The path to request from the other nodes.</param>
-    public async Task<IReadOnlyList<T>> CollectAsync<T>(string path, Func<T> own, JsonTypeInfo<T> type)
+    /// <param name="failed">Creates the entry of an unfenced broker that gives no value, from the reason.</param>
+    public async Task<IReadOnlyList<T>> CollectAsync<T>(
+        string path, Func<T> own, JsonTypeInfo<T> type, Func<int, string, T> failed)
         where T : class
     {
         // A broker fenced by an operator still responds, but its address must already be cached.
         IEnumerable<Task<T?>> pending = node.Image.Cluster.Brokers.Values
             .Where(broker => broker.Id != Self && (!broker.IsFenced || IsKnown(broker.Id)))
-            .Select(broker => TryGetAsync(broker.Id, path, type));
+            .Select(async broker => await TryGetAsync(broker.Id, path, type) ?? (broker.IsFenced
+                ? null
+                : failed(broker.Id, $"The admin endpoint of broker {broker.Id} does not respond to node {Self}")));
         List<T?> others = [.. await Task.WhenAll(pending)];
         return [own(), .. others.OfType<T>()];
     }

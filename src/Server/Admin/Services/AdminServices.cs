@@ -50,6 +50,7 @@ internal sealed class AdminServices : IDisposable
         Acls = new AclCalls(Kafka);
         Shares = new ShareOffsetCalls(Kafka);
         Lags = new LagCalls(Groups, Offsets, Shares);
+        Unread = new UnreadRecords(this);
         _sampler = new NodeSampler(node, listeners, time);
         node.Subscribe(_waiter);
         node.Quorum.Register(Tail);
@@ -77,6 +78,8 @@ internal sealed class AdminServices : IDisposable
     public GroupCalls Groups { get; }
 
     public LagCalls Lags { get; }
+
+    public UnreadRecords Unread { get; }
 
     public RecordCalls Records { get; }
 

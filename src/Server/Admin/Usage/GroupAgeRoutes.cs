@@ -5,7 +5,7 @@ using KRaftSharp.Server.Admin.Services;
 namespace KRaftSharp.Server.Admin.Usage;
 
 /// <summary>The route that shows the lag and the commits of a group as ages.</summary>
-internal sealed class GroupAgeRoutes(AdminServices services, UnreadRecords unread)
+internal sealed class GroupAgeRoutes(AdminServices services)
 {
     private const int MaxReads = 64;
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(3);
@@ -30,8 +30,8 @@ internal sealed class GroupAgeRoutes(AdminServices services, UnreadRecords unrea
             .OrderBy(one => activity.GetValueOrDefault((one.Topic, one.Partition))?.MovedMs)
             .ThenByDescending(one => one.Lag).Take(MaxReads))
         {
-            oldest[lag] = (await unread.FindAsync(lag.Topic, lag.Partition, lag.Current!.Value, limit.Token))
-                ?.TimestampMs;
+            oldest[lag] = (await services.Unread.FindAsync(
+                lag.Topic, lag.Partition, lag.Current!.Value, lag.End, limit.Token))?.TimestampMs;
         }
 
         long nowMs = services.Time.GetUtcNow().ToUnixTimeMilliseconds();

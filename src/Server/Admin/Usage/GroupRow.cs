@@ -44,6 +44,9 @@ internal sealed record GroupRow(
 
     public string? ProgressText { get; init; }
 
+    /// <summary>The kind of its members, or null if they read topics.</summary>
+    public string? Purpose { get; init; }
+
     private bool HasStopped { get; init; }
 
     public static long? AgeOf(long? timeMs, long nowMs) => timeMs is { } ms ? Math.Max(0, nowMs - ms) : null;
@@ -56,6 +59,7 @@ internal sealed record GroupRow(
         group.Topics.Any(one => one.Rate is not null) ? group.Topics.Sum(one => one.ProduceRate) : null)
     {
         HasStopped = group.HasStopped,
+        Purpose = group.Purpose,
     };
 
     /// <param name="emptyLag">The part of the lag that holds no record for the group.</param>
@@ -64,7 +68,7 @@ internal sealed record GroupRow(
         (GroupProgress progress, string text) = this switch
         {
             { StalledMs: { } ms } => (GroupProgress.Stuck, $"Stuck for {Roughly(ms / 1000.0)}"),
-            { Partitions: 0 } => (GroupProgress.NoOffsets, "No offsets"),
+            { Partitions: 0 } => (GroupProgress.NoOffsets, Purpose ?? "No offsets"),
             { Lag: null } => (GroupProgress.Unknown, "Unknown"),
             _ when Lag <= emptyLag => (GroupProgress.CaughtUp, "Caught up"),
             { HasStopped: true } or { Rate: 0 } => (GroupProgress.NoProgress, "No progress"),

@@ -53,11 +53,12 @@ internal sealed class GroupSampler(AdminServices services, int broker)
         Array.ForEach(groups, one => request.Groups.Add(new() { GroupId = one.Id, Topics = null }));
         return services.Kafka.CallAsync(broker, request, (DescribeShareGroupOffsetsResponse response) => (
             from one in response.Groups
+            where GroupCalls.IsFound(one.ErrorCode)
             from topic in one.Topics
             from partition in topic.Partitions
-            where partition.ErrorCode == ErrorCode.None
+            let isKnown = partition.ErrorCode == ErrorCode.None
             select new GroupPosition(
-                one.GroupId, topic.TopicName, partition.PartitionIndex, partition.StartOffset, partition.Lag))
-                    .ToList());
+                one.GroupId, topic.TopicName, partition.PartitionIndex, isKnown ? partition.StartOffset : 0,
+                partition.Lag, IsKnown: isKnown)).ToList());
     }
 }

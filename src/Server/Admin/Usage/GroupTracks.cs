@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Groups.Offsets;
 using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
@@ -8,8 +9,6 @@ internal sealed class GroupTracks(TimeProvider time)
 {
     /// <summary>The wait after which a partition is stalled. Kafka Streams commits only every 30 s.</summary>
     public const long StallMs = 60_000;
-
-    private const int MaxStallsPerTopic = 32;
 
     // Clients commit every five seconds, so a shorter period would give erratic rates.
     private static readonly TimeSpan RatePeriod = TimeSpan.FromSeconds(19);
@@ -28,7 +27,8 @@ internal sealed class GroupTracks(TimeProvider time)
         _groups = groups.DistinctBy(one => one.Id).ToDictionary(one => one.Id, one => MembershipOf(one, nowMs));
         _tracks = positions.Where(one => _groups.ContainsKey(one.Group)).ToDictionary(
             one => (one.Group, one.Topic, one.Partition),
-            one => Follow(one, ends.TryGetValue((one.Topic, one.Partition), out long end) ? end : null, nowMs));
+            one => Follow(
+                one, one.IsKnown && ends.TryGetValue((one.Topic, one.Partition), out long end) ? end : null, nowMs));
         var topics = _tracks.Values.GroupBy(one => (one.Position.Group, one.Position.Topic))
             .ToDictionary(topic => (topic.Key.Group, topic.Key.Topic, topic.Count()), topic => topic.ToArray());
         _window.Add(topics.Where(topic => topic.Value.All(one => one.End is not null))
@@ -37,7 +37,8 @@ internal sealed class GroupTracks(TimeProvider time)
             topic => topic.Key.Group, topic => Summarize(topic.Key, topic.Value, nowMs));
         return Array.ConvertAll(groups, one => new GroupUsage(
             one.Id, one.Type, one.State, one.Coordinator, [.. usage[one.Id]],
-            _groups[one.Id] is { IsEmpty: true } left && nowMs - left.SinceMs < 2 * RatePeriod.TotalMilliseconds));
+            _groups[one.Id] is { IsEmpty: true } left && nowMs - left.SinceMs < 2 * RatePeriod.TotalMilliseconds,
+            GroupPurposes.Of(one.ProtocolType)));
     }
 
     // The sums may wrap around, because a client can commit any number.
@@ -93,8 +94,8 @@ internal sealed class GroupTracks(TimeProvider time)
             key.Topic, key.Partitions, lag, null, null, tracks.Max(one => one.Position.Activity?.CommitMs),
             [
                 .. tracks.Where(one => !_groups[key.Group].IsEmpty && nowMs - one.WaitsSinceMs >= StallMs)
-                    .OrderByDescending(one => one.Lag).Take(MaxStallsPerTopic).Select(one => new StalledPartition(
-                        one.Position.Partition, one.Position.Offset, one.Lag ?? 0, one.WaitsSinceMs)),
+                    .OrderByDescending(one => one.Lag).Select(one => new StalledPartition(
+                        one.Position.Partition, one.Position.Offset, one.Lag ?? 0, one.WaitsSinceMs, one.End)),
             ]);
         return lag is not null && _window.Baseline(key) is var (before, seconds)
             ? usage with

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -11,7 +12,7 @@ using KRaftSharp.Server.Operations;
 namespace KRaftSharp.Server.Admin.Usage;
 
 /// <summary>Routes for filtered and sorted pages of topics and groups, with size, rate and lag.</summary>
-internal sealed class ListRoutes(AdminServices services, ClusterUsage usage, UnreadRecords unread)
+internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
 {
     private static readonly TimeSpan DetailsTimeout = TimeSpan.FromSeconds(1);
 
@@ -104,7 +105,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage, Unr
                    RetentionOf(call, image, topic.Name), InternalTopics.LossOf(topic.Name), isTiered,
                    tiers?.Sum(one => one.RemoteBytes), tiers?.Sum(one => one.UploadLagBytes)),
         ];
-        int[] missing = [.. nodes.Where(node => node.Topics is null || node.Groups is null).Select(node => node.Node)];
+        int[] missing = Missing(nodes.Where(node => node.Topics is null || node.Groups is null));
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageTopicRow);
 
         IEnumerable<TopicUsage>? Sizes(TopicImage topic) =>
@@ -130,9 +131,16 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage, Unr
                 ["lag"] = one => one.Row.Lag,
             });
         GroupRow[] rows = await Task.WhenAll(page.Select(one => CompleteAsync(one.Group, one.Row)));
-        int[] missing = [.. nodes.Where(node => node.Groups is null).Select(node => node.Node)];
+        int[] missing = Missing(nodes.Where(node => node.Groups is null));
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageGroupRow);
     }
+
+    /// <summary>Adds the brokers that are down with groups that no other has taken over.</summary>
+    private int[] Missing(IEnumerable<NodeUsage> silent) =>
+    [
+        .. silent.Select(node => node.Node)
+            .Union(services.Kafka.Leaderless(TopicNames.ConsumerOffsets).SelectMany(one => one.Value.Replicas)),
+    ];
 
     private string? RetentionOf(AdminCall call, MetadataImage image, string topic)
     {
@@ -166,7 +174,8 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage, Unr
             .SelectMany(one => one.Stalled ?? [], (one, part) => (one.Topic, Stall: part))
             .OrderBy(one => one.Stall.SinceMs))
         {
-            UnreadRecord? record = await unread.FindAsync(topic, stall.Partition, stall.Offset, limit.Token);
+            UnreadRecord? record =
+                await services.Unread.FindAsync(topic, stall.Partition, stall.Offset, stall.End, limit.Token);
             emptyLag += record is { Exists: false } ? stall.Lag : 0;
 
             // After a marker, the lag was there before the record.

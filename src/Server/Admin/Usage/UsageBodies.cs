@@ -15,7 +15,8 @@ internal sealed record TopicUsage(
 
 /// <param name="HasStopped">True if the last member has just left, so that the rates are outdated.</param>
 internal sealed record GroupUsage(
-    string Id, string Type, string State, int Coordinator, GroupTopicUsage[] Topics, bool HasStopped = false);
+    string Id, string Type, string State, int Coordinator, GroupTopicUsage[] Topics, bool HasStopped = false,
+    string? Purpose = null);
 
 /// <param name="Lag">Null if the end of a partition is unknown.</param>
 /// <param name="Rate">The growth of the committed offsets, without resets.</param>
@@ -25,7 +26,7 @@ internal sealed record GroupTopicUsage(
     StalledPartition[]? Stalled = null);
 
 /// <summary>A partition with lag whose offset does not move, although the group has members.</summary>
-internal sealed record StalledPartition(int Partition, long Offset, long Lag, long SinceMs);
+internal sealed record StalledPartition(int Partition, long Offset, long Lag, long SinceMs, long? End = null);
 
 internal sealed record ListPage<T>(int Total, int Offset, int[] MissingNodes, T[] Items);
 

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups.Share;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 
@@ -18,5 +19,19 @@ public sealed class ShareGroupTests
         ShareGroupDescribeResponse.DescribedGroup described = ShareDescriptions.Of(group, TopicsImage.Empty);
 
         Assert.Equal(("Empty", 1, 1), (described.GroupState, described.GroupEpoch, described.AssignmentEpoch));
+    }
+
+    [Fact]
+    public void DescribeOffsets_NoShareCoordinator_IsAnError()
+    {
+        ManualCluster cluster = new ManualCluster("share.coordinator.state.topic.replication.factor=4").WithOrders();
+        DescribeShareGroupOffsetsRequest request = new()
+        {
+            Groups = [new() { GroupId = "g", Topics = [new() { TopicName = Orders.Name, Partitions = [0] }] }],
+        };
+
+        var response = cluster.Call<DescribeShareGroupOffsetsResponse>(request, cluster.Coordinator("g"));
+
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, response.Groups[0].Topics[0].Partitions[0].ErrorCode);
     }
 }

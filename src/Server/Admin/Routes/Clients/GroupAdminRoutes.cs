@@ -48,7 +48,7 @@ internal sealed class GroupAdminRoutes(AdminServices services)
                     [.. member.Assignment.Select(one => new PartitionBody(one.Topic, one.Partition))]))],
                 [.. lags.Select(lag => new GroupLagData(
                     lag.Topic, lag.Partition, lag.Current, lag.End, lag.Lag, lag.Owner?.Id))],
-                lags.Sum(lag => lag.Lag)),
+                lags.Sum(lag => lag.Lag), group.Group.ProtocolType, GroupPurposes.Of(group.Group.ProtocolType)),
             AdminJson.Default.GroupData);
     }
 

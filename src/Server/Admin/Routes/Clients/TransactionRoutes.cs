@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Admin.Http;
@@ -30,7 +31,8 @@ internal sealed class TransactionRoutes(AdminServices services)
 
     private async ValueTask<AdminResponse> ListAsync(AdminCall call)
     {
-        IReadOnlyList<List<TransactionSummary>> lists = await services.Kafka.CallEachAsync(ListAsync);
+        IReadOnlyList<List<TransactionSummary>> lists =
+            await services.Kafka.CallCoordinatorsAsync(TopicNames.TransactionState, ListAsync);
         IReadOnlyList<TransactionSummary> all =
             [.. lists.SelectMany(list => list).OrderBy(one => one.TransactionalId, StringComparer.Ordinal)];
         return AdminResponse.Ok(all, AdminJson.Default.IReadOnlyListTransactionSummary);

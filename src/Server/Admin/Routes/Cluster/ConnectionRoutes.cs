@@ -13,7 +13,8 @@ internal sealed class ConnectionRoutes(AdminServices services)
     [
         new("GET", "/v1/connections", Right.DescribeCluster, "The connections of clients and nodes to every broker.",
             async _ => AdminResponse.Ok<IReadOnlyList<NodeConnections>>(
-                await services.Peers.CollectAsync(Own, Local, AdminJson.Default.NodeConnections),
+                await services.Peers.CollectAsync(
+                    Own, Local, AdminJson.Default.NodeConnections, (node, error) => new(node, [], error)),
                 AdminJson.Default.IReadOnlyListNodeConnections))
         { Response = AdminJson.Default.IReadOnlyListNodeConnections },
         new("GET", Own, Right.DescribeCluster, "The connections to this node's listeners.",

@@ -21,7 +21,7 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
         new("GET", "/readyz", Right.Open,
             "Readiness: 200 when this node follows the quorum's leader, has read the metadata, is not fenced, and has"
             + " loaded its coordinators. Otherwise 503 with the reasons.", Ready)
-        { Response = AdminJson.Default.HealthResult },
+        { Response = AdminJson.Default.HealthResult, OtherStatus = (503, "Not ready.") },
         new("GET", "/v1/health", Right.DescribeCluster, "The health of the cluster, with reasons.",
             async _ => AdminResponse.Ok((await hub.TakeAsync()).Health, AdminJson.Default.HealthResult))
         { Response = AdminJson.Default.HealthResult },
@@ -29,7 +29,8 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
             "Checks the invariants on every node and lists the violations.",
             async _ => AdminResponse.Ok<IReadOnlyList<NodeInvariants>>(
                 await services.Peers.CollectAsync(
-                    OwnInvariants, () => InvariantChecks.Of(services.Node), AdminJson.Default.NodeInvariants),
+                    OwnInvariants, () => InvariantChecks.Of(services.Node), AdminJson.Default.NodeInvariants,
+                    (node, error) => new(node, [], error)),
                 AdminJson.Default.IReadOnlyListNodeInvariants))
         { Response = AdminJson.Default.IReadOnlyListNodeInvariants },
         new("GET", OwnInvariants, Right.DescribeCluster, "Checks this node's invariants.", _ => new(AdminResponse.Ok(

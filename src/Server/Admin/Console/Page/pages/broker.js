@@ -5,7 +5,7 @@ import { overview } from '../lib/live.js';
 import { historySection } from '../ui/charts.js';
 import { actionButton, changeButton } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
-import { heading, link, section, toolbar } from '../ui/widgets.js';
+import { heading, link, note, section, toolbar } from '../ui/widgets.js';
 import { fence, restartSafety, unfence, unregister } from '../actions/cluster.js';
 import { brokerTable, nodeHistory } from './cluster.js';
 import { configsTab } from './configs.js';
@@ -29,8 +29,8 @@ export function brokerPage(view, id, tab) {
       Configs: () => configsTab(view, 'broker', id),
       Connections: () => [
         toolbar(view.filter('Filter connections')),
-        view.panel(() => get('/v1/connections'), nodes => connections(view, own(nodes)[0]?.connections ?? []),
-          { every: 3000, watch: LIST_QUERY }),
+        view.panel(() => get('/v1/connections'), nodes => own(nodes)[0]?.error ? note('warn', own(nodes)[0].error)
+          : connections(view, own(nodes)[0]?.connections ?? []), { every: 3000, watch: LIST_QUERY }),
       ],
     }),
   ];

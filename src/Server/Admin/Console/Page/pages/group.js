@@ -19,17 +19,22 @@ const ago = ms => (ms ?? null) === null ? '–' : `${duration(Math.max(1, Math.r
 export function groupPage(view, id) {
   const load = () => Promise.all([get(url`/v1/groups/${id}`), get(url`/v1/lists/groups?name=${id}`),
     get(url`/v1/groups/${id}/ages`).catch(() => ({ partitions: [] }))]);
+  const reset = h('span', actionButton('Reset offsets', resetOffsets(id)));
+  const charts = h('div',
+    seriesSection(view, url`/v1/groups/${id}/history`, [['Lag', 'lag', count], ['Consume rate', 'rate', rate]]));
   return [
-    heading(id, link('#/groups', 'Groups'),
-      h('div.row', actionButton('Reset offsets', resetOffsets(id)), actionButton('Delete', deleteGroup(id)))),
+    heading(id, link('#/groups', 'Groups'), h('div.row', reset, actionButton('Delete', deleteGroup(id)))),
     view.panel(load, ([group, { items: [listed] }, ages]) => {
+      const readsNothing = Boolean(group.purpose) && !group.lags.length;
+      reset.hidden = charts.hidden = readsNothing;
+      if (readsNothing) return workers(group);
       const members = new Map(group.members.sort((a, b) => a.member_id.localeCompare(b.member_id))
         .map((member, i) => [member.member_id, () => [dot(colour(i + 1)), member.instance_id ?? member.client_id]]));
       const lag = group.lags.some(isKnown) ? group.total_lag : null;
       return [
-        h('p.lead', groupState(group), ' ', progress(group), ' ', soft(`A ${group.type.toLowerCase()} group on broker ${
-          group.coordinator}`, group.assignor && `, assignor ${group.assignor}`, group.epoch !== null
-          && `, epoch ${group.epoch}`, '.')),
+        h('p.lead', groupState(group), ' ', progress(group, listed), ' ',
+          soft(`A ${group.type.toLowerCase()} group on broker ${group.coordinator}`,
+            group.assignor && `, assignor ${group.assignor}`, group.epoch !== null && `, epoch ${group.epoch}`, '.')),
         figures(['Progress', listed ? progressOf(listed) : '–'], ['Lag', exact(lag)],
           ['Oldest unread', duration(ages.lag_age_ms)], ['Last commit', ago(ages.last_commit_age_ms)],
           ['Consume rate', rate(listed?.rate)], ['Produce rate', rate(listed?.produce_rate)]),
@@ -38,11 +43,25 @@ export function groupPage(view, id) {
           offsetTable(view, group, members, new Map(ages.partitions.map(row => [partitionName(row), row])))),
       ];
     }, { every: 2000, watch: ['page'] }),
-    seriesSection(view, url`/v1/groups/${id}/history`, [['Lag', 'lag', count], ['Consume rate', 'rate', rate]]),
+    charts,
   ];
 }
 
-function progress({ lags, total_lag }) {
+const workers = group => [
+  h('p.lead', groupState(group), ` ${group.purpose}. This group reads no topics, so it has no offsets and no lag. `,
+    soft(`Its coordinator is broker ${group.coordinator}.`)),
+  section('Members', group.protocol_type === 'connect'
+    && hint('The REST API of Connect shows the tasks. Each sink has a group of its own, usually connect-NAME.'),
+  !group.members.length ? empty('No members.') : table('Members', [
+    ['Client', member => member.client_id, 'grow'], ['Host', member => member.host.replace('/', '')],
+    ['Member id', member => member.member_id, 'mono.soft.clip.wide'],
+  ], group.members)),
+];
+
+function progress({ lags, total_lag }, listed) {
+  if (total_lag && listed?.progress === 'caught_up' && listed.lag === total_lag) {
+    return 'The group has caught up. Its lag has only markers, and aborted or deleted records.';
+  }
   if (lags.every(row => row.current === null)) return 'The group has committed no offsets, so its lag is unknown.';
   const unknown = lags.filter(row => !isKnown(row)).length;
   return [total_lag ? `The group is ${plural(total_lag, 'record')} behind. ` : !unknown && 'The group has caught up.',

@@ -28,7 +28,7 @@ export const groupList = (view, topic) => [
     ['Partitions', group => exact(group.partitions), 'num.extra', 'size'],
     ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', group => exact(group.lag), 'num', 'lag'],
     ['Progress', progressOf, 'num'],
-    ['', group => actionButton('Reset offsets', resetOffsets(group.id, topic)), 'wide'],
+    ['', group => !group.purpose && actionButton('Reset offsets', resetOffsets(group.id, topic)), 'wide'],
   ], page, topic ? 'No group has committed an offset in this topic.'
     : 'No groups yet. Start a consumer with a group.id.'),
   { every: 2000, watch: LIST_QUERY }),

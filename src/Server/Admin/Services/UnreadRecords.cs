@@ -4,28 +4,51 @@ using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Kafka;
-using KRaftSharp.Server.Admin.Services;
 
-namespace KRaftSharp.Server.Admin.Usage;
+namespace KRaftSharp.Server.Admin.Services;
 
-/// <summary>Finds the first record that a group has not read. Thread-safe.</summary>
+/// <summary>Finds the first record that a group has not read, for the console, the tool and the alert.
+/// Thread-safe.</summary>
 /// <remarks>It reads as the node: ListOffsets shows timestamps to every user who may describe the topic.</remarks>
 internal sealed class UnreadRecords(AdminServices services)
 {
     private const int FetchBytes = 16 * 1024;
     private const int MaxFetches = 8;
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan GapLifetime = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<(string, int, long), Task<UnreadRecord?>> _found = new();
+
+    // The offset up to which no record follows a committed one. A quiet partition is then read only once, and a long
+    // aborted transaction in several steps.
+    private readonly ConcurrentDictionary<(Uuid, int, long), (long End, long UsedAt)> _gaps = new();
     private long _clearedAt = services.Time.GetTimestamp();
 
+    /// <param name="end">The end offset of the partition, if the caller knows it.</param>
     /// <returns>Null if the partition's leader does not tell before the limit.</returns>
-    public async Task<UnreadRecord?> FindAsync(string topic, int partition, long offset, CancellationToken limit)
+    public async Task<UnreadRecord?> FindAsync(
+        string topic, int partition, long offset, long? end, CancellationToken limit)
     {
         if (services.Time.GetElapsedTime(Volatile.Read(ref _clearedAt)) > MaxAge)
         {
             Volatile.Write(ref _clearedAt, services.Time.GetTimestamp());
             _found.Clear();
+            foreach (var unused in _gaps.Where(gap => services.Time.GetElapsedTime(gap.Value.UsedAt) > GapLifetime))
+            {
+                _gaps.TryRemove(unused);
+            }
+        }
+
+        (Uuid, int, long) start = (services.Image.Topics.ByName.GetValueOrDefault(topic), partition, offset);
+        if (_gaps.TryGetValue(start, out var known))
+        {
+            _gaps.TryUpdate(start, (known.End, services.Time.GetTimestamp()), known);
+            offset = known.End;
+        }
+
+        if (offset >= end)
+        {
+            return new UnreadRecord(false, null);
         }
 
         if (limit.IsCancellationRequested)
@@ -34,12 +57,12 @@ internal sealed class UnreadRecords(AdminServices services)
         }
 
         Task<UnreadRecord?> read =
-            _found.GetOrAdd((topic, partition, offset), _ => ReadAsync(topic, partition, offset));
+            _found.GetOrAdd((topic, partition, offset), _ => ReadAsync(topic, partition, offset, start));
         await ((Task)read).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return read.IsCompleted ? await read : null;
     }
 
-    private async Task<UnreadRecord?> ReadAsync(string topic, int partition, long offset)
+    private async Task<UnreadRecord?> ReadAsync(string topic, int partition, long offset, (Uuid, int, long) start)
     {
         using IDisposable scope = AdminCaller.AsNode();
         using RequestBudget budget = new(services.Budget, new WorkKey("This node", "unread records"), default);
@@ -56,12 +79,14 @@ internal sealed class UnreadRecords(AdminServices services)
             try
             {
                 RecordPage page = await services.Records.ReadAsync(
-                    budget, new(topic, partition), offset, onlyCommitted, TakeFirst, FetchBytes);
+                    budget, new(topic, partition), offset, onlyCommitted, TakeFirst,
+                    FetchBytes << fetches);
                 if (first is not null)
                 {
                     return first;
                 }
 
+                _gaps[start] = (page.NextOffset, services.Time.GetTimestamp());
                 if (page.NextOffset >= page.HighWatermark)
                 {
                     return new UnreadRecord(false, null);

@@ -1,0 +1,63 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Testing;
+
+namespace KRaftSharp.Tests.Integration.Tool;
+
+/// <summary>An offsets topic with one replica and no compaction, and its repair by the commands of the manual.
+/// </summary>
+public sealed class OffsetsTopicRepairTests
+{
+    private const string Offsets = "__consumer_offsets";
+
+    [Fact]
+    public async Task Repair_AfterRetentionHasDeletedACommit_KeepsItOnOtherNodes()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Nodes = 3,
+            Properties = new Dictionary<string, string>
+            {
+                ["log.initial.task.delay.ms"] = "0",
+                ["log.retention.check.interval.ms"] = "100",
+            },
+        });
+        await using KafkaAdmin admin = cluster.CreateAdmin();
+        TestNode only = cluster.Nodes.First(node => node != cluster.Controller);
+        await admin.Topics.CreateAsync(new NewTopic(Offsets)
+        {
+            Assignments = [[only.Id]],
+            Configs = new Dictionary<string, string> { ["cleanup.policy"] = "delete" },
+        });
+        await cluster.CreateTopicAsync("orders");
+        await cluster.ProduceAsync("orders", null, "first");
+        TopicPartition orders = new("orders", 0);
+        await admin.Groups.AlterOffsetsAsync(
+            "billing", new Dictionary<TopicPartition, OffsetAndMetadata> { [orders] = new(1) });
+
+        await only.StopAsync();
+        await Wait.UntilAsync(async () =>
+            await RunAsync("groups list") is { Code: 1 } run && run.Error.Contains($"{Offsets}-0 has no leader"));
+        await only.StartAsync();
+        Assert.Single(await admin.Groups.ListOffsetsAsync("billing"));
+
+        // From now on, only the coordinator's memory has the offset.
+        await RunAsync($"configs alter topic {Offsets} --set retention.ms=1");
+        await Wait.UntilAsync(async () => (await cluster.ReadAllAsync(Offsets)).Count == 0);
+        string health = (await RunAsync("cluster health")).Output;
+        string[] steps = [.. MarkdownPage.Read(Repository.Root, "docs/groups.md").Lines("sh")
+            .Where(line => line.StartsWith("kraftsharp ", StringComparison.Ordinal))];
+        Assert.All([steps[0], steps[^1]], step => Assert.Contains(step, health));
+        foreach (string step in steps)
+        {
+            ToolRun run = await RunAsync(step["kraftsharp ".Length..]);
+            Assert.True(run.Code == 0, $"{step}: {run.Error}");
+        }
+
+        await Wait.UntilAsync(async () => !(await RunAsync("cluster health")).Output.Contains(Offsets));
+        await only.KillAsync();
+        Assert.Equal(1, (await admin.Groups.ListOffsetsAsync("billing"))[orders].Offset);
+
+        Task<ToolRun> RunAsync(string line) => ToolCluster.RunLineAsync(line, cluster.BootstrapServers);
+    }
+}

@@ -14,11 +14,12 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
     /// <summary>The number of partitions or replicas in a request that leaves the choice to the cluster.</summary>
     public const int Unset = -1;
 
+    public static readonly (string, string) CleanElections = ("unclean.leader.election.enable", "false");
+
     private const int SchemaReplicas = 3;
     private const string TrialTopic = "__kraftsharp_trial";
     private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(5);
     private static readonly (string, string) Compacted = ("cleanup.policy", "compact");
-    private static readonly (string, string) CleanElections = ("unclean.leader.election.enable", "false");
 
     public static IReadOnlyList<string> OwnTopics { get; } =
     [
@@ -79,14 +80,19 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
 
         if (topic is { Assignments.Count: 0, ReplicationFactor: Unset })
         {
-            int least = topic.Name == SchemasTopic.Name && !config.IsSet(ReplicasKey) ? await ReplicasAsync() : 0;
-            topic.ReplicationFactor = (short)Math.Max(needed.ReplicationFactor, least);
+            topic.ReplicationFactor = topic.Name == SchemasTopic.Name
+                ? (short)SchemaReplicasFor(await ReplicasAsync())
+                : needed.ReplicationFactor;
         }
 
         return topic;
     }
 
-    /// <summary>Returns the controller's <see cref="ReplicasKey"/>, or 0 if it can create no topic now.</summary>
+    /// <param name="ofController">The result of <see cref="ReplicasAsync"/>.</param>
+    public int SchemaReplicasFor(int ofController) =>
+        Math.Max(ofController, Of(SchemasTopic.Name, config, peers.Image.Cluster.Brokers.Count)!.ReplicationFactor);
+
+    /// <summary>Returns the controller's default replicas, or this node's if no topic can be created now.</summary>
     public async Task<int> ReplicasAsync()
     {
         CreateTopicsRequest trial =
@@ -94,7 +100,9 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
         trial.ValidateOnly = true;
         var response = await new BrokerRequests(peers, "topic-defaults", TrialTimeout)
             .SendAsync<CreateTopicsResponse>(NearestBroker(), trial);
-        return response is { Topics: [{ ErrorCode: ErrorCode.None } result] } ? result.ReplicationFactor : 0;
+        return response is { Topics: [{ ErrorCode: ErrorCode.None } result] }
+            ? result.ReplicationFactor
+            : config.GetInt(ReplicasKey);
     }
 
     /// <summary>Returns the broker through which this node creates topics, or -1.</summary>

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Topics;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
@@ -14,6 +15,14 @@ public static class Coordinators
     /// <param name="topic">The topic of the groups or of the transactions.</param>
     public static async Task<Outcome> CheckAsync(KafkaAdmin admin, string topic, CancellationToken cancellation) =>
         Check(topic, await admin.Topics.ListAsync(includeInternal: true, cancellation));
+
+    /// <exception cref="KafkaException">Some groups have no coordinator.</exception>
+    internal static async Task<IReadOnlyList<GroupListing>> ListAllGroupsAsync(
+        KafkaAdmin admin, CancellationToken cancellation)
+    {
+        (await CheckAsync(admin, TopicNames.ConsumerOffsets, cancellation)).ThrowIfFailed();
+        return await admin.Groups.ListAsync(cancellation: cancellation);
+    }
 
     internal static Outcome Check(string topic, IEnumerable<TopicView> all) => Check(
         topic,

@@ -17,22 +17,12 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
     private const string MaxIdsHeader = "kraftsharp.max.ids";
     private const int FetchBytes = 1024 * 1024;
     private const int MaxDecompressedBytes = 64 * 1024 * 1024;
-    private const int WantedReplicas = 3;
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     private readonly BrokerRequests _reads = new(node.Peers, "schema-reads", CallTimeout);
     private readonly BrokerRequests _writes = new(node.Peers, "schema-writes", CallTimeout);
     private readonly EffectiveConfigs _configs = new(node.Config.Properties, node.Config.NodeId);
     private long _checkedLeadership;
-
-    /// <summary>Describes the topic with the durability that schemas need.</summary>
-    public static CreateTopicsRequest.CreatableTopic NewTopic(KafkaNode node, params (string, string)[] configs)
-    {
-        int wanted = Math.Min(WantedReplicas, node.Image.Cluster.Brokers.Count);
-        int factor = Math.Max(wanted, node.Config.GetInt("default.replication.factor"));
-        return PeerMessages.NewTopic(
-            SchemasTopic.Name, partitions: 1, factor, [.. configs, ("unclean.leader.election.enable", "false")]);
-    }
 
     public async Task<SchemaPage> ReadAsync(string topicId, long offset)
     {

@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Producer;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Tool;
@@ -35,10 +36,19 @@ public sealed class OffsetsTopicRepairTests
         await admin.Groups.AlterOffsetsAsync(
             "billing", new Dictionary<TopicPartition, OffsetAndMetadata> { [orders] = new(1) });
 
+        await admin.Topics.CreateAsync(new NewTopic("__transaction_state") { Assignments = [[only.Id]] });
+        await using KafkaProducer open = cluster.CreateProducer(new ProducerOptions { TransactionalId = "open" });
+        await open.InitTransactionsAsync();
+        open.BeginTransaction();
+        await open.SendAsync(new ProducerRecord { Topic = "orders" });
+
         await only.StopAsync();
         await Wait.UntilAsync(async () =>
             await RunAsync("groups list") is { Code: 1 } run && run.Error.Contains($"{Offsets}-0 has no leader"));
+        await Wait.UntilAsync(async () => (await RunAsync("transactions find-hanging orders --older-than 0s"))
+            .Error.Contains("__transaction_state-0 has no leader"));
         await only.StartAsync();
+        await open.AbortTransactionAsync();
         Assert.Single(await admin.Groups.ListOffsetsAsync("billing"));
 
         // From now on, only the coordinator's memory has the offset.

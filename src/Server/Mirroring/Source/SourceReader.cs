@@ -6,6 +6,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Copying;
+using KRaftSharp.Server.Operations;
 using GroupOffsets = System.Collections.Generic.Dictionary<
     KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
@@ -93,7 +94,7 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
     {
         // Only listed groups are looked up: the search for a coordinator would create the source's offsets topic.
         IReadOnlyList<GroupListing> groups =
-            await CallAsync("list the source's groups", _admin.Groups.ListAsync(cancellation: cancellation));
+            await CallAsync("list the source's groups", Coordinators.ListAllGroupsAsync(_admin, cancellation));
         Dictionary<GroupListing, Outcome<GroupOffsets>> offsets = [];
         foreach (GroupListing[] some in groups.DistinctBy(group => group.Id).Chunk(ParallelGroups))
         {

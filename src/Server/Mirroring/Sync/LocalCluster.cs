@@ -37,15 +37,17 @@ internal sealed class LocalCluster(KafkaNode node)
     }
 
     /// <summary>Returns the facts that decide the replicas and the configs of a copy.</summary>
-    public Destination Describe()
+    public async Task<Destination> DescribeAsync()
     {
+        TopicDefaults defaults = new(node.Config, node.Peers);
+        int factor = await defaults.ReplicasAsync();
         Dictionary<string, int> replicas = node.Image.Topics.ById.Values
             .ToDictionary(topic => topic.Name, topic => topic.Partitions.Values.Min(one => one.Replicas.Length));
-        replicas.TryAdd(SchemasTopic.Name, SchemaTopicLog.NewTopic(node).ReplicationFactor);
+        replicas.TryAdd(SchemasTopic.Name, defaults.SchemaReplicasFor(factor));
         return new Destination
         {
             Defaults = Defaults(),
-            Replicas = node.Config.GetInt("default.replication.factor"),
+            Replicas = factor,
             MaxReplicas = node.Image.Cluster.Brokers.Values.Count(broker => broker.IsActive && broker.TakesReplicas),
             TopicReplicas = replicas,
         };

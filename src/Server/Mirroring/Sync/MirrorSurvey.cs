@@ -98,7 +98,7 @@ internal sealed class MirrorSurvey(SyncRound round)
         }
 
         LocalCluster local = round.Local;
-        return local.Describe() with
+        return await local.DescribeAsync() with
         {
             OwnConfigs = own,
             OtherTopics = ours.Others(),

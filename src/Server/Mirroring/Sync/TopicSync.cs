@@ -7,7 +7,6 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
-using KRaftSharp.Server.SchemaRegistry;
 using ConfigResource = KRaftSharp.Client.Admin.ConfigResource;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
@@ -23,12 +22,13 @@ internal sealed class TopicSync(SyncRound round)
     private readonly Dictionary<string, string> _foreign = [];
     private readonly Dictionary<string, string> _blocked = [];
     private readonly Dictionary<string, string> _configNotes = [];
-    private readonly Destination _here = round.Local.Describe();
+    private Destination _here = new();
 
     /// <exception cref="MirrorException">The source or the controller does not respond.</exception>
     public async Task RunAsync()
     {
         List<SourceTopic> topics = round.Choose(await round.ReadSourceAsync(null), _foreign);
+        _here = await round.Local.DescribeAsync();
         Dictionary<string, CopiedConfigs> configs = await ReadConfigsAsync(topics);
         FollowedConfigs followed = round.Configs();
         Dictionary<string, List<ConfigChange>> changes = configs.ToDictionary(
@@ -120,7 +120,8 @@ internal sealed class TopicSync(SyncRound round)
     {
         (string, string)[] values = [.. configs.Values.Select(one => (one.Key, one.Value))];
         return topic.Name == SchemasTopic.Name
-            ? SchemaTopicLog.NewTopic(round.Node, values)
+            ? PeerMessages.NewTopic(
+                topic.Name, partitions: 1, _here.TopicReplicas[topic.Name], [.. values, TopicDefaults.CleanElections])
             : PeerMessages.NewTopic(
                 topic.Name!, NextStep(topic), _here.FactorOf(MirrorSurvey.OriginalOf(topic, [])), values);
     }

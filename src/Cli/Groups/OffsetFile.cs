@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Client;
 
@@ -69,30 +68,7 @@ internal static class OffsetFile
     /// <summary>Splits a row as in RFC 4180, and drops empty cells at its end.</summary>
     private static List<string> Split(string line, char separator)
     {
-        List<string> cells = [];
-        StringBuilder cell = new();
-        bool isQuoted = false;
-        for (int i = 0; i <= line.Length; i++)
-        {
-            if (i == line.Length || (line[i] == separator && !isQuoted))
-            {
-                cells.Add(cell.ToString().Trim());
-                cell.Clear();
-            }
-            else if (line[i] != '"')
-            {
-                cell.Append(line[i]);
-            }
-            else if (isQuoted && line.AsSpan(i + 1).StartsWith('"'))
-            {
-                cell.Append(line[++i]);
-            }
-            else
-            {
-                isQuoted = !isQuoted;
-            }
-        }
-
+        List<string> cells = (CsvRow.Split(line, separator) ?? [line]).ConvertAll(cell => cell.Trim());
         return cells[..(cells.FindLastIndex(one => one.Length > 0) + 1)];
     }
 

@@ -24,8 +24,8 @@ internal sealed class ProduceCommand
 
     private readonly Option<RecordEncoding> _format = new("--format", "-f")
     {
-        Description = "Line format: string, json (as printed by consume --format json or kcat -J), hex, or "
-            + "JSON that is sent as msgpack, avro, json-schema or protobuf",
+        Description = "Line format: string, json (as printed by consume --format json or kcat -J), hex, "
+            + "csv (each row becomes a JSON object), or JSON that is sent as msgpack, avro, json-schema or protobuf",
         HelpName = "format",
         CustomParser = RecordEncodings.Parse,
     };
@@ -38,7 +38,7 @@ internal sealed class ProduceCommand
 
     private readonly Option<bool> _allowsMissingKey = new("--allow-missing-key")
     {
-        Description = "Send a line without the key separator as a record without a key (default: stop)",
+        Description = "Send a line without the key separator, or a row with an empty key (default: stop)",
     };
 
     private readonly Option<int?> _partition = new("--partition", "-p")
@@ -59,6 +59,7 @@ internal sealed class ProduceCommand
 
     private readonly ProducerCommandOptions _producerOptions = new();
 
+    private readonly CsvOptions _csvOptions = new();
     private readonly ProduceSchemaOptions _schemaOptions = new();
     private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "Do not print the summary" };
 
@@ -70,6 +71,7 @@ internal sealed class ProduceCommand
             produce._topic, produce._file, produce._format, produce._separator, produce._allowsMissingKey,
             produce._partition, produce._headers, produce._transaction, produce._quiet,
         };
+        produce._csvOptions.AddTo(command);
         produce._producerOptions.AddTo(command);
         produce._schemaOptions.AddTo(command);
         produce._format.CompletionSources.Clear();
@@ -159,24 +161,16 @@ internal sealed class ProduceCommand
         ToolContext context, KafkaProducer producer, ProducedTopic topic, LineReader lines, Stream source,
         DeliveryCounter delivery, CancellationToken cancellation)
     {
-        RecordHeader[] headers =
-        [
-            .. KeyValueOption.Parse(context.Value(_headers)).Select(
-                pair => new RecordHeader(pair.Key, Encoding.UTF8.GetBytes(pair.Value))),
-        ];
-        ProducerRecord template = new()
-        {
-            Topic = context.Required(_topic),
-            Partition = context.Value(_partition),
-            Headers = headers.Length > 0 ? headers : null,
-        };
+        ProducerRecord template = TemplateOf(context);
+        CsvLayout? layout = _csvOptions.Read(context, context.Value(_format), context.Value(_allowsMissingKey));
+        CsvRecords? csv = layout is null ? null : new(layout, context.Warn);
         RecordParser parser = RecordParser.For(
             context.Value(_format), context.Value(_separator),
             await _schemaOptions.EncoderAsync(context, template.Topic, context.Value(_format), cancellation),
             needsKey: !context.Value(_allowsMissingKey));
         Action<RecordMetadata, KafkaException?> onDone = delivery.Count;
         bool isFirst = true;
-        bool isJson = context.Value(_format) is not (RecordEncoding.String or RecordEncoding.Hex);
+        bool isJson = context.Value(_format) is not (RecordEncoding.String or RecordEncoding.Hex or RecordEncoding.Csv);
         using ProgressLine progress = new(context.Configuration);
         while (await lines.ReadAsync(cancellation) is { } line)
         {
@@ -187,7 +181,11 @@ internal sealed class ProduceCommand
 
             try
             {
-                ProducerRecord record = parser.Parse(line, template);
+                if ((csv is null ? parser.Parse(line, template) : csv.Add(line.Span, template)) is not { } record)
+                {
+                    continue;
+                }
+
                 if (isFirst)
                 {
                     isFirst = false;
@@ -199,11 +197,12 @@ internal sealed class ProduceCommand
             }
             catch (Exception error) when (error is FormatException or ArgumentException)
             {
-                throw new FormatException(LineErrors.Describe(lines.Number, line.Span, error.Message, isJson), error);
+                throw new FormatException(
+                    LineErrors.Describe(csv?.Line ?? lines.Number, line.Span, error.Message, isJson), error);
             }
             catch (KafkaException error) when (!error.IsAbortable)
             {
-                throw new KafkaException(error.Code, $"line {lines.Number}: {error.Message}");
+                throw new KafkaException(error.Code, $"line {csv?.Line ?? lines.Number}: {error.Message}");
             }
 
             if (progress.IsDue)
@@ -215,7 +214,23 @@ internal sealed class ProduceCommand
             }
         }
 
+        csv?.End();
         await producer.FlushAsync(cancellation);
+    }
+
+    private ProducerRecord TemplateOf(ToolContext context)
+    {
+        RecordHeader[] headers =
+        [
+            .. KeyValueOption.Parse(context.Value(_headers)).Select(
+                pair => new RecordHeader(pair.Key, Encoding.UTF8.GetBytes(pair.Value))),
+        ];
+        return new()
+        {
+            Topic = context.Required(_topic),
+            Partition = context.Value(_partition),
+            Headers = headers.Length > 0 ? headers : null,
+        };
     }
 
     /// <summary>Limits a line to the text of the largest record that the producer accepts.</summary>
@@ -226,7 +241,7 @@ internal sealed class ProduceCommand
             : ("max.request.size", options.MaxRequestSize);
         int textPerByte = context.Value(_format) switch
         {
-            RecordEncoding.String => 1,
+            RecordEncoding.String or RecordEncoding.Csv => 1,
             RecordEncoding.Hex => 2,
             _ => @"\u0000".Length,
         };

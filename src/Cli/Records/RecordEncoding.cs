@@ -12,12 +12,14 @@ internal enum RecordEncoding
     Avro,
     JsonSchema,
     Protobuf,
+    Csv,
 }
 
 internal static class RecordEncodings
 {
     /// <summary>The values of <c>--format</c>, in the order of <see cref="RecordEncoding"/>.</summary>
-    public static readonly string[] Names = ["string", "json", "hex", "msgpack", "avro", "json-schema", "protobuf"];
+    public static readonly string[] Names =
+        ["string", "json", "hex", "msgpack", "avro", "json-schema", "protobuf", "csv"];
 
     public static RecordEncoding Parse(ArgumentResult argument)
     {

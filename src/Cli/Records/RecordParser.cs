@@ -22,6 +22,8 @@ internal abstract class RecordParser
         {
             RecordEncoding.Json when between is null => new JsonParser(),
             RecordEncoding.Json => throw new ArgumentException("--key-separator cannot be used with --format json"),
+            RecordEncoding.Csv when between is not null =>
+                throw new ArgumentException("--format csv takes its key from --key-column, not --key-separator"),
             RecordEncoding.Msgpack => new LineParser(between, needsKey, Unchanged, MessagePackJson.FromJson),
             RecordEncoding.Hex => new LineParser(between, needsKey, FromHex, FromHex),
             _ => new LineParser(between, needsKey, Unchanged, bySchema ?? Unchanged),

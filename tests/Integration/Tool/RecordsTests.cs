@@ -6,6 +6,21 @@ namespace KRaftSharp.Tests.Integration.Tool;
 public sealed class RecordsTests(ToolCluster cluster)
 {
     [Fact]
+    public async Task Produce_Csv_SendsTheRowsBeforeAnError()
+    {
+        await cluster.CreateTopicAsync("sheet", partitions: 1);
+
+        ToolRun sent = await cluster.RunAsync(
+            ["produce", "sheet", "-f", "csv", "--key-column", "id"], "\uFEFFid;a\r\n007;\"x\r\n\r\ny\"\r\n8;\"z\r\n");
+
+        Assert.Equal(2, sent.Code);
+        Assert.Contains("line 5: a quote is not closed", sent.Error);
+        Assert.Equal(
+            """007 {"id":"007","a":"x\n\ny"}""",
+            (await cluster.RunAsync("consume", "sheet", "--from-beginning", "--until-end", "-f", "%k %s")).Output);
+    }
+
+    [Fact]
     public async Task Lines_ComeBackInEveryForm()
     {
         await cluster.CreateTopicAsync("forms");

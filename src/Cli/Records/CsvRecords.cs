@@ -1,0 +1,218 @@
+using System.Text;
+using System.Text.Unicode;
+using KRaftSharp.Cli.Input;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Cli.Records;
+
+/// <summary>Turns the lines of a CSV file into records, whose values are JSON objects with the header's names.
+/// </summary>
+/// <remarks>Every cell stays a string, because the file does not say whether 007 or 1.200 is a number.</remarks>
+internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
+{
+    private const string Delimiters = ",;\t|";
+    private const int MaxTitleRows = 20;
+    private const string QuoteRule = "put the whole cell in quotes, and write each quote in it twice";
+
+    private readonly StringBuilder _row = new();
+    private readonly List<string> _titles = [];
+    private char? _delimiter = layout.Delimiter;
+    private List<string>? _names;
+    private int _key;
+    private long _lines;
+    private bool _isInQuotes;
+    private bool _isPadded;
+    private Encoding? _fallback;
+
+    /// <summary>The line on which the current row begins.</summary>
+    public long Line { get; private set; }
+
+    /// <summary>Takes the next line. Returns a record if the line completes a row of data.</summary>
+    /// <exception cref="FormatException">The row is malformed.</exception>
+    public ProducerRecord? Add(ReadOnlySpan<byte> line, ProducerRecord template)
+    {
+        _lines++;
+        Line = _isInQuotes ? Line : _lines;
+        string text = Decode(line);
+        if (_row.Append(text).Length > CsvRow.MaxLength)
+        {
+            throw new FormatException($"the row has more than {CsvRow.MaxLength} characters, or a quote is not closed");
+        }
+
+        _isInQuotes ^= int.IsOddInteger(text.AsSpan().Count('"'));
+        if (_isInQuotes)
+        {
+            _row.Append('\n');
+            return null;
+        }
+
+        string row = _row.ToString();
+        _row.Clear();
+        if (_names is not null)
+        {
+            return ReadData(row, _names, template);
+        }
+
+        if (row.Trim('"').ToLowerInvariant() is ['s', 'e', 'p', '=', var named, ..] && Delimiters.Contains(named))
+        {
+            _delimiter ??= named;
+        }
+        else if (!row.AsSpan().Trim(Delimiters + "\" ").IsEmpty)
+        {
+            ReadHeader(row);
+        }
+
+        return null;
+    }
+
+    /// <exception cref="FormatException">The input ends inside a cell, or before the header.</exception>
+    public void End()
+    {
+        if (_isInQuotes)
+        {
+            throw new FormatException($"line {Line}: a quote is not closed; {QuoteRule}");
+        }
+
+        if (_names is null)
+        {
+            throw _titles.Count > 0 ? NoKeyColumn() : new FormatException("the input has no header row");
+        }
+    }
+
+    private static FormatException Malformed() => new($"a cell has a stray quote or carriage return; {QuoteRule}");
+
+    private FormatException NoKeyColumn() => new(
+        $"no header row has the column '{layout.KeyColumn}'; the input begins with '{_titles[0]}'");
+
+    private string Decode(ReadOnlySpan<byte> line)
+    {
+        if (_names is null && line.Contains((byte)0))
+        {
+            throw new FormatException("the input is a workbook or other binary data; save it as CSV in UTF-8");
+        }
+
+        if (layout.Encoding is not null || Utf8.IsValid(line))
+        {
+            return (layout.Encoding ?? Encoding.UTF8).GetString(line);
+        }
+
+        if (_fallback is null)
+        {
+            _fallback = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
+            warn($"warning: line {_lines} is not UTF-8. Such lines are read as windows-1252, this one as "
+                + $"'{TextFile.Excerpt(_fallback.GetString(line))}'; --encoding names another code page");
+        }
+
+        return _fallback.GetString(line);
+    }
+
+    private void ReadHeader(string row)
+    {
+        (char Delimiter, List<string> Names)[] readings =
+        [
+            .. from delimiter in _delimiter?.ToString() ?? Delimiters
+               let cells = CsvRow.Split(row, delimiter)?.ConvertAll(name => name.Trim())
+               where cells is not null && (layout.KeyColumn is null || KeyOf(cells) >= 0)
+               orderby cells.Count descending
+               select (delimiter, cells),
+        ];
+        if (readings.Length == 0)
+        {
+            _titles.Add(layout.KeyColumn is null ? throw Malformed() : TextFile.Excerpt(row));
+            if (_titles.Count > MaxTitleRows)
+            {
+                throw NoKeyColumn();
+            }
+
+            return;
+        }
+
+        List<string> names = readings[0].Names;
+        if (names.Count > 1 && readings is [var first, var second, ..] && second.Names.Count == names.Count)
+        {
+            throw new FormatException(
+                $"both '{first.Delimiter}' and '{second.Delimiter}' can separate the columns; choose with --delimiter");
+        }
+
+        if (names.CountBy(name => name).FirstOrDefault(one => one is { Key: not "", Value: > 1 }).Key is { } twice)
+        {
+            throw new FormatException($"the header row has the name '{TextFile.Excerpt(twice)}' twice");
+        }
+
+        if (_titles.Count > 0)
+        {
+            warn($"skipped {Amounts.Of(_titles.Count, "row")} above the header in line {Line}");
+        }
+
+        (_names, _key) = (names, KeyOf(names));
+        _isPadded = CsvRow.Split(row, readings[0].Delimiter) is [_, _, ..] raw
+            && raw.Skip(1).All(name => name.StartsWith(' '));
+        _delimiter = names.Count > 1 ? readings[0].Delimiter : _delimiter;
+    }
+
+    private int KeyOf(List<string> names) => names.FindIndex(name => name == layout.KeyColumn) is >= 0 and int exact
+        ? exact
+        : names.FindIndex(name => name.Equals(layout.KeyColumn, StringComparison.OrdinalIgnoreCase));
+
+    private ProducerRecord? ReadData(string row, List<string> names, ProducerRecord template)
+    {
+        // A header of one cell can be a title. A row with any delimiter shows that.
+        char delimiter = _delimiter ?? Delimiters.MaxBy(one => CsvRow.Split(row, one)?.Count);
+        List<string> cells = CsvRow.Split(row, delimiter) ?? throw Malformed();
+        cells = _isPadded ? cells.ConvertAll(cell => cell.Trim(' ')) : cells;
+        if (cells.TrueForAll(string.IsNullOrWhiteSpace) || row == "\x1a")
+        {
+            return null;
+        }
+
+        if (names.Count > 1 && cells.Select(cell => cell.TrimStart('\uFEFF').Trim()).SequenceEqual(names))
+        {
+            warn($"skipped line {Line}, which repeats the header");
+            return null;
+        }
+
+        Check(cells, names);
+        ProducerRecord record = template with
+        {
+            Value = Encoding.UTF8.GetBytes(JsonText.Of(json =>
+            {
+                json.WriteStartObject();
+                foreach ((string name, string cell) in names.Zip(cells).Where(column => column.First.Length > 0))
+                {
+                    json.WriteString(name, cell);
+                }
+
+                json.WriteEndObject();
+            })),
+        };
+        return _key < 0 || cells[_key].Length == 0 ? record : record with { Key = Encoding.UTF8.GetBytes(cells[_key]) };
+    }
+
+    private void Check(List<string> cells, List<string> names)
+    {
+        for (int i = 0; i < Math.Max(cells.Count, names.Count); i++)
+        {
+            bool isNamed = i < names.Count && names[i].Length > 0;
+            if (isNamed && i >= cells.Count)
+            {
+                throw new FormatException($"the row ends before the column '{TextFile.Excerpt(names[i])}'");
+            }
+
+            if (!isNamed && i < cells.Count && !string.IsNullOrWhiteSpace(cells[i]))
+            {
+                throw new FormatException(
+                    $"'{TextFile.Excerpt(cells[i])}' is in column {i + 1}, which has no name in the header row; name "
+                    + "the column, or put a cell that contains the delimiter in quotes"
+                    + (_key < 0 ? ". --key-column finds a header below a title" : ""));
+            }
+        }
+
+        if (_key >= 0 && cells[_key].Length == 0 && !layout.AllowsMissingKey)
+        {
+            throw new FormatException(
+                $"the key column '{names[_key]}' is empty; --allow-missing-key sends such rows without a key");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Text;
+using KRaftSharp.Cli.Records;
+using KRaftSharp.Client.Producer;
+
+namespace KRaftSharp.Tests.Unit.Cli;
+
+public sealed class CsvRecordsTests
+{
+    private readonly List<string> _warnings = [];
+
+    [Theory]
+    [InlineData("id,n\n007,'1,50'", 0)]
+    [InlineData("id;n\n007;1,50", 0)]
+    [InlineData("'id'\t'n'\n'007'\t'1,50'", 0)]
+    [InlineData("sep=|\n id | n \n007 | 1,50", 0)]
+    [InlineData(";;\n;id;n;\n\n;007;1,50;;\n;;", 0)]
+    [InlineData("Orders, May;\n\nid;n\n007;1,50\nid;n", 2)]
+    public void Rows_AsSpreadsheetsSaveThem_GiveTheSameRecord(string text, int warnings)
+    {
+        Assert.Equal("007 {'id':'007','n':'1,50'}", Read(text, new("ID")));
+        Assert.Equal(warnings, _warnings.Count);
+    }
+
+    [Theory]
+    [InlineData("id,n\n1,'a\n''b'''", @"1 {'id':'1','n':'a\n\'b\''}")]
+    [InlineData("id,n\n1,a 'b'", @"1 {'id':'1','n':'a \'b\''}")]
+    [InlineData("id,n\n, a ", "null {'id':'','n':' a '}")]
+    [InlineData("id\n'a,b'", "a,b {'id':'a,b'}")]
+    public void Cells_KeepTheirText(string text, string expected) =>
+        Assert.Equal(expected, Read(text, new("id", AllowsMissingKey: true)));
+
+    [Fact]
+    public void Rows_NotInUtf8_UseTheCodePageOrWarn()
+    {
+        Encoding? central = CodePagesEncodingProvider.Instance.GetEncoding(1250);
+
+        Assert.Equal("null {'n':'č€'}", Read("n\nè\u0080", new(Encoding: central)));
+        Assert.Equal("null {'n':'è€'}", Read("n\nè\u0080", new()));
+        Assert.Contains("line 2 is not UTF-8", Assert.Single(_warnings));
+    }
+
+    [Theory]
+    [InlineData("id,n\n1,1,50", "id", "'50' is in column 3")]
+    [InlineData("id,n\n1", "id", "ends before the column 'n'")]
+    [InlineData("id,n\n,1", "id", "--allow-missing-key")]
+    [InlineData("id,n\n1,5' pipe\n2,6' pipe", "id", "stray quote")]
+    [InlineData("id,n\n1,a\r2,b", "id", "carriage return")]
+    [InlineData("id,n\n1,2", "key", "begins with 'id,n'")]
+    [InlineData("Orders\nid;n", null, "below a title")]
+    [InlineData("a,b;c", null, "--delimiter")]
+    [InlineData("a,a", null, "twice")]
+    [InlineData("PK\0", null, "workbook")]
+    [InlineData("", null, "no header")]
+    public void Rows_Unclear_AreRefused(string text, string? key, string expected) =>
+        Assert.Contains(expected, Assert.Throws<FormatException>(() => Read(text, new(key))).Message);
+
+    [Fact]
+    public void Rows_Damaged_AreReadOrRefused() =>
+        DamagedTexts.Check("sep=,\nn,id\n'a\n''b''',1\n,2", " ", text => Read(text, new("id")));
+
+    private static string Text(ReadOnlyMemory<byte>? bytes) =>
+        bytes is { } some ? Encoding.UTF8.GetString(some.Span).Replace('"', '\'') : "null";
+
+    private string Read(string text, CsvLayout layout)
+    {
+        CsvRecords csv = new(layout, _warnings.Add);
+        string records = string.Concat(text.Replace('\'', '"').Split('\n')
+            .Select(line => csv.Add(Encoding.Latin1.GetBytes(line), new() { Topic = "t" }))
+            .OfType<ProducerRecord>().Select(record => $"{Text(record.Key)} {Text(record.Value)}"));
+        csv.End();
+        return records;
+    }
+}

@@ -7,6 +7,7 @@ using KRaftSharp.Cli.DeadLetters;
 using KRaftSharp.Cli.Dev;
 using KRaftSharp.Cli.Dump;
 using KRaftSharp.Cli.Groups;
+using KRaftSharp.Cli.Manifests;
 using KRaftSharp.Cli.Mirrors;
 using KRaftSharp.Cli.Partitions;
 using KRaftSharp.Cli.Perf;
@@ -39,6 +40,8 @@ internal static class Tool
             Storage(),
             Topics(options),
             ConfigsCommand.Create(options),
+            ApplyCommand.Create(options),
+            ExportCommand.Create(options),
             ProduceCommand.Create(options),
             ConsumeCommand.Create(options),
             SearchCommand.Create(options),

@@ -56,6 +56,9 @@ internal sealed class AclOptions
 
     private readonly Option<bool> _deny = new("--deny") { Description = "Use the deny permission instead of allow" };
 
+    public static string OperationNames => string.Join(
+        ", ", Enum.GetValues<AclOperation>().Where(one => one >= AclOperation.All).Select(one => ToKebabCase(one)));
+
     public static string ToKebabCase(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
     private Option[] All =>
@@ -103,19 +106,24 @@ internal sealed class AclOptions
                    }];
     }
 
-    // Accepts the spellings of this tool (describe-configs), of kafka-acls and of the audit log.
+    /// <summary>Reads the spellings of this tool (describe-configs), of kafka-acls and of the audit log.</summary>
+    public static AclOperation? OperationOf(string name) =>
+        Enum.TryParse(string.Concat(name.Split('-', '_')), ignoreCase: true, out AclOperation operation)
+        && Enum.IsDefined(operation) ? operation : null;
+
     private static AclOperation[] ParseOperations(ArgumentResult result)
     {
         List<AclOperation> operations = [];
         foreach (string name in result.Tokens.SelectMany(token => token.Value.Split(',')))
         {
-            if (!Enum.TryParse(string.Concat(name.Split('-', '_')), ignoreCase: true, out AclOperation operation))
+            if (OperationOf(name) is { } operation)
             {
-                result.AddError($"--operation must be one of {string.Join(", ", Enum.GetValues<AclOperation>()
-                    .Where(one => one >= AclOperation.All).Select(one => ToKebabCase(one)))}, not '{name}'");
+                operations.Add(operation);
             }
-
-            operations.Add(operation);
+            else
+            {
+                result.AddError($"--operation must be one of {OperationNames}, not '{name}'");
+            }
         }
 
         return [.. operations];

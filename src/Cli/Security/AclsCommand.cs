@@ -107,8 +107,11 @@ internal static class AclsCommand
 
     private static Tone ToneOf(AclPermission permission) => permission == AclPermission.Deny ? Tone.Bad : Tone.Good;
 
-    private static string Describe(AclBinding acl) =>
-        $"{acl.Principal} {AclOptions.ToKebabCase(acl.Permission)} {AclOptions.ToKebabCase(acl.Operation)} on "
+    public static string Describe(AclBinding acl) => $"{acl.Principal} {RuleOf(acl)}";
+
+    /// <summary>Describes an ACL without its principal.</summary>
+    public static string RuleOf(AclBinding acl) =>
+        $"{AclOptions.ToKebabCase(acl.Permission)} {AclOptions.ToKebabCase(acl.Operation)} on "
         + $"{AclOptions.ToKebabCase(acl.ResourceType)} {acl.ResourceName}"
         + (acl.PatternType == AclPatternType.Prefixed ? "..." : "") + (acl.Host == "*" ? "" : $" from {acl.Host}");
 

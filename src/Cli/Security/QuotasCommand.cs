@@ -9,7 +9,7 @@ namespace KRaftSharp.Cli.Security;
 /// <summary><c>quotas</c>: manages the quotas of users, client ids and IP addresses.</summary>
 internal sealed class QuotasCommand
 {
-    private const string DefaultName = "default";
+    public const string DefaultName = "default";
 
     private readonly Option<string?> _user = new("--user") { Description = "A user's name, or 'default'" };
 
@@ -25,6 +25,16 @@ internal sealed class QuotasCommand
         {
             new QuotasCommand().List(options), new QuotasCommand().Set(options), new QuotasCommand().Remove(options),
         });
+
+    /// <summary>Reads the value of a quota, which can have a unit.</summary>
+    public static double ValueOf(string key, string value)
+    {
+        return NumberOf(value) ?? NumberOf(ConfigUnits.Resolve(key, value))
+            ?? throw new ArgumentException($"the value of {key} must be a number, not '{value}'");
+
+        static double? NumberOf(string text) =>
+            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : null;
+    }
 
     private Command List(ClusterOptions options)
     {
@@ -66,13 +76,9 @@ internal sealed class QuotasCommand
         Command set = new("set", "Set quotas of an entity") { values, _user, _client, _ip };
         return set.Run(options, (context, cancellation) => AlterAsync(
             context,
-            KeyValueOption.Parse(context.Required(values)).ToDictionary(pair => pair.Key, double? (pair) =>
-                NumberOf(pair.Value) ?? NumberOf(ConfigUnits.Resolve(pair.Key, pair.Value))
-                ?? throw new ArgumentException($"the value of {pair.Key} must be a number, not '{pair.Value}'")),
+            KeyValueOption.Parse(context.Required(values))
+                .ToDictionary(pair => pair.Key, double? (pair) => ValueOf(pair.Key, pair.Value)),
             cancellation));
-
-        static double? NumberOf(string text) =>
-            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : null;
     }
 
     private Command Remove(ClusterOptions options)

@@ -22,6 +22,15 @@ internal static class ConfigEdits
         }
     }
 
+    /// <summary>Estimates the records that validated changes delete. Returns null for harmless changes.</summary>
+    public static async Task<DataLoss?> LossAsync(
+        ToolContext context, ConfigResource resource, ConfigChange[] changes, CancellationToken cancellation)
+    {
+        await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
+        return await RetentionChange.EstimateAsync(
+            new StoredRecords(side, cancellation), resource, changes, DateTimeOffset.UtcNow);
+    }
+
     /// <summary>Validates the changes and warns of the records that they delete. Applies them, except in a dry run.
     /// </summary>
     public static async Task AlterAsync(
@@ -30,9 +39,7 @@ internal static class ConfigEdits
     {
         await admin.Configs.AlterAsync(resource, changes, validateOnly: true, cancellation);
         PrintInWords(context, changes);
-        await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
-        if (await RetentionChange.EstimateAsync(
-            new StoredRecords(side, cancellation), resource, changes, DateTimeOffset.UtcNow) is { } loss)
+        if (await LossAsync(context, resource, changes, cancellation) is { } loss)
         {
             await confirmation.WarnAsync(context, loss.Sentences, !isDryRun && loss.Records != 0, cancellation);
         }

@@ -1,0 +1,129 @@
+using KRaftSharp.Cli.Security;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Operations;
+
+namespace KRaftSharp.Cli.Manifests;
+
+/// <summary>Reads the file of <c>apply</c>. Its keys are the options of <c>topics</c>, <c>acls</c> and <c>quotas</c>.
+/// </summary>
+internal static class ManifestReader
+{
+    public static readonly string[] Sections = ["topics", "acls", "quotas"];
+
+    private static readonly string[] EntityTypes = [QuotaEntity.User, QuotaEntity.ClientId, QuotaEntity.Ip];
+
+    private static readonly AclResourceType[] ResourceTypes =
+        [.. Enum.GetValues<AclResourceType>().Where(type => type != AclResourceType.Any)];
+
+    private static readonly string[] AclKeys =
+        ["principal", .. ResourceTypes.Select(KeyOf), "prefixed", "operations", "producer", "consumer", "host", "deny"];
+
+    /// <exception cref="FormatException">The file is malformed. The message names the line.</exception>
+    public static Manifest Parse(string file, string text)
+    {
+        YamlValue root = YamlTree.Parse(file, text);
+        root.AllowOnly(Sections);
+        if (root.Map().Count == 0)
+        {
+            throw root.Error("the file has no topics, acls or quotas");
+        }
+
+        Manifest manifest = new(
+            Read<TopicEntry>(root["topics"], item => [ReadTopic(item)]), Read(root["acls"], ReadAcls),
+            Read(root["quotas"], ReadQuotas));
+        RejectRepeated(manifest.Topics, topic => ($"topic '{topic.Name}'", topic.Place));
+        RejectRepeated(manifest.Quotas, quota => ($"{quota.Key} of {quota.Entity}", quota.Place));
+        return manifest;
+    }
+
+    public static string KeyOf(AclResourceType type) =>
+        type == AclResourceType.User ? "user-principal" : AclOptions.ToKebabCase(type);
+
+    private static Section<T>? Read<T>(YamlValue? section, Func<YamlValue, IEnumerable<T>> read) =>
+        section is null ? null : new([.. section.List().SelectMany(read)], section.Place);
+
+    private static void RejectRepeated<T>(Section<T>? section, Func<T, (string Name, string Place)> describe)
+    {
+        Dictionary<string, string> places = [];
+        foreach ((string name, string place) in section?.Entries.Select(describe) ?? [])
+        {
+            if (!places.TryAdd(name, place))
+            {
+                throw new FormatException($"{place}: {name} is also in {places[name]}");
+            }
+        }
+    }
+
+    private static TopicEntry ReadTopic(YamlValue topic)
+    {
+        topic.AllowOnly("name", "partitions", "replication-factor", "configs");
+        IEnumerable<Setting> configs =
+            from config in topic["configs"]?.Map() ?? []
+            let text = string.Join(',', config.Value.OneOrMany().Select(item => item.Text()))
+            let value = config.Value.Convert(text, one => ConfigUnits.Resolve(config.Key, one))
+            select ClusterReader.IsThrottle(config.Key)
+                ? throw config.Value.Error($"{config.Key} belongs to a running reassignment; remove it from the file")
+                : new Setting(config.Key, value, config.Value.Place);
+        return new(
+            topic.Required("name").Text(), topic["partitions"]?.Count(int.MaxValue),
+            topic["replication-factor"]?.Count(short.MaxValue), [.. configs], topic.Place);
+    }
+
+    private static IEnumerable<AclEntry> ReadAcls(YamlValue acl)
+    {
+        acl.AllowOnly(AclKeys);
+        YamlValue principal = acl.Required("principal");
+        IEnumerable<AclOperation> operations =
+            from item in acl["operations"]?.OneOrMany() ?? []
+            from name in item.Text().Split(',')
+            select AclOptions.OperationOf(name) is >= AclOperation.All and { } operation
+                ? operation
+                : throw item.Error($"an operation must be one of {AclOptions.OperationNames}, not '{name}'");
+        AclRequest request = new(
+            [principal.Convert(principal.Text(), KafkaPrincipal.Parse).ToString()],
+            [.. ResourceTypes.SelectMany(type => NamesOf(type).Select(name => (type, name)))],
+            [.. operations.Distinct()], new ClientRoles(Has("producer"), Has("consumer")))
+        {
+            Hosts = acl["host"] is { } host ? [host.Text()] : [],
+            PatternType = Has("prefixed") ? AclPatternType.Prefixed : AclPatternType.Literal,
+            Permission = Has("deny") ? AclPermission.Deny : AclPermission.Allow,
+        };
+        return acl.Convert(request, one => one.ToBindings()).Select(binding => new AclEntry(binding, acl.Place));
+
+        bool Has(string key) => acl[key]?.Flag() == true;
+
+        IEnumerable<string> NamesOf(AclResourceType type) => acl[KeyOf(type)] switch
+        {
+            null => [],
+            var flag when type == AclResourceType.Cluster => flag.Flag() ? [AclBinding.ClusterName] : [],
+            var names => names.OneOrMany().Select(
+                name => name.Text() is [_, ..] text ? text : throw name.Error($"{name.Name} is empty")),
+        };
+    }
+
+    private static IEnumerable<QuotaEntry> ReadQuotas(YamlValue quota)
+    {
+        var isEntity = quota.Map().ToLookup(pair => EntityTypes.Contains(pair.Key));
+        if (isEntity.Count < 2)
+        {
+            throw quota.Error("a quota needs a user, client-id or ip, and a limit such as producer_byte_rate");
+        }
+
+        QuotaEntity entity = new(isEntity[true].Select(pair => KeyValuePair.Create(pair.Key, NameOf(pair.Value))));
+        return isEntity[false].Select(limit => new QuotaEntry(
+            entity, limit.Key, limit.Value.Convert(limit.Value.Text(), text => QuotasCommand.ValueOf(limit.Key, text)),
+            limit.Value.Place));
+    }
+
+    // The form {name: default} is for a client that really has this name.
+    private static string? NameOf(YamlValue entity)
+    {
+        if (!entity.IsMap)
+        {
+            return entity.Text() == QuotasCommand.DefaultName ? null : entity.Text();
+        }
+
+        entity.AllowOnly("name");
+        return entity.Required("name").Text();
+    }
+}

@@ -29,15 +29,18 @@ internal static class TopicsDescribeCommand
             TierCells? tiers = configs.Values.Any(IsTiered)
                 ? await TierCells.ReadAsync(context, topics is [var only] ? only.Name : null, cancellation)
                 : null;
+            ILookup<string, string> mirrors = await MirroredTopics.ReadAsync(context, cancellation);
             context.Screen.Show([.. topics.Select(topic => Describe(
-                topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all), tiers))]);
+                topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all), tiers,
+                mirrors[topic.Name].FirstOrDefault()))]);
         });
     }
 
     private static bool IsTiered(IReadOnlyList<ConfigEntry> configs) => configs.Any(
         one => one.Name == "remote.storage.enable" && bool.TryParse(one.Value, out bool isOn) && isOn);
 
-    private static Page Describe(TopicView topic, IReadOnlyList<ConfigEntry> configs, bool all, TierCells? tiers)
+    private static Page Describe(
+        TopicView topic, IReadOnlyList<ConfigEntry> configs, bool all, TierCells? tiers, string? mirror)
     {
         tiers = IsTiered(configs) ? tiers : null;
         string[] sizes = tiers is null ? [] : TierCells.Columns;
@@ -72,6 +75,11 @@ internal static class TopicsDescribeCommand
         if (tiers?.ErrorOf(topic) is { } error)
         {
             page.Fact("upload error", error);
+        }
+
+        if (mirror is not null)
+        {
+            page.Fact("read-only copy", true).Fact("mirror", mirror);
         }
 
         return InternalTopics.Contains(topic.Name) ? page.Fact("internal", true) : page;

@@ -68,6 +68,10 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
             ["cleanup.policy=delete", "message.timestamp.type=CreateTime", "retention.bytes=-1", "retention.ms=-1",
                 "segment.ms=999999"],
             await ConfigsAsync());
+        string described = (await ToolCluster.RunLineAsync(
+            "topics describe orders taken --timeout-ms 1m", _ours.BootstrapServers)).Output;
+        Assert.Matches(
+            "^topic orders.*copy yes, mirror old$", described.Split('\n').Single(s => s.Contains("read-only")));
         await RegisterAsync(_ours, "second", HttpStatusCode.UnprocessableEntity, "mirror 'old'");
 
         // The first node runs the rounds. The next one must know that this group has moved.

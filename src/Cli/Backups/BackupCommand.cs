@@ -60,7 +60,7 @@ internal static class BackupCommand
         Argument<string> url = BackupSession.UrlArgument();
         Option<string?> before = new("--before")
         {
-            Description = "Remove the points before this time: a date, or Unix milliseconds",
+            Description = $"Remove the points before this time: {TimeText.Examples}",
             HelpName = "time",
         };
         Option<string?> age = new("--older-than")
@@ -76,7 +76,7 @@ internal static class BackupCommand
         };
         return command.Run(options, (context, cancellation) =>
         {
-            long beforeMs = LimitOf(context.Value(before), context.Value(age));
+            long beforeMs = LimitOf(context, context.Value(before), context.Value(age));
             return BackupSession.RunAsync(context, context.Required(url), createsFolder: false, session =>
                 session.WatchAsync(
                     stall.Read(context), token => PruneAsync(context, session, beforeMs, context.Value(execute), token),
@@ -114,12 +114,12 @@ internal static class BackupCommand
         return 0;
     }
 
-    private static long LimitOf(string? time, string? age)
+    private static long LimitOf(ToolContext context, string? time, string? age)
     {
         Usage.RejectIf(time is null == age is null, "give either --before or --older-than");
         if (time is not null)
         {
-            return Quantities.ParseTime(time).ToUnixTimeMilliseconds();
+            return context.Time(time).ToUnixTimeMilliseconds();
         }
 
         TimeSpan duration = Quantities.ParseDuration(age!);

@@ -16,7 +16,7 @@ internal sealed class RestoreCommand
 
     private readonly Option<string?> _until = new("--until")
     {
-        Description = "The time to restore: a date, or Unix milliseconds (default: the newest point)",
+        Description = $"The time to restore (default: the newest point): {TimeText.Examples}",
         HelpName = "time",
     };
 
@@ -110,7 +110,7 @@ internal sealed class RestoreCommand
 
         return new RestoreOptions(new TopicPattern(context.Value(_topics)))
         {
-            Until = context.Value(_until) is { } time ? Quantities.ParseTime(time).ToUnixTimeMilliseconds() : null,
+            Until = context.Value(_until) is { } time ? context.Time(time).ToUnixTimeMilliseconds() : null,
             Renames = renames,
             RestoresAcls = context.Value(_acls),
             AcceptsLoss = context.Value(_acceptLoss),

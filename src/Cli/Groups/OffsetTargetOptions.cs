@@ -24,7 +24,7 @@ internal sealed class OffsetTargetOptions
 
     private readonly Option<string?> _time = new("--to-datetime")
     {
-        Description = "Reset to the first record at or after this time (2026-01-31T10:00Z or Unix milliseconds)",
+        Description = $"Reset to the first record at or after this time: {TimeText.Examples}",
     };
 
     private readonly Option<long?> _shift = new("--shift-by") { Description = "Move forward by N, or back by -N" };
@@ -75,7 +75,7 @@ internal sealed class OffsetTargetOptions
             _ when context.Value(_offset) is { } offset => new(ResetKind.Offset, offset),
             _ when context.Value(_shift) is { } shift => new(ResetKind.Shift, shift),
             _ when context.Value(_current) => new(ResetKind.Shift, 0),
-            _ when context.Value(_time) is { } time => ResetTarget.At(Quantities.ParseTime(time)),
+            _ when context.Value(_time) is { } time => ResetTarget.At(context.Time(time)),
             _ when context.Value(_duration) is { } age =>
                 ResetTarget.At(DateTimeOffset.UtcNow, minus: Quantities.ParseDuration(age)),
             _ => new(context.Value(_earliest) ? ResetKind.Earliest : ResetKind.Latest),

@@ -4,7 +4,7 @@ using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Output;
 
-/// <summary>Formats and parses rounded counts, durations and times.</summary>
+/// <summary>Formats and parses rounded counts and durations.</summary>
 internal static class Quantities
 {
     public static string Count(double count) => count switch
@@ -35,23 +35,11 @@ internal static class Quantities
 
         return Amounts.ParseDuration(text) is { } ms
             ? new TimeSpan(long.CreateSaturating(ms * TimeSpan.TicksPerMillisecond))
-            : throw new FormatException($"invalid duration '{text}': use a value like 30s, 15m, 2h, 7d or PT15M");
+            : throw Invalid(text);
     }
 
-    /// <summary>Parses Unix milliseconds or a date. The default time zone is UTC.</summary>
-    /// <exception cref="FormatException">The text is not a time.</exception>
-    public static DateTimeOffset ParseTime(string text)
-    {
-        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long ms))
-        {
-            return DateTimeOffset.FromUnixTimeMilliseconds(ms);
-        }
-
-        return DateTimeOffset.TryParse(
-            text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? time
-            : throw new FormatException($"invalid time '{text}': use Unix milliseconds or 2026-01-31T10:00Z");
-    }
+    private static FormatException Invalid(string text) =>
+        new($"invalid duration '{text}': use a value like 30s, 15m, 2h, 7d or PT15M");
 
     // Java's format has no years and months.
     private static TimeSpan ParseCalendarDuration(string text)
@@ -59,6 +47,10 @@ internal static class Quantities
         try
         {
             return System.Xml.XmlConvert.ToTimeSpan(text);
+        }
+        catch (FormatException)
+        {
+            throw Invalid(text);
         }
         catch (OverflowException)
         {

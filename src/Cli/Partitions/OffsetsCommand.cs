@@ -14,13 +14,13 @@ internal static class OffsetsCommand
         PartitionsArgument where = new(options);
         Option<string?> time = new("--time")
         {
-            Description = "Also show the first offset at or after this time (Unix milliseconds or 2026-01-31T10:00Z)",
+            Description = $"Also show the first offset at or after this time: {TimeText.Examples}",
         };
         Option<bool> committed = new("--read-committed") { Description = "Show the last stable offset as the end" };
         Command command = new("offsets", "Show the start and end offsets of partitions") { where, time, committed };
         return command.Run(options, async (context, cancellation) =>
         {
-            DateTimeOffset? moment = context.Value(time) is { } text ? Quantities.ParseTime(text) : null;
+            DateTimeOffset? moment = context.Value(time) is { } text ? context.Time(text) : null;
             await using KafkaAdmin admin = context.Admin();
             List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, ListedOffset> starts = await FindAsync(OffsetSpec.Earliest);

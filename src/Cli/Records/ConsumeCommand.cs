@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
@@ -27,7 +26,7 @@ internal sealed class ConsumeCommand
 
     private readonly Option<string?> _offset = new("--offset", "-o")
     {
-        Description = "Start at an offset, N records before the end (-N), or a time (@milliseconds, @2026-01-31)",
+        Description = "Start at an offset, N records before the end (-N), or a time (@2026-01-31T10:00Z, @15m)",
     };
 
     private readonly Option<long?> _maxMessages = new("--max-messages", "-n")
@@ -218,7 +217,7 @@ internal sealed class ConsumeCommand
         else
         {
             consumer.Assign(partitions);
-            Seek(consumer, partitions, ends, context.Value(_offset));
+            Seek(context, consumer, partitions, ends);
         }
 
         await new PartitionReading(context, consumer, printer, context.Value(_untilEnd) ? ends : null).RunAsync(
@@ -246,17 +245,18 @@ internal sealed class ConsumeCommand
         return [.. wanted.Distinct().Select(partition => new TopicPartition(topic.Name, partition))];
     }
 
-    private static void Seek(
-        KafkaConsumer consumer, List<TopicPartition> partitions, Dictionary<TopicPartition, long> ends, string? offset)
+    private void Seek(
+        ToolContext context, KafkaConsumer consumer, List<TopicPartition> partitions,
+        Dictionary<TopicPartition, long> ends)
     {
-        if (offset is null)
+        if (context.Value(_offset) is not { } offset)
         {
             return;
         }
 
         if (offset.StartsWith('@'))
         {
-            DateTimeOffset time = Quantities.ParseTime(offset[1..]);
+            DateTimeOffset time = context.Time(offset[1..]);
             partitions.ForEach(partition => consumer.SeekToTime(partition, time));
             return;
         }

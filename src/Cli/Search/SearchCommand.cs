@@ -1,11 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
-using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Search;
 
@@ -37,7 +35,7 @@ internal sealed class SearchCommand
 
     private readonly Option<string?> _since = new("--since")
     {
-        Description = "Earliest timestamp: a time (2026-01-31T10:00Z, milliseconds) or an age (15m)",
+        Description = $"Earliest timestamp: {TimeText.Examples}",
     };
 
     private readonly Option<string?> _until = new("--until") { Description = "Latest timestamp, like --since" };
@@ -139,16 +137,9 @@ internal sealed class SearchCommand
         Usage.RejectIf(context.Screen.IsTsv, RecordPrinter.NoTsv);
         return string.Join('&', parameters.Select(one => $"{one.Name}={TextOf(one.Value)}"));
 
+        long? TimeOf(string? text) => text is null ? null : context.Time(text.TrimStart('@')).ToUnixTimeMilliseconds();
+
         static string TextOf(object? value) =>
             value is bool ? $"{value}".ToLowerInvariant() : Uri.EscapeDataString($"{value}");
     }
-
-    private static long? TimeOf(string? text) => text switch
-    {
-        null => null,
-        _ when text is ['P', ..] or [.., 's' or 'm' or 'h' or 'd'] || Amounts.ParseDuration(text) is not null =>
-            Math.Max(0, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()
-                - (long)Quantities.ParseDuration(text).TotalMilliseconds),
-        _ => Quantities.ParseTime(text.TrimStart('@')).ToUnixTimeMilliseconds(),
-    };
 }

@@ -39,7 +39,8 @@ internal sealed class ServerConfigOptions
     public NodeInput Read(ParseResult arguments)
     {
         NodeInput input = new(ProcessSources.Instance) { ChooseAdminUrl = DefaultAdminPort.OrFree };
-        input.Add(arguments.GetValue(_config) is { } file ? ReadFile(file) : []);
+        TextWriter warnings = arguments.InvocationConfiguration.Error;
+        input.Add(arguments.GetValue(_config) is { } file ? ReadFile(file, warnings) : []);
         IDictionary variables = Environment.GetEnvironmentVariables();
         input.Add(EnvironmentProperties.Parse(
             variables.Keys.Cast<string>().ToDictionary(name => name, name => (string?)variables[name] ?? "")));
@@ -59,11 +60,12 @@ internal sealed class ServerConfigOptions
         return input;
     }
 
-    private static Dictionary<string, string> ReadFile(FileInfo file)
+    private static Dictionary<string, string> ReadFile(FileInfo file, TextWriter warnings)
     {
         try
         {
-            return PropertyText.Parse(TextFile.Decode(File.ReadAllBytes(file.FullName)));
+            string text = TextFile.Decode(File.ReadAllBytes(file.FullName));
+            return PropertyText.Parse(PropertyWarnings.Check(file.ToString(), text, warnings.WriteLine));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
         {

@@ -142,13 +142,13 @@ internal sealed class ClusterOptions
     public bool HasProfile(ParseResult arguments) => arguments.GetValue(_profile) is not null;
 
     /// <summary>Reads the file of <c>--command-config</c> and adds the address and the timeout.</summary>
-    public Dictionary<string, string> ReadProperties(ParseResult arguments, Profile? profile)
+    public Dictionary<string, string> ReadProperties(ParseResult arguments, Profile? profile, Action<string> warn)
     {
         Usage.RejectIf(arguments.GetValue(_timeout) <= 0, "--timeout-ms must be 1 or more");
         string? path = arguments.GetValue(_config)?.FullName
             ?? (profile is null ? Variable(ConfigVariable) : profile.CommandConfig);
         Dictionary<string, string> properties = path is not null
-            ? new(PropertyFile.Parse(TextFile.Read(path)), StringComparer.Ordinal)
+            ? new(PropertyFile.Parse(PropertyWarnings.Check(path, TextFile.Read(path), warn)), StringComparer.Ordinal)
             : [];
         if (profile is not null)
         {

@@ -62,7 +62,7 @@ internal static class Completions
         ClusterOptions options, CompletionContext context, Func<KafkaAdmin, Task<IEnumerable<string>>> list)
     {
         AdminOptions known = AdminOptions.FromProperties(
-            options.ReadProperties(context.ParseResult, options.ProfileOf(context.ParseResult)));
+            options.ReadProperties(context.ParseResult, options.ProfileOf(context.ParseResult), static _ => { }));
         await using KafkaAdmin admin = KafkaAdmin.Create(known with
         {
             BootstrapTimeout = TimeSpan.Zero,

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli;
 
@@ -7,14 +6,6 @@ namespace KRaftSharp.Cli;
 internal sealed class Confirmation
 {
     public Option<bool> Yes { get; } = new("--yes", "-y") { Description = "Do not ask before data is lost" };
-
-    /// <summary>Warns before topics are deleted or emptied, if the cluster keeps its own state in them.</summary>
-    public Task WarnOfInternalAsync(ToolContext context, IEnumerable<string> topics, CancellationToken cancellation) =>
-        WarnAsync(
-            context,
-            [.. topics.Distinct().Where(InternalTopics.Contains).Select(
-                topic => $"'{topic}' is an internal topic. {InternalTopics.LossOf(topic)}")],
-            asks: true, cancellation);
 
     /// <param name="asks">False if the warnings need no consent.</param>
     /// <exception cref="ToolException">The user has not agreed.</exception>

@@ -55,6 +55,15 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
 
     public T Required<T>(Argument<T> argument) => Arguments.GetRequiredValue(argument);
 
+    /// <summary>Reads the time of an option, and prints the time that it means.</summary>
+    /// <exception cref="FormatException">The text is no time, or is ambiguous.</exception>
+    public DateTimeOffset Time(string text)
+    {
+        DateTimeOffset now = DateTimeOffset.UtcNow, time = TimeText.Parse(text, now, TimeZoneInfo.Local);
+        Warn($"'{text}' means {TimeText.Describe(time, now, TimeZoneInfo.Local)}");
+        return time;
+    }
+
     /// <summary>Returns the properties for a new client. The file is read once, because it can be a pipe.</summary>
     /// <param name="warns">False for a command's second client, to which the keys of the first are unknown.</param>
     public ClientConfig Config(bool warns = true) => new(
@@ -150,6 +159,6 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
             Warn($"using profile {profile.Name}");
         }
 
-        return options.ReadProperties(Arguments, Profile);
+        return options.ReadProperties(Arguments, Profile, Warn);
     }
 }

@@ -11,7 +11,7 @@ internal static class Usage
 {
     public static Task<int> RunAsync(RootCommand root, IReadOnlyList<string> args, ToolConfiguration configuration)
     {
-        ParseResult parsed = root.Parse(args);
+        ParseResult parsed = root.Parse(AttachTimes(args));
         Command command = parsed.CommandResult.Command;
         bool isWrong = parsed.Action is ParseErrorAction;
         if (!isWrong && (parsed.Action != command.Action || FindUnknownOption(parsed) is null))
@@ -37,6 +37,25 @@ internal static class Usage
         {
             throw new ArgumentException(message);
         }
+    }
+
+    // The parser takes an argument such as @15m for the name of a file with more arguments.
+    private static List<string> AttachTimes(IReadOnlyList<string> args)
+    {
+        List<string> joined = [];
+        foreach (string argument in args)
+        {
+            if (argument.StartsWith('@') && joined is [.., "--offset" or "-o" or "--since" or "--until"])
+            {
+                joined[^1] += $"={argument}";
+            }
+            else
+            {
+                joined.Add(argument);
+            }
+        }
+
+        return joined;
     }
 
     /// <summary>Prints the help of a command group that was called without a subcommand.</summary>

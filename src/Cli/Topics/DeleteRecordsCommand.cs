@@ -8,15 +8,13 @@ namespace KRaftSharp.Cli.Topics;
 /// <summary><c>topics delete-records</c>: advances the log start offset of partitions.</summary>
 internal static class DeleteRecordsCommand
 {
-    private const long UntilHighWatermark = -1;
-
     public static Command Create(ClusterOptions options)
     {
         PartitionsArgument where = new(options);
         Option<long?> before = new("--before-offset") { Description = "Delete the records before this offset" };
         Option<string?> time = new("--before-time")
         {
-            Description = "Delete the records older than this time (Unix milliseconds or 2026-01-31)",
+            Description = $"Delete the records older than this time: {TimeText.Examples}",
         };
         Option<bool> all = new("--all") { Description = "Delete every acknowledged record" };
         Confirmation confirmation = new();
@@ -27,18 +25,18 @@ internal static class DeleteRecordsCommand
         return command.Run(options, async (context, cancellation) =>
         {
             long? offset = context.Value(before);
-            string? moment = context.Value(time);
+            DateTimeOffset? moment = context.Value(time) is { } text ? context.Time(text) : null;
             Usage.RejectIf(
                 (offset is null ? 0 : 1) + (moment is null ? 0 : 1) + (context.Value(all) ? 1 : 0) != 1,
                 "give one of --before-offset, --before-time or --all");
             await using KafkaAdmin admin = context.Admin();
             List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, long> limits = moment is null
-                ? partitions.ToDictionary(partition => partition, _ => offset ?? UntilHighWatermark)
-                // The lookup returns -1 if all records are older, and -1 deletes them all.
-                : await TopicLookup.OffsetsAsync(
-                    context, admin, partitions, OffsetSpec.At(Quantities.ParseTime(moment)), cancellation);
-            await confirmation.WarnOfInternalAsync(context, partitions.Select(one => one.Topic), cancellation);
+                ? partitions.ToDictionary(partition => partition, _ => offset ?? DeletionWarnings.AllRecords)
+                : await LimitsAsync(context, admin, partitions, moment.Value, cancellation);
+            await confirmation.WarnAsync(
+                context, await DeletionWarnings.OfRecordsAsync(context, limits, cancellation), asks: true,
+                cancellation);
             ChangeReport changes = new();
             foreach ((TopicPartition partition, Outcome<long> result) in
                 (await admin.Logs.DeleteRecordsAsync(limits, cancellation)).OrderBy(
@@ -52,5 +50,15 @@ internal static class DeleteRecordsCommand
 
             return context.Finish(changes);
         });
+    }
+
+    // If all records are older, the limit is the end before the lookup. Records that arrive later must stay.
+    private static async Task<Dictionary<TopicPartition, long>> LimitsAsync(
+        ToolContext context, KafkaAdmin admin, List<TopicPartition> partitions, DateTimeOffset time,
+        CancellationToken cancellation)
+    {
+        var ends = await TopicLookup.OffsetsAsync(context, admin, partitions, OffsetSpec.Latest, cancellation);
+        var found = await TopicLookup.OffsetsAsync(context, admin, ends.Keys, OffsetSpec.At(time), cancellation);
+        return found.ToDictionary(one => one.Key, one => one.Value < 0 ? ends[one.Key] : one.Value);
     }
 }

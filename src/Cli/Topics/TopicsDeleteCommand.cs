@@ -16,7 +16,9 @@ internal static class TopicsDeleteCommand
         names.CompleteWith(Completions.Topics(options));
         return command.Run(options, async (context, admin, cancellation) =>
         {
-            await confirmation.WarnOfInternalAsync(context, context.Required(names), cancellation);
+            await confirmation.WarnAsync(
+                context, await DeletionWarnings.OfTopicsAsync(context, admin, context.Required(names), cancellation),
+                asks: true, cancellation);
             ChangeReport changes = new();
             foreach ((string name, Outcome result) in await admin.Topics.DeleteAsync(
                 context.Required(names), cancellation))

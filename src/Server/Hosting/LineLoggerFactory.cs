@@ -24,7 +24,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
     private void Write(LogLevel level, string category, string message, Exception? error)
     {
         StringBuilder line = new(128);
-        line.Append(CultureInfo.InvariantCulture, $"[{time.GetLocalNow():yyyy-MM-dd HH:mm:ss.fff}] ");
+        line.Append(CultureInfo.InvariantCulture, $"[{time.GetLocalNow():yyyy-MM-dd HH:mm:ss.fff zzz}] ");
         line.Append(LogLevels.NameOf(level)).Append(' ').Append(message).Append(" (").Append(category).Append(')');
         if (error is not null)
         {

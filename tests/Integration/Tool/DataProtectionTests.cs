@@ -73,6 +73,52 @@ public sealed class DataProtectionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Consume_FromATime_StartsThere()
+    {
+        await CreateWithAgesAsync(72, 48, 30, 0);
+
+        Assert.Equal("23", (await RunAsync("consume t --offset @40h --until-end -f %o")).Output);
+    }
+
+    [Fact]
+    public async Task Deletion_OnATerminal_CountsAndAsks()
+    {
+        await CreateWithAgesAsync(72, 48, 30, 0);
+        foreach ((string command, string expected) in new[]
+        {
+            ("delete t", "up to 4 records, and keeps 0"), ("delete-records t --all", "up to 4 records"),
+            ("delete-records t --before-offset 1", "up to 1 record, and keeps 3"),
+            ("delete-records t --before-time 2999-01-01Z", "in the future"),
+        })
+        {
+            ToolRun declined = await TypeAsync($"topics {command}", "\n");
+            Assert.True(declined.Code == 1 && declined.Error.Contains(expected), declined.Error);
+        }
+
+        ToolRun agreed = await TypeAsync("topics delete-records t --before-time 40h", "y\n");
+        Assert.Matches("(?s)'40h' means .*1 d 16 h ago.*up to 2 records, and keeps 2", agreed.Error);
+        Assert.Equal("t-0 starts at 2\n", agreed.Output);
+        Assert.Equal("t-0 starts at 4\n", (await RunAsync("topics delete-records t --before-time 2999-01-01Z")).Output);
+        Assert.Equal(0, (await TypeAsync("topics delete t", "")).Code);
+    }
+
+    [Fact]
+    public async Task Apply_WithAShorterRetention_AsksBeforeAnyChange()
+    {
+        await CreateWithAgesAsync(72, 48, 30, 0);
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, "topics: [{name: first}, {name: t}]\nacls: []");
+
+        ToolRun declined = await TypeAsync($"apply {file} --execute", "\n");
+        ToolRun script = await RunAsync($"apply {file} --execute");
+
+        File.Delete(file);
+        Assert.Equal((1, 2), (declined.Code, script.Rows.Length));
+        Assert.All([declined, script], run => Assert.Contains("This deletes up to 2 records", run.Error));
+        Assert.Contains("no authorizer", (await RunAsync("export")).Error);
+    }
+
+    [Fact]
     public async Task Alter_WithTooFewPartitions_LeavesTheConfigs()
     {
         await CreateWithAgesAsync();

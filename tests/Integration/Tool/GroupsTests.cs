@@ -30,7 +30,7 @@ public sealed class GroupsTests(ToolCluster cluster)
     [InlineData(3, "--to-offset", "99")]
     [InlineData(0, "--shift-by", "-1")]
     [InlineData(1, "--to-current")]
-    [InlineData(0, "--to-datetime", "2020-01-31")]
+    [InlineData(0, "--to-datetime", "2020-01-31Z")]
     [InlineData(3, "--to-datetime", "2100-01-31T10:00Z")]
     [InlineData(0, "--by-duration", "1h")]
     [InlineData(3, "--shift-by", "9223372036854775807")]

@@ -66,7 +66,7 @@ public sealed class PartitionsTests(ToolCluster cluster)
     {
         await cluster.CreateTopicAsync("timed", 1, "a:1", "b:2");
 
-        ToolRun text = await cluster.RunAsync("partitions", "offsets", "timed", "--time", "2020-01-31");
+        ToolRun text = await cluster.RunAsync("partitions", "offsets", "timed", "--time", "2020-01-31Z");
         Assert.Equal(["timed", "0", "0", "2", "2", "0"], text.Rows[0][..6]);
         JsonElement json = (await cluster.RunAsync("partitions", "offsets", "timed", "--output", "json")).Json;
         Assert.Equal(2, json[0].GetProperty("end").GetInt32());

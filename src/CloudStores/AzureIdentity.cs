@@ -1,4 +1,5 @@
 using Azure.Core;
+using Azure.Core.Pipeline;
 using Azure.Identity;
 using KRaftSharp.Log.Remote;
 using Microsoft.Identity.Client;
@@ -76,7 +77,8 @@ internal static class AzureIdentity
     private static T WithLimits<T>(T options)
         where T : TokenCredentialOptions
     {
-        options.Retry.MaxRetries = 1;
+        // For a managed identity the library ignores MaxRetries, and repeats even its expected 404 for 25 seconds.
+        options.RetryPolicy = new RetryPolicy(maxRetries: 1);
         options.Retry.NetworkTimeout = TimeSpan.FromSeconds(8);
         return options;
     }

@@ -1,6 +1,7 @@
 # Backups of the cluster in kraftsharp.yaml; docs/backup.md describes the commands. They need this Secret:
 #   kubectl create secret generic kraftsharp-backup --from-literal=BACKUP_URL=s3://backups/prod \
 #     --from-literal=AWS_REGION=... --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
+# If these keys may not delete, put keys that may into the Secret kraftsharp-backup-prune.
 # A job has no place for --metrics-file. With kube-state-metrics, the rule KafkaBackupOld watches the CronJob instead.
 apiVersion: batch/v1
 kind: CronJob
@@ -48,6 +49,6 @@ spec:
               image: kraftsharp:latest
               imagePullPolicy: IfNotPresent
               command: [kraftsharp, backup, prune, $(BACKUP_URL), --older-than, 14d, --execute]
-              envFrom: [{secretRef: {name: kraftsharp-backup}}]
+              envFrom: [{secretRef: {name: kraftsharp-backup}}, {secretRef: {name: kraftsharp-backup-prune, optional: true}}]
               resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 512Mi}}
               securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

@@ -17,7 +17,12 @@ internal static class Program
     {
         if (arguments is ["native", var binary])
         {
-            return await ReportAsync(NativeRun.RunAsync(binary));
+            return await ReportAsync(NativeRun.RunAsync(binary)) | await ReportAsync(IdentityRun.RunAsync(binary));
+        }
+
+        if (arguments is ["identity", var tool])
+        {
+            return await ReportAsync(IdentityRun.RunAsync(tool));
         }
 
         if (arguments is ["migrate", .. var ways])

@@ -13,7 +13,8 @@ internal sealed class NativeRun(NativeCluster cluster, NativeCluster source, str
     {
         Assert.True(StoreServer.MissingS3 is null, StoreServer.MissingS3);
         await using StoreServer s3 = await StoreServer.StartS3Async();
-        NativeCluster cluster = new(binary, LocalNodes.Count, s3, "tier"), source = new(binary, 1, s3, "source");
+        NativeCluster cluster = new(binary, LocalNodes.Count, $"{s3.Url}/tier") { Login = s3.Variables };
+        NativeCluster source = new(binary, 1, $"{s3.Url}/source") { Login = s3.Variables };
         try
         {
             await Task.WhenAll(cluster.InitializeAsync(), source.InitializeAsync());
@@ -25,7 +26,7 @@ internal sealed class NativeRun(NativeCluster cluster, NativeCluster source, str
         }
     }
 
-    private static async Task StepAsync(string name, Task step)
+    public static async Task StepAsync(string name, Task step)
     {
         await step;
         Console.WriteLine($"ok native: {name}");
@@ -36,9 +37,9 @@ internal sealed class NativeRun(NativeCluster cluster, NativeCluster source, str
         await StepAsync("three nodes with TLS have a schema, a tiered topic and a mirror", PrepareAsync());
         await StepAsync("each node is killed in turn, while the others take records", KillInTurnAsync());
         await StepAsync("the registry decodes a record", CheckRegistryAsync());
-        await StepAsync("all flights are read from the tier in S3", CheckTierAsync());
+        await StepAsync("all flights are read and restored from the tier in S3", cluster.CheckHistoryAsync());
         await StepAsync("the promoted mirror has all flights", CheckMirrorAsync());
-        await StepAsync("a backup in S3 restores all flights", CheckBackupAsync());
+        await StepAsync("a backup in S3 restores all flights", cluster.CheckBackupAsync(backupUrl, "flights"));
     }
 
     private async Task PrepareAsync()
@@ -49,9 +50,7 @@ internal sealed class NativeRun(NativeCluster cluster, NativeCluster source, str
         await cluster.RunAsync("schemas", "register", "orders-value", schema);
         await cluster.RunAsync("topics", "create", "orders");
         await cluster.PipeAsync(Order + "\n", "produce", "orders", "--format", "avro");
-        await cluster.RunAsync(
-            "topics", "create", "history", "--partitions", "3", "--config", "remote.storage.enable=true",
-            "--config", "local.retention.ms=1s");
+        await cluster.CreateHistoryAsync();
         await source.RunAsync("topics", "create", "flights", "--partitions", "3");
         await cluster.RunAsync(
             "mirror", "create", "old", "--source", source.Bootstrap, "--source-config", source.ClientConfig,
@@ -80,23 +79,9 @@ internal sealed class NativeRun(NativeCluster cluster, NativeCluster source, str
 
     private async Task CheckRegistryAsync() => Assert.Equal([Order], await cluster.ReadAsync("orders", "avro"));
 
-    private async Task CheckTierAsync()
-    {
-        await Wait.UntilAsync(() => !cluster.HasLocalRecords("history"));
-        Flights.AssertSame(await cluster.ReadAsync("history"));
-    }
-
     private async Task CheckMirrorAsync()
     {
         await cluster.RunAsync("mirror", "promote", "old");
         Flights.AssertSame(await cluster.ReadAsync("flights"));
-    }
-
-    private async Task CheckBackupAsync()
-    {
-        await cluster.RunAsync("backup", "create", backupUrl, "--topics", "flights");
-        await cluster.RunAsync("backup", "verify", backupUrl);
-        await cluster.RunAsync("restore", backupUrl, "--rename", "flights=restored", "--execute");
-        Flights.AssertSame(await cluster.ReadAsync("restored"));
     }
 }

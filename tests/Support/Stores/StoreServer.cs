@@ -90,10 +90,12 @@ internal sealed class StoreServer : IAsyncDisposable
         return server;
     }
 
-    public static async Task<StoreServer> StartAzureAsync()
+    /// <param name="pemFile">A certificate with its key. With it, the server has TLS and takes tokens too.</param>
+    public static async Task<StoreServer> StartAzureAsync(string? pemFile = null)
     {
         int port = FreePorts(1)[0];
-        string endpoint = $"http://127.0.0.1:{port}/{User}";
+        string endpoint = $"{(pemFile is null ? "http" : "https")}://127.0.0.1:{port}/{User}";
+        string[] tls = pemFile is null ? [] : ["--oauth", "basic", "--cert", pemFile, "--key", pemFile];
         StoreServer server = new(
             new(StoreKind.Azure, Bucket) { Endpoint = endpoint, Account = User, Login = new() { Secret = AzureKey } },
             new()
@@ -104,7 +106,7 @@ internal sealed class StoreServer : IAsyncDisposable
             });
         await server.RunAsync(
             "node",
-            [Azurite, "--blobHost", "127.0.0.1", "--blobPort", $"{port}", "--silent", "--disableTelemetry"],
+            [Azurite, "--blobHost", "127.0.0.1", "--blobPort", $"{port}", "--silent", "--disableTelemetry", .. tls],
             () => CreateContainer(endpoint));
         return server;
     }
@@ -168,7 +170,11 @@ internal sealed class StoreServer : IAsyncDisposable
         _process.ErrorDataReceived += (_, line) => _output.Enqueue(line.Data ?? "");
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
+        using HttpClient http = new(new HttpClientHandler
+        {
+            UseProxy = false,
+            ServerCertificateCustomValidationCallback = (request, _, _, _) => request.RequestUri!.IsLoopback,
+        });
         long begun = Stopwatch.GetTimestamp();
         foreach (Func<HttpRequestMessage> request in requests)
         {

@@ -3,7 +3,6 @@ using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
-using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Cli.Records;
@@ -45,7 +44,9 @@ internal sealed class PartitionReading(
                     (await TopicLookup.OffsetsAsync(context, admin, waiting, OffsetSpec.Latest, cancellation)).Keys));
                 if (!waiting.Any(_skipped.Contains) && consumer.WaitReason is { } reason)
                 {
-                    throw new KafkaException(ErrorCode.RequestTimedOut, $"gave up waiting for {reason}");
+                    context.Warn($"gave up waiting for {reason}");
+                    context.ExitCode = CommandErrors.Failed;
+                    return;
                 }
 
                 idle.Restart();

@@ -75,8 +75,18 @@ public sealed class SchemaDeserializer<T> : IRecordDeserializer<T?>
             throw new FormatException($"the data has a schema of type {schema.Type}, not {_type}");
         }
 
-        ParsedSchema parsed = await _registry.ParseAsync(schema, owner, cancellation).ConfigureAwait(false);
-        return new Reader(schema.Type, _prepare(parsed));
+        try
+        {
+            ParsedSchema parsed = await _registry.ParseAsync(schema, owner, cancellation).ConfigureAwait(false);
+            return new Reader(schema.Type, _prepare(parsed));
+        }
+        catch (SchemaRegistryException error) when (!error.IsTransient)
+        {
+            // The record's id is valid. The registry is incomplete, as during an import.
+            throw new SchemaRegistryException(
+                error.ErrorCode, $"the registry lacks a reference of the schema: {error.Message}",
+                new HttpRequestException(error.Message, error));
+        }
     }
 
     private sealed record Reader(SchemaType Type, Func<ReadOnlyMemory<byte>, int[], T?> Read);

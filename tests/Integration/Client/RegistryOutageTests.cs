@@ -26,13 +26,25 @@ public sealed class RegistryOutageTests
         Task<SchemaRegistryException> lookup =
             Assert.ThrowsAsync<SchemaRegistryException>(() => registry.GetByIdAsync(1));
 
-        using Socket socket = await server.AcceptSocketAsync();
-        await socket.ReceiveAsync(new byte[4096]);
-        await socket.SendAsync(
-            Encoding.UTF8.GetBytes($"HTTP/1.1 {status} X\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
+        await RespondAsync(server, status, body);
 
         Assert.True(Outages.Include(await lookup));
         Assert.StartsWith($"http://{server.LocalEndpoint} did not respond as", (await lookup).Message);
+    }
+
+    [Fact]
+    public async Task Deserializer_ReferenceIsMissing_IsAnOutage()
+    {
+        using TcpListener server = new(IPAddress.Loopback, 0);
+        server.Start();
+        using SchemaRegistryClient registry = new($"{server.LocalEndpoint}");
+        SchemaDeserializer<string> texts = new(registry, type: null, _ => (_, _) => "");
+        Task read = texts.DeserializeAsync(new byte[] { 0, 0, 0, 0, 1 }, default).AsTask();
+
+        await RespondAsync(server, 200, """{"schema":"{}","references":[{"name":"a","subject":"a","version":1}]}""");
+        await RespondAsync(server, 404, """{"error_code":40401,"message":"no subject"}""");
+
+        Assert.True(Outages.Include(await Assert.ThrowsAsync<SchemaRegistryException>(() => read)));
     }
 
     [Fact]
@@ -48,5 +60,13 @@ public sealed class RegistryOutageTests
         {
             Assert.False(Outages.Include(await Assert.ThrowsAsync<SchemaRegistryException>(() => lookup)));
         }
+    }
+
+    private static async Task RespondAsync(TcpListener server, int status, string body)
+    {
+        using Socket socket = await server.AcceptSocketAsync();
+        await socket.ReceiveAsync(new byte[4096]);
+        await socket.SendAsync(Encoding.UTF8.GetBytes(
+            $"HTTP/1.1 {status} X\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
     }
 }

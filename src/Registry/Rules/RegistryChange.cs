@@ -38,8 +38,10 @@ internal sealed class RegistryChange(RegistryState state, RegistryOptions option
         limit.Scan(record.Bytes);
         Records.Add(record with { TimestampMs = nowMs });
         long before = State.Bytes;
+        List<SchemaRecord> further = record.Value is null ? [.. State.TombstonesLike(record)] : [];
         State = State.Apply(Records[^1]);
         limit.Hold(Footprint.EntryBytes + record.Bytes + Math.Max(0, State.Bytes - before));
+        further.ForEach(Add);
     }
 
     /// <summary>Parses a stored or new schema for one use. Its memory counts only until the use ends.</summary>

@@ -43,6 +43,12 @@ internal sealed record RegistryState
     private ImmutableDictionary<object, ImmutableSortedSet<VersionKey>> Index { get; init; } =
         ImmutableDictionary<object, ImmutableSortedSet<VersionKey>>.Empty;
 
+    private NumberedRecords Numbered { get; init; } = new();
+
+    /// <summary>Returns the further tombstones that remove Redpanda's records of the same thing.</summary>
+    public IEnumerable<SchemaRecord> TombstonesLike(SchemaRecord tombstone) =>
+        Numbered.KeysLike(ObjectOf(tombstone.Key)).Select(key => new SchemaRecord(key, null));
+
     public IEnumerable<SchemaVersion> VersionsOf(string subject, bool withDeleted = false) =>
         Subjects.GetValueOrDefault(subject)?.Values.Where(version => withDeleted || !version.IsDeleted) ?? [];
 
@@ -126,8 +132,10 @@ internal sealed record RegistryState
         JsonMap? value = record.Value is null ? null : ObjectOf(record.Value);
         string subject = key.String("subject") ?? "";
         JsonMap ids = record.MaxIds is null ? [] : ObjectOf(record.MaxIds);
+        NumberedRecords numbered = Numbered.After(record, key, Replaces, out bool counts);
         RegistryState next = EnumNames.FromUpper<RecordType>(key.String("keytype")) switch
         {
+            _ when !counts => this,
             RecordType.Schema => ApplyVersion(new(subject, Number(key, "version")), value, record.TimestampMs, earlier),
             RecordType.DeleteSubject when value is not null => VersionsOf(subject)
                 .Where(one => one.Version <= Number(value, "version"))
@@ -141,7 +149,11 @@ internal sealed record RegistryState
             RecordType.Assoc => ApplyAssociation(JsonText.Print(key), value is null ? null : Association.From(value)),
             _ => this,
         };
-        return ids.Keys.Aggregate(next, (state, context) => state.WithUsedId(context, Number(ids, context)));
+        return ids.Keys.Aggregate(
+            next with { Numbered = numbered }, (state, context) => state.WithUsedId(context, Number(ids, context)));
+
+        bool Replaces() => value?.Int("id") is { } id && (WithId(SubjectNames.ContextOf(subject), id).Any()
+            || Find(new(subject, Number(key, "version")), withDeleted: true) is not null);
     }
 
     private static ImmutableSortedDictionary<string, T> ByName<T>() =>

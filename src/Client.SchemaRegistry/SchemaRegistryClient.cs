@@ -20,6 +20,8 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
     {
     }
 
+    internal RegistryConnection Connection => _connection;
+
     /// <summary>Registers a schema, or returns the version that already has it.</summary>
     public Task<RegisteredSchema> RegisterAsync(
         string subject, SchemaDefinition schema, bool normalize = false, CancellationToken cancellation = default) =>

@@ -25,7 +25,7 @@ internal sealed class RegistryOption
     {
         string? given = context.Value(Url) ?? context.Profile?.Registry
             ?? context.Config(warns: false).ForRegistry()["url"] ?? context.Variable(ClusterOptions.RegistryVariable);
-        return Connect(context, given ?? await DiscoverAsync(context, cancellation));
+        return Connect(context.Config(warns: false), given ?? await DiscoverAsync(context, cancellation));
     }
 
     // An address in a broker's config can lead elsewhere: its port was taken, or the broker runs in a container.
@@ -43,7 +43,7 @@ internal sealed class RegistryOption
             {
                 try
                 {
-                    using SchemaRegistryClient registry = Connect(context, url.AbsoluteUri);
+                    using SchemaRegistryClient registry = Connect(context.Config(warns: false), url.AbsoluteUri);
                     string? owner = await registry.GetClusterIdAsync(cancellation);
                     if (owner == cluster)
                     {
@@ -64,9 +64,9 @@ internal sealed class RegistryOption
             string.Join("; ", failures.Prepend($"found no schema registry of cluster {cluster}")), hint);
     }
 
-    private static SchemaRegistryClient Connect(ToolContext context, string urls)
+    public static SchemaRegistryClient Connect(ClientConfig client, string urls)
     {
-        ClientConfig config = context.Config(warns: false).ForRegistry();
+        ClientConfig config = client.ForRegistry();
         return new SchemaRegistryClient(new SchemaRegistryOptions
         {
             Urls = urls,

@@ -25,10 +25,11 @@ internal sealed class SchemasCommand(ClusterOptions options)
     {
         SchemasCommand schemas = new(options);
         schemas._format.AcceptOnlyFromAmong(SchemaFiles.Formats);
-        Command command = new("schemas", "List, register and check the schemas of the schema registry")
+        SchemasCopyCommand copy = new();
+        Command command = new("schemas", "List, register, check and copy the schemas of the schema registry")
         {
             schemas.List(), schemas.Show(), schemas.Register(), schemas.Check(), schemas.Delete(), schemas.Config(),
-            schemas._registry.Url,
+            schemas.With(copy.Create(), copy.RunAsync), schemas._registry.Url,
         };
         return options.AddTo(command);
     }
@@ -41,7 +42,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
             try
             {
                 await handle(context, registry, cancellation);
-                return 0;
+                return context.ExitCode;
             }
             catch (SchemaRegistryException error) when (RegistryErrors.Explain(error) is { } explained)
             {

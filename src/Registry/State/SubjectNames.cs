@@ -1,7 +1,7 @@
 namespace KRaftSharp.Registry.State;
 
 /// <summary>Subject names. <c>:.c:name</c> is in context <c>.c</c>; a plain name is in the default context.</summary>
-internal static class SubjectNames
+public static class SubjectNames
 {
     public const string DefaultContext = ".";
 

@@ -1,0 +1,178 @@
+using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Schemas.Text;
+
+namespace KRaftSharp.Cli.Subjects;
+
+/// <summary>Gives a registry the versions of another, with their ids. It never replaces a schema.</summary>
+/// <param name="here">The contents of the target.</param>
+/// <param name="skip">Receives the subject of each item that is not copied, and the cause.</param>
+internal sealed class RegistryCopy(
+    RemoteRegistry target, RegistryContents here, bool isDryRun, Action<string, string> skip)
+{
+    private const string Import = "IMPORT";
+    private const string NoRules = "the registry here drops rule sets. Set schema.registry.rule.sets.enable=true";
+
+    private readonly Dictionary<(string, int), RemoteVersion> _byKey = here.Versions.ToDictionary(one => one.Key);
+    private readonly ILookup<(string, int), RemoteVersion> _byId = here.Versions.ToLookup(one => (one.Context, one.Id));
+
+    /// <summary>The changes, without a version for those of a config.</summary>
+    public List<(string Subject, RemoteVersion? Version, string Change)> Changes { get; } = [];
+
+    /// <exception cref="SchemaRegistryException">The target does not respond, or refuses the login.</exception>
+    public async Task RunAsync(RegistryContents source)
+    {
+        HashSet<(string, int)> copied = [];
+        List<RemoteVersion> ordered = ReferencesFirst(source.Versions);
+        foreach (RemoteVersion version in ordered)
+        {
+            // A version with the same name and number here could be another schema.
+            if (version.References.Where(one => !copied.Contains(one)).ToArray() is [var (subject, number), ..])
+            {
+                skip(version.Subject, $"version {version.Version}: it needs {subject} version {number}");
+            }
+            else if (await TryAsync(version.Subject, $"version {version.Version}", () => CopyAsync(version)))
+            {
+                copied.Add(version.Key);
+            }
+        }
+
+        foreach (RemoteVersion version in Enumerable.Reverse(ordered).Where(
+            one => one.IsDeleted && copied.Contains(one.Key) && _byKey.GetValueOrDefault(one.Key)?.IsDeleted != true))
+        {
+            await TryAsync(version.Subject, $"the deletion of version {version.Version}", () => DeleteAsync(version));
+        }
+
+        // All subjects, because a run that was killed can have left one in that mode.
+        foreach (string subject in ordered.Select(one => one.Subject).Distinct())
+        {
+            string path = RemoteRegistry.PathOf("mode", subject);
+            if (!isDryRun && (await target.FindAsync<JsonMap>(path))?.String("mode") == Import)
+            {
+                await target.SendAsync<object>(HttpMethod.Delete, path);
+            }
+        }
+
+        foreach ((string scope, JsonMap config) in source.Configs)
+        {
+            await TryAsync(scope, "the config", () => ConfigureAsync(scope, config));
+        }
+    }
+
+    private static List<RemoteVersion> ReferencesFirst(List<RemoteVersion> versions)
+    {
+        Dictionary<(string, int), RemoteVersion> waiting = versions.ToDictionary(one => one.Key);
+        List<RemoteVersion> ordered = [];
+        versions.ForEach(one => Add(one.Key));
+        return ordered;
+
+        void Add((string, int) key)
+        {
+            if (waiting.Remove(key, out RemoteVersion? version))
+            {
+                version.References.ToList().ForEach(Add);
+                ordered.Add(version);
+            }
+        }
+    }
+
+    private static bool DropsRules(JsonMap sent, JsonMap stored, params string[] keys) => keys.Any(key =>
+        stored.Get(key) is null && sent.Map(key)?.Values.Any(rules => rules is List<object?> and [_, ..]) == true);
+
+    /// <param name="step">Returns the reason for which it has left the item out, or null.</param>
+    private async Task<bool> TryAsync(string subject, string item, Func<Task<string?>> step)
+    {
+        string? reason;
+        try
+        {
+            reason = await step();
+        }
+        catch (SchemaRegistryException error) when (error.ErrorCode is 409 or 413 or 422 or (>= 40400 and < 50000))
+        {
+            reason = error.Message;
+        }
+
+        if (reason is not null)
+        {
+            skip(subject, $"{item}: {reason}");
+        }
+
+        return reason is null;
+    }
+
+    private async Task<string?> CopyAsync(RemoteVersion version)
+    {
+        RemoteVersion? known = _byKey.GetValueOrDefault(version.Key);
+        if (known is not null && known.Id != version.Id)
+        {
+            return $"it has the id {version.Id} in the source, and {known.Id} here";
+        }
+
+        if ((known ?? _byId[(version.Context, version.Id)].FirstOrDefault()) is { } twin
+            && !await IsSameAsync(version, twin))
+        {
+            return $"the id {version.Id} means another schema here, that of {twin.Subject} version {twin.Version}";
+        }
+
+        JsonMap? stored = known is not null && (version.IsDeleted || !known.IsDeleted) ? known.Content : null;
+        if (stored is null)
+        {
+            string path = RemoteRegistry.PathOf("mode", version.Subject);
+            string? mode = (await target.FindAsync<JsonMap>($"{path}?defaultToGlobal=true"))?.String("mode");
+            if (mode is "READONLY" or "READONLY_OVERRIDE")
+            {
+                return $"the subject has the mode {mode} here";
+            }
+
+            if (mode != Import)
+            {
+                await WriteAsync(HttpMethod.Put, $"{path}?force=true", new() { ["mode"] = Import });
+            }
+
+            stored = await WriteAsync(
+                HttpMethod.Post, $"{version.SubjectPath}/versions",
+                new JsonMap(version.Content).Set("id", version.Id).Set("version", version.Version));
+            Changes.Add((version.Subject, version, "add"));
+        }
+
+        if (DropsRules(version.Content, stored, "ruleSet"))
+        {
+            skip(version.Subject, $"the rules of version {version.Version}: {NoRules}, and delete it permanently here");
+        }
+
+        return null;
+    }
+
+    // A registry stores a schema in its own spelling, so only it can compare two that differ.
+    private async Task<bool> IsSameAsync(RemoteVersion version, RemoteVersion twin) =>
+        (version.Content.String("schema") == twin.Content.String("schema")
+            && version.References.SequenceEqual(twin.References))
+        || (await target.FindAsync<JsonMap>($"{twin.SubjectPath}?deleted=true", version.Content))?.String("schema")
+            == twin.Content.String("schema");
+
+    private async Task<string?> DeleteAsync(RemoteVersion version)
+    {
+        await (isDryRun
+            ? Task.CompletedTask
+            : target.SendAsync<object>(HttpMethod.Delete, $"{version.SubjectPath}/versions/{version.Version}"));
+        Changes.Add((version.Subject, version, "mark as deleted"));
+        return null;
+    }
+
+    private async Task<string?> ConfigureAsync(string scope, JsonMap config)
+    {
+        JsonMap known = here.Configs.GetValueOrDefault(scope, []);
+        if (config.All(one => JsonText.Print(one.Value) == JsonText.Print(known.Get(one.Key))))
+        {
+            return null;
+        }
+
+        JsonMap stored = await WriteAsync(
+            HttpMethod.Put, RemoteRegistry.PathOf("config", scope),
+            new JsonMap(config).Set("compatibility", config.Get("compatibilityLevel")).Set("compatibilityLevel", null));
+        Changes.Add((scope, null, "set the config"));
+        return DropsRules(config, stored, "defaultRuleSet", "overrideRuleSet") ? NoRules : null;
+    }
+
+    private async Task<JsonMap> WriteAsync(HttpMethod method, string path, JsonMap body) =>
+        isDryRun ? body : await target.SendAsync<JsonMap>(method, path, body);
+}

@@ -20,6 +20,7 @@ public sealed class KafkaAdmin : IAsyncDisposable
         AdminCalls calls = new(
             _cluster, options is AdminOptions { UsesControllers: true },
             options is AdminOptions { Outages: { } outages } ? new OutageCheck(_cluster, outages) : null);
+        Calls = calls;
         Topics = new TopicAdmin(calls);
         Configs = new ConfigAdmin(calls);
         Partitions = new PartitionAdmin(calls);
@@ -72,6 +73,9 @@ public sealed class KafkaAdmin : IAsyncDisposable
 
     /// <summary>Delegation tokens.</summary>
     public TokenAdmin Tokens { get; }
+
+    /// <summary>The routes and retries, for a request that no property offers.</summary>
+    internal AdminCalls Calls { get; }
 
     /// <summary>Creates an admin client. It connects on first use.</summary>
     /// <exception cref="ArgumentException">The options are invalid.</exception>

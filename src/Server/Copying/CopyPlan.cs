@@ -139,7 +139,7 @@ internal sealed class CopyPlan
                     + "chosen topics do not use these ids")
                 : PlanItem.LeftOut(
                     PlanKinds.Schema, name, "the registry here lacks the id, and may give it to another schema",
-                    "Copy the topic _schemas too, or register the schema with its id in the mode IMPORT"));
+                    "Copy the topic _schemas too, or run 'kraftsharp schemas copy --source URL'"));
         }
     }
 

@@ -1,7 +1,10 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Operations;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
+using GroupOffsets = System.Collections.Generic.Dictionary<
+    KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
 
 namespace KRaftSharp.Server.Copying;
 
@@ -11,13 +14,46 @@ internal static class GroupReads
 {
     private const int GroupsPerRequest = 500;
 
-    /// <summary>Returns the committed offsets, or the start offsets of a share group (KIP-932).</summary>
-    public static async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> OffsetsAsync(
-        KafkaAdmin admin, GroupListing group, CancellationToken cancellation) => group.Type == GroupType.Share
-        ? (await admin.ShareGroups.ListOffsetsAsync(group.Id, cancellation: cancellation))
-            .Where(one => one.Value.Error != ErrorCode.UnknownTopicOrPartition && one.Value.Value.StartOffset >= 0)
-            .ToDictionary(one => one.Key, one => new OffsetAndMetadata(one.Value.Value.StartOffset))
-        : await admin.Groups.ListOffsetsAsync(group.Id, cancellation: cancellation);
+    /// <summary>Returns the committed offsets, and the start offsets of share groups (KIP-932).</summary>
+    /// <param name="known">Groups to read also if they are not listed. Event Hubs lists only running ones.</param>
+    /// <param name="isStable">True to wait for the offsets of open transactions (KIP-447).</param>
+    public static async Task<SourceGroups> OffsetsAsync(
+        KafkaAdmin admin, IEnumerable<string> known, Func<string, bool> selects, bool isStable,
+        CancellationToken cancellation)
+    {
+        var list = await Refusals.CatchAsync(Coordinators.ListAllGroupsAsync(admin, cancellation));
+        ILookup<bool, GroupListing> byShare = (list.IsOk ? list.Value : [])
+            .UnionBy(known.Select(GroupRequests.Unlisted), group => group.Id)
+            .ToLookup(group => group.Type == GroupType.Share);
+        Dictionary<GroupListing, Outcome<GroupOffsets>> offsets = [];
+        foreach (GroupListing[] some in byShare[false].Chunk(GroupsPerRequest))
+        {
+            var all = (await admin.Groups.OffsetsOfAsync(some, _ => null, false, cancellation))
+                .ToDictionary(one => one.Key, one => Choose(one.Value, selects));
+
+            // The open transactions of other topics must not delay this.
+            var stable = await admin.Groups.OffsetsOfAsync(
+                Array.FindAll(some, group => isStable && all[group.Id] is { IsOk: true, Value.Count: > 0 }),
+                id => all[id].Value.Keys, requireStable: true, cancellation);
+            foreach ((string id, var result) in stable.Where(one => one.Value.Error != ErrorCode.UnsupportedVersion))
+            {
+                all[id] = Choose(result, selects);
+            }
+
+            Array.ForEach(some, group => offsets[group] = all[group.Id]);
+        }
+
+        foreach (GroupListing[] some in byShare[true].Chunk(GroupsPerRequest))
+        {
+            var all = await admin.ShareGroups.OffsetsOfAsync(some, cancellation);
+            Array.ForEach(some, group => offsets[group] = ChooseStarts(all[group.Id], selects));
+        }
+
+        return new(
+            offsets.Where(one => one.Value.Error != ErrorCode.GroupIdNotFound
+                && (SourceGroups.IsListed(one.Key) || one.Value is not { IsOk: true, Value.Count: 0 })).ToDictionary(),
+            list.IsOk ? null : Refusals.TextOf(ApiKey.ListGroups, list));
+    }
 
     /// <summary>Returns the groups with their configs.</summary>
     public static async Task<List<OriginalGroup>> DescribeAsync(
@@ -37,13 +73,30 @@ internal static class GroupReads
         return found;
     }
 
+    private static Outcome<GroupOffsets> Choose(
+        Outcome<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> all, Func<string, bool> selects) => all.IsOk
+        ? Outcome.Of(all.Value.Where(one => selects(one.Key.Topic)).ToDictionary())
+        : Outcome.Failed<GroupOffsets>(all.Error, all.Message);
+
+    private static Outcome<GroupOffsets> ChooseStarts(
+        Outcome<IReadOnlyDictionary<TopicPartition, Outcome<ShareOffset>>> all, Func<string, bool> selects)
+    {
+        var chosen = all.IsOk
+            ? all.Value.Where(one => selects(one.Key.Topic) && one.Value.Error != ErrorCode.UnknownTopicOrPartition)
+            : [];
+        return chosen.Select(Outcome (one) => one.Value).Prepend(all).FirstOrDefault(one => !one.IsOk) is { } failed
+            ? Outcome.Failed<GroupOffsets>(failed.Error, failed.Message)
+            : Outcome.Of(chosen.Where(one => one.Value.Value.StartOffset >= 0)
+                .ToDictionary(one => one.Key, one => new OffsetAndMetadata(one.Value.Value.StartOffset)));
+    }
+
     private static ConfigResource ResourceOf(GroupListing group) => ConfigResource.Group(group.Id);
 
     private static List<ConfigEntry>? ConfigsOf(GroupListing group, Outcome<IReadOnlyList<ConfigEntry>> result) =>
         result.Error switch
         {
             ErrorCode.InvalidRequest or ErrorCode.UnsupportedVersion => [],
-            not ErrorCode.None when !ErrorCodes.IsRetriable(result.Error) => null,
+            _ when Refusals.Has(result.Error) => null,
 
             // The brokers' values for the other types of group have no effect on this one.
             _ =>

@@ -1,7 +1,8 @@
+using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Client.Metadata;
+using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -11,7 +12,7 @@ using KRaftSharp.Server.SchemaRegistry;
 
 namespace KRaftSharp.Server.Copying;
 
-/// <summary>Reads the schema ids from the topic <c>_schemas</c> of any cluster.</summary>
+/// <summary>Reads the schema ids from the topic <c>_schemas</c> of another cluster.</summary>
 internal static class SchemaReads
 {
     private const int FetchBytes = 1 << 20;
@@ -19,33 +20,27 @@ internal static class SchemaReads
     private static readonly TopicPartition Partition = new(SchemasTopic.Name, 0);
     private static readonly VersionRange WithNames = new(4, 12);
 
-    /// <exception cref="KafkaException">The topic cannot be read to its end.</exception>
-    public static async Task<SchemaIds> ReadAsync(
-        KafkaAdmin admin, ClientOptions options, CancellationToken cancellation)
-    {
-        (long offset, long end) = (await OffsetAsync(OffsetSpec.Earliest), await OffsetAsync(OffsetSpec.Latest));
-        await using ClusterClient cluster = new(options, SocketRuntime.Create(options));
-        cluster.TrackAllTopics();
-        await cluster.RefreshAsync().WaitAsync(cancellation);
-        IBrokerChannel leader = cluster.ChannelTo(cluster.View.Find(Partition)?.LeaderId ?? -1)
-            ?? throw new KafkaException(ErrorCode.LeaderNotAvailable, $"{Partition} has no leader");
-        SchemaIds ids = new();
-        while (offset < end)
-        {
-            FetchRequest.FetchPartition wanted = new() { FetchOffset = offset, PartitionMaxBytes = FetchBytes };
-            FetchRequest request = new() { Topics = [new() { Topic = Partition.Topic, Partitions = [wanted] }] };
-            using BrokerResponse response =
-                await leader.SendAsync(request, WithNames, options.RequestTimeout).WaitAsync(cancellation);
-            if (response.Message is not FetchResponse { Responses: [{ Partitions: [var data] }] })
-            {
-                throw new KafkaException(ErrorCode.NetworkException, response.Reason);
-            }
+    /// <summary>The item for a source without that topic.</summary>
+    public static PlanItem NoTopic { get; } = PlanItem.LeftOut(
+        PlanKinds.Cluster, "", "the source shows no topic _schemas, so no schemas are copied",
+        "If the records use a registry, run 'kraftsharp schemas copy --source URL'");
 
-            new Outcome(data.ErrorCode, null).ThrowIfFailed();
-            long next = Add(ids, (data.Records ?? default).Span, offset);
-            offset = next > offset
-                ? next
-                : throw new KafkaException(ErrorCode.InvalidRecord, $"{Partition} has no batch at offset {offset}");
+    /// <exception cref="KafkaException">The topic cannot be read to its end.</exception>
+    public static async Task<SchemaIds> ReadAsync(KafkaAdmin admin, CancellationToken cancellation)
+    {
+        ReadPosition at = new(await OffsetAsync(OffsetSpec.Earliest)) { IsStart = true };
+        long end = await OffsetAsync(OffsetSpec.Latest);
+        ItemCall<TopicPartition, byte[], FetchResponse> fetch = new(
+            new LeaderRoute(admin.Calls.Cluster), _ => RequestAt(at.Offset),
+            (response, _) => [(Partition, BatchesOf(response, at))])
+        {
+            Versions = WithNames,
+        };
+        SchemaIds ids = new();
+        while (at.Offset < end)
+        {
+            byte[] batches = await admin.Calls.EachAsync([Partition], fetch, cancellation).SingleValueAsync();
+            at = new(Add(ids, batches, at.Offset));
         }
 
         return ids;
@@ -67,5 +62,24 @@ internal static class SchemaReads
         {
             throw new KafkaException(ErrorCode.InvalidRecord, error.Message);
         }
+    }
+
+    private static FetchRequest RequestAt(long offset)
+    {
+        FetchRequest.FetchPartition wanted = new() { FetchOffset = offset, PartitionMaxBytes = FetchBytes };
+        return new() { Topics = [new() { Topic = Partition.Topic, Partitions = [wanted] }] };
+    }
+
+    private static Outcome<byte[]> BatchesOf(FetchResponse response, ReadPosition at)
+    {
+        // A quota gives a response without the partition.
+        FetchResponse.PartitionData data = response.Responses.SelectMany(topic => topic.Partitions).FirstOrDefault()
+            ?? new() { ErrorCode = response.ErrorCode };
+        ForeignRead read = new(at, data.Records ?? default, data.HighWatermark, checksCrc: true);
+        return data.ErrorCode != ErrorCode.None || !read.Batches.IsEmpty
+            ? Outcome.Of(data.ErrorCode, null, read.Batches.ToArray())
+            : Outcome.Failed<byte[]>(
+                read.End == ReadEnd.Exhausted ? ErrorCode.OffsetNotAvailable : ErrorCode.InvalidRecord,
+                $"{Partition} has no valid batch at offset {at.Offset}");
     }
 }

@@ -93,6 +93,8 @@ public sealed class CopiedConfigs
     public static bool Decides(string key) =>
         AlwaysSet.ContainsKey(key) || Limits.Contains(key) || Compaction.Contains(key) || key == OldTimestampLimit;
 
+    public static bool IsCompaction(string key) => Compaction.Contains(key);
+
     public static bool IsTiering(string key) => Tiering.Contains(key);
 
     /// <summary>True for a key of durability or placement, which depends on the brokers of a cluster.</summary>

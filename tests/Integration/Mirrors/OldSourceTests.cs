@@ -23,7 +23,6 @@ public sealed class OldSourceTests
         [ApiKey.DescribeLogDirs] = 1,
         [ApiKey.DescribeAcls] = 1,
         [ApiKey.ListGroups] = 2,
-        [ApiKey.FindCoordinator] = 2,
         [ApiKey.OffsetFetch] = 5,
     };
 

@@ -10,8 +10,9 @@ public sealed class RegistryCopyTests
     [Fact]
     public async Task Copy_Repeated_KeepsIdsAndReplacesNothing()
     {
-        await using KafkaTestCluster old = await KafkaTestCluster.StartAsync(new() { SchemaRegistry = true });
-        await using KafkaTestCluster ours = await KafkaTestCluster.StartAsync(new() { SchemaRegistry = true });
+        TestClusterOptions withRegistry = new() { SchemaRegistry = true };
+        await using KafkaTestCluster old = await KafkaTestCluster.StartAsync(withRegistry);
+        await using KafkaTestCluster ours = await KafkaTestCluster.StartAsync(withRegistry);
         using SchemaRegistryClient there = new(old.SchemaRegistryUrls), here = new(ours.SchemaRegistryUrls);
         Assert.Contains("no schemas", (await CopyAsync(1)).Error);
         await there.RegisterAsync("z/e", new(SchemaType.Avro, """{"type":"enum","name":"E","symbols":["A"]}"""));

@@ -46,7 +46,7 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
 
     public Task<string> ReadClusterIdAsync(CancellationToken cancellation) => Task.FromResult("model");
 
-    public Task<SourceState> ReadStateAsync(TopicPattern topics, CancellationToken cancellation)
+    public Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
     {
         (SeenOffsets, _endReads) = ([.. Load.Offsets.Values], 0);
         _earlierEnds = new(_pointEnds);

@@ -100,8 +100,9 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
         string group, Dictionary<string, string> configs, CancellationToken cancellation) =>
         Task.FromResult<string?>(null);
 
-    public Task CheckAsync(
-        string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation) => Task.CompletedTask;
+    public Task<AcceptedTopics> CheckAsync(
+        string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation) =>
+        Task.FromResult(new AcceptedTopics(topics, []));
 
     public async Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
     {

@@ -9,6 +9,15 @@ internal sealed class CoordinatorRoute(ClusterClient cluster, CoordinatorKind ki
 {
     private readonly Dictionary<string, BrokerAddress> _known = new(StringComparer.Ordinal);
 
+    /// <summary>Spares the lookup of a key, until that broker refuses it.</summary>
+    public void Assume(string key, int brokerId)
+    {
+        if (cluster.View.Brokers.TryGetValue(brokerId, out BrokerNode? broker))
+        {
+            _known[key] = broker.Address;
+        }
+    }
+
     public async Task<RouteMap<string>> FindAsync(IReadOnlyList<string> keys)
     {
         RouteMap<string> map = new();

@@ -2,6 +2,8 @@ using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using GroupOffsets = System.Collections.Generic.IReadOnlyDictionary<
+    KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
 
 namespace KRaftSharp.Client.Admin;
 
@@ -9,6 +11,8 @@ namespace KRaftSharp.Client.Admin;
 /// <remarks>Requests go to the group's coordinator and follow it when it moves.</remarks>
 public sealed class GroupAdmin
 {
+    private const int ParallelGroups = 32;
+
     private readonly AdminCalls _calls;
 
     internal GroupAdmin(AdminCalls calls) => _calls = calls;
@@ -86,32 +90,9 @@ public sealed class GroupAdmin
     /// <exception cref="KafkaException">The coordinator rejected the request.</exception>
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> ListOffsetsAsync(
         string group, IReadOnlyCollection<TopicPartition>? partitions = null, bool requireStable = false,
-        CancellationToken cancellation = default)
-    {
-        ItemCall<string, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, OffsetFetchResponse> call = new(
-            new CoordinatorRoute(_calls.Cluster, CoordinatorKind.Group),
-            _ => OffsetRequests.Fetch(group, partitions, requireStable),
-            (response, _) => [(group, Committed(FetchedOffsets.Of(response, group), group))])
-        {
-            Versions = OffsetRequests.ManyGroups,
-        };
-        try
-        {
-            return await _calls.EachAsync([group], call, cancellation).SingleValueAsync();
-        }
-        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
-        {
-            return await _calls.EachAsync(
-                [group],
-                call with
-                {
-                    BuildRequest = _ => OffsetRequests.FetchOne(group, partitions, requireStable),
-                    Versions = OffsetRequests.OneGroup,
-                    Read = (response, _) => [(group, Committed(FetchedOffsets.Of(response), group))],
-                },
-                cancellation).SingleValueAsync();
-        }
-    }
+        CancellationToken cancellation = default) =>
+        (await OffsetsOfAsync([GroupRequests.Unlisted(group)], _ => partitions, requireStable, cancellation))[group]
+        .Value;
 
     /// <summary>Commits offsets for a group without members.</summary>
     /// <remarks>If the group has members, the result is <see cref="ErrorCode.UnknownMemberId"/>.</remarks>
@@ -174,6 +155,47 @@ public sealed class GroupAdmin
                 Versions = GroupRequests.BatchLeaveVersions,
             },
             cancellation).WithoutValuesAsync();
+
+    /// <summary>Reads the offsets of many groups, with one request to each coordinator that allows it (KIP-709).
+    /// </summary>
+    internal async Task<Dictionary<string, Outcome<GroupOffsets>>> OffsetsOfAsync(
+        GroupListing[] groups, Func<string, IReadOnlyCollection<TopicPartition>?> partitionsOf, bool requireStable,
+        CancellationToken cancellation)
+    {
+        ItemCall<string, GroupOffsets, OffsetFetchResponse> many = new(
+            GroupRequests.RouteOf(_calls, groups),
+            ids => new OffsetFetchRequest
+            {
+                RequireStable = requireStable,
+                Groups = [.. ids.SelectMany(id => OffsetRequests.Fetch(id, partitionsOf(id), requireStable).Groups)],
+            },
+            (response, ids) => ids.Select(id => (id, Committed(FetchedOffsets.Of(response, id), id))))
+        {
+            Versions = OffsetRequests.ManyGroups,
+        };
+        var results = (await _calls.EachAsync(groups.Select(one => one.Id), many, cancellation)).ToDictionary();
+        foreach (GroupListing[] some in
+            groups.Where(one => results[one.Id].Error == ErrorCode.UnsupportedVersion).Chunk(ParallelGroups))
+        {
+            foreach ((string id, var result) in (await Task.WhenAll(some.Select(OneAsync))).SelectMany(one => one))
+            {
+                results[id] = result;
+            }
+        }
+
+        return results;
+
+        Task<IReadOnlyDictionary<string, Outcome<GroupOffsets>>> OneAsync(GroupListing group) => _calls.EachAsync(
+            [group.Id],
+            many with
+            {
+                Route = GroupRequests.RouteOf(_calls, [group]),
+                BuildRequest = _ => OffsetRequests.FetchOne(group.Id, partitionsOf(group.Id), requireStable),
+                Versions = OffsetRequests.OneGroup,
+                Read = (response, _) => [(group.Id, Committed(FetchedOffsets.Of(response), group.Id))],
+            },
+            cancellation);
+    }
 
     // The first error fails the whole call, because a partial result would look complete.
     private static Outcome<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> Committed(

@@ -1,4 +1,6 @@
+using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Network;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Client.Admin;
@@ -21,6 +23,21 @@ internal static class GroupRequests
     public static List<GroupListing> Listings(ListGroupsResponse response, int brokerId) =>
         [.. response.Groups.Select(group => new GroupListing(
             group.GroupId, Parse(group.GroupType), group.GroupState, group.ProtocolType, brokerId))];
+
+    /// <summary>Returns the route to the brokers that have listed the groups.</summary>
+    public static CoordinatorRoute RouteOf(AdminCalls calls, IEnumerable<GroupListing> groups)
+    {
+        CoordinatorRoute route = new(calls.Cluster, CoordinatorKind.Group);
+        foreach (GroupListing group in groups)
+        {
+            route.Assume(group.Id, group.CoordinatorId);
+        }
+
+        return route;
+    }
+
+    /// <summary>Returns a group of which only the id is known.</summary>
+    public static GroupListing Unlisted(string id) => new(id, GroupType.Unknown, "", "", CoordinatorId: -1);
 
     private static GroupType Parse(string name) =>
         Enum.TryParse(name, ignoreCase: true, out GroupType type) ? type : GroupType.Unknown;

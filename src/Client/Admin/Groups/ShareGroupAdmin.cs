@@ -1,6 +1,8 @@
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using StartOffsets = System.Collections.Generic.IReadOnlyDictionary<
+    KRaftSharp.Client.TopicPartition, KRaftSharp.Client.Admin.Outcome<KRaftSharp.Client.Admin.ShareOffset>>;
 
 namespace KRaftSharp.Client.Admin;
 
@@ -91,18 +93,38 @@ public sealed class ShareGroupAdmin
                         topic => (topic.TopicName, Items.Done(topic.ErrorCode, topic.ErrorMessage)))),
             cancellation).WithoutValuesAsync();
 
-    private static Outcome<IReadOnlyDictionary<TopicPartition, Outcome<ShareOffset>>> Read(
-        DescribeShareGroupOffsetsResponse response) => response.Groups is [var found]
-            ? Outcome.Of<IReadOnlyDictionary<TopicPartition, Outcome<ShareOffset>>>(
-                found.ErrorCode, found.ErrorMessage,
-                (from topic in found.Topics
-                 from partition in topic.Partitions
-                 select KeyValuePair.Create(
-                     new TopicPartition(topic.TopicName, partition.PartitionIndex),
-                     Outcome.Of(
-                         partition.ErrorCode, partition.ErrorMessage,
-                         new ShareOffset(partition.StartOffset, partition.LeaderEpoch, partition.Lag))))
-                    .ToDictionary())
-            : Outcome.Failed<IReadOnlyDictionary<TopicPartition, Outcome<ShareOffset>>>(
-                ErrorCode.UnknownServerError, "the response omits the group");
+    /// <summary>Reads all start offsets of many groups, with one request to each coordinator.</summary>
+    internal Task<IReadOnlyDictionary<string, Outcome<StartOffsets>>> OffsetsOfAsync(
+        GroupListing[] groups, CancellationToken cancellation) => _calls.EachAsync(
+            groups.Select(group => group.Id),
+            new ItemCall<string, StartOffsets, DescribeShareGroupOffsetsResponse>(
+                GroupRequests.RouteOf(_calls, groups),
+                ids => new DescribeShareGroupOffsetsRequest
+                {
+                    Groups = [.. ids.Select(id =>
+                        new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup
+                        {
+                            GroupId = id,
+                            Topics = null,
+                        })],
+                },
+                (response, _) => response.Groups.Select(group => (group.GroupId, StartsOf(group)))),
+            cancellation);
+
+    private static Outcome<StartOffsets> Read(DescribeShareGroupOffsetsResponse response) =>
+        response.Groups is [var found]
+            ? StartsOf(found)
+            : Outcome.Failed<StartOffsets>(ErrorCode.UnknownServerError, "the response omits the group");
+
+    private static Outcome<StartOffsets> StartsOf(
+        DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup found) => Outcome.Of<StartOffsets>(
+            found.ErrorCode, found.ErrorMessage,
+            (from topic in found.Topics
+             from partition in topic.Partitions
+             select KeyValuePair.Create(
+                 new TopicPartition(topic.TopicName, partition.PartitionIndex),
+                 Outcome.Of(
+                     partition.ErrorCode, partition.ErrorMessage,
+                     new ShareOffset(partition.StartOffset, partition.LeaderEpoch, partition.Lag))))
+                .ToDictionary());
 }

@@ -4,6 +4,7 @@ using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Backup.Running;
+using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Server.Backup.Clusters;
 
@@ -22,7 +23,7 @@ internal sealed class ClusterLink : IAsyncDisposable
     public ClusterLink(AdminOptions options, BackupServices services, ClientRuntime? runtime = null)
     {
         Admin = KafkaAdmin.Create(options, runtime ?? SocketRuntime.Create(options));
-        (Options, Services) = (options, services);
+        Services = services;
         _cluster = new ClusterClient(options, runtime ?? SocketRuntime.Create(options));
         _cluster.TrackAllTopics();
         _retries = new Retries(services, firstRetryMs: 0);
@@ -30,8 +31,6 @@ internal sealed class ClusterLink : IAsyncDisposable
     }
 
     public KafkaAdmin Admin { get; }
-
-    public AdminOptions Options { get; }
 
     public BackupServices Services { get; }
 
@@ -51,6 +50,10 @@ internal sealed class ClusterLink : IAsyncDisposable
         _retries.RunAsync(call, cancellation);
 
     public Task RetryAsync(Func<Task> call, CancellationToken cancellation) => _retries.RunAsync(call, cancellation);
+
+    /// <summary>Repeats a call that the cluster may lack or forbid, and returns such a refusal at once.</summary>
+    public Task<Outcome<T>> TryAsync<T>(Func<Task<T>> call, CancellationToken cancellation) =>
+        RetryAsync(() => Refusals.CatchAsync(call()), cancellation);
 
     public Task<IReadOnlyList<TopicView>> ListTopicsAsync(CancellationToken cancellation) =>
         RetryAsync(() => Admin.Topics.ListAsync(includeInternal: true, cancellation), cancellation);

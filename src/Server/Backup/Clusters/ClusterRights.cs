@@ -23,7 +23,7 @@ internal static class ClusterRights
                     (int)acl.Operation, (int)acl.Permission)),
             ];
         }
-        catch (KafkaException error) when (error.Code is ErrorCode.SecurityDisabled or ErrorCode.UnsupportedVersion)
+        catch (KafkaException error) when (error.Code == ErrorCode.SecurityDisabled)
         {
             return [];
         }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using KRaftSharp.Broker.ForeignLogs;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
@@ -8,17 +7,14 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Backup.Creating;
 using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Backup.Running;
 using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Backup.Clusters;
 
-/// <summary>Any Kafka cluster as the source of a backup. It only reads.</summary>
+/// <summary>A Kafka cluster as the source of a backup. It only reads.</summary>
 internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 {
-    private const int GroupWidth = 8;
-
     private readonly HashSet<string> _warnings = [];
     private readonly ConcurrentQueue<string> _unsaved = [];
     private readonly TopicListing _topics = new(link);
@@ -28,17 +24,18 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     public async Task<string> ReadClusterIdAsync(CancellationToken cancellation) => (await link.RetryAsync(
         () => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation)).ClusterId;
 
-    public async Task<SourceState> ReadStateAsync(TopicPattern topics, CancellationToken cancellation)
+    public async Task<SourceState> ReadStateAsync(
+        TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
     {
         _unsaved.Clear();
-        SavedGroup[] groups = await ReadGroupsAsync(topics, cancellation);
-        SavedAcl[]? acls = await IfAllowedAsync(
-            "the ACLs", "DESCRIBE on the cluster",
+        SavedGroup[] groups = await ReadGroupsAsync(topics, known, cancellation);
+        Outcome<SavedAcl[]> acls = await IfAllowedAsync(
+            "the ACLs", ApiKey.DescribeAcls, "DESCRIBE on the cluster",
             () => ClusterRights.ReadAclsAsync(Admin, cancellation), cancellation);
-        SavedQuota[]? quotas = await IfAllowedAsync(
-            "the quotas", "DESCRIBE_CONFIGS on the cluster",
+        Outcome<SavedQuota[]> quotas = await IfAllowedAsync(
+            "the quotas", ApiKey.DescribeClientQuotas, "DESCRIBE_CONFIGS on the cluster",
             () => ClusterRights.ReadQuotasAsync(Admin, cancellation), cancellation);
-        if (acls is null)
+        if (acls.Error == ErrorCode.ClusterAuthorizationFailed)
         {
             Skip("groups on which the login lacks DESCRIBE are not saved. Only with DESCRIBE on the cluster can it "
                 + "see if there are any");
@@ -53,19 +50,28 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 
         var configs = await EachAsync(
             () => Admin.Configs.DescribeAsync(views.Select(ResourceOf), new(), cancellation),
-            topic => new TopicPartition(topic.Name, 0), cancellation);
+            topic => new TopicPartition(topic.Name, 0), cancellation, WithoutConfigs);
         return new SourceState(
             [
                 .. views.Where(topic => configs.ContainsKey(ResourceOf(topic))).Select(topic => new SourceTopic(
                     topic.Name, topic.Id, topic.Partitions.Count, topic.Partitions[0].Replicas.Count,
-                    configs[ResourceOf(topic)])),
+                    configs[ResourceOf(topic)])
+                {
+                    LacksConfigs = configs[ResourceOf(topic)].Count == 0,
+                }),
             ],
-            groups, acls, quotas)
+            groups, acls.IsOk ? acls.Value : null, quotas.IsOk ? quotas.Value : null)
         {
             Unsaved = [.. _unsaved.Distinct().Order(StringComparer.Ordinal)],
         };
 
         static ConfigResource ResourceOf(TopicView topic) => ConfigResource.Topic(topic.Name);
+
+        IReadOnlyList<ConfigEntry> WithoutConfigs(Outcome refusal)
+        {
+            Skip("the configs of topics", ApiKey.DescribeConfigs, "DESCRIBE_CONFIGS on them", refusal);
+            return [];
+        }
     }
 
     public async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
@@ -113,11 +119,14 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 
     public Task<Dictionary<TopicPartition, ListedOffset>> ReadEpochEndsAsync(
         IReadOnlyDictionary<TopicPartition, int> epochs, CancellationToken cancellation) =>
-        EachAsync<TopicPartition, ListedOffset>(
-            async () => (await Admin.Logs.EndOffsetsOfEpochAsync(epochs, cancellation)).ToDictionary(
-                one => one.Key,
-                one => ForeignLog.HidesEpochs(one.Value.Error) ? Outcome.Of(new ListedOffset(-1, -1, -1)) : one.Value),
-            partition => partition, cancellation);
+        EachAsync(
+            () => Admin.Logs.EndOffsetsOfEpochAsync(epochs, cancellation), partition => partition, cancellation,
+            refusal =>
+            {
+                WarnOnce("only the last saved batch shows that a log is still the same, because "
+                    + Refusals.TextOf(ApiKey.OffsetForLeaderEpoch, refusal));
+                return new ListedOffset(-1, -1, -1);
+            });
 
     public Task<Dictionary<string, CopyOriginData>> ReadOriginsAsync(
         IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
@@ -128,9 +137,10 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         new BatchFetch(link, _topics, topic, partition, offset, cancellation).RunAsync();
 
     /// <summary>Repeats a call with several items until each has a value, or belongs to a deleted topic.</summary>
+    /// <param name="ifRefused">Gives the value of an item that the backup can do without.</param>
     private Task<Dictionary<TKey, TValue>> EachAsync<TKey, TValue>(
         Func<Task<IReadOnlyDictionary<TKey, Outcome<TValue>>>> call, Func<TKey, TopicPartition> partitionOf,
-        CancellationToken cancellation)
+        CancellationToken cancellation, Func<Outcome, TValue>? ifRefused = null)
         where TKey : notnull => link.RetryAsync(
             async () =>
             {
@@ -149,6 +159,12 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
                         }
                     }
 
+                    if (ifRefused is not null && Refusals.Has(result.Error))
+                    {
+                        values[key] = ifRefused(result);
+                        continue;
+                    }
+
                     ClusterLink.ThrowIfFailed(
                         key is TopicPartition ? key : $"topic {partition.Topic}", result.Error, result.Message);
                     values[key] = result.Value;
@@ -159,31 +175,36 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
             cancellation);
 
     /// <summary>Fails while some groups have no coordinator, because no broker would list them.</summary>
-    private async Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellation)
+    private async Task<SourceGroups> ListGroupsAsync(
+        TopicPattern topics, IEnumerable<string> known, CancellationToken cancellation)
     {
-        TopicView? offsets = (await _topics.ListAsync(cancellation))
-            .FirstOrDefault(topic => topic.Name == TopicNames.ConsumerOffsets);
-        return offsets?.Partitions.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline
-            ? throw new KafkaException(
-                ErrorCode.CoordinatorNotAvailable,
-                $"the offsets of some groups cannot be read: {offsets.Name}-{offline.Index} has no leader")
-            : await Admin.Groups.ListAsync(cancellation: cancellation);
+        await _topics.ListAsync(cancellation); // a broker without its metadata lists no groups either
+        SourceGroups groups = await GroupReads.OffsetsAsync(Admin, known, topics.Matches, isStable: false, cancellation);
+        foreach ((GroupListing group, Outcome result) in groups.Offsets.Where(one => !Refusals.Has(one.Value.Error)))
+        {
+            ClusterLink.ThrowIfFailed($"group {group.Id}", result.Error, result.Message);
+        }
+
+        return groups;
     }
 
-    private async Task<SavedGroup[]> ReadGroupsAsync(TopicPattern topics, CancellationToken cancellation)
+    private async Task<SavedGroup[]> ReadGroupsAsync(
+        TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
     {
-        IReadOnlyList<GroupListing> listed = await link.RetryAsync(() => ListGroupsAsync(cancellation), cancellation);
-        GroupListing[] all = [.. listed.DistinctBy(group => group.Id)];
-        var offsets = new SavedOffset[]?[all.Length];
-        await TaskGroup.ForEachAsync(
-            [.. Enumerable.Range(0, all.Length)], GroupWidth,
-            async (i, token) => offsets[i] = await IfAllowedAsync(
-                $"the offsets of group {all[i].Id}", "DESCRIBE on it",
-                () => ReadGroupAsync(all[i], topics, token), token),
-            cancellation);
-        int[] readers = [.. Enumerable.Range(0, all.Length).Where(i => offsets[i]?.Length > 0)];
-        List<OriginalGroup> groups = await link.RetryAsync(
-            () => GroupReads.DescribeAsync(Admin, readers.Select(i => all[i]), cancellation), cancellation);
+        Dictionary<string, SavedGroup> earlier = known.Where(group => !group.IsShare).ToDictionary(group => group.Id);
+        SourceGroups all =
+            await link.RetryAsync(() => ListGroupsAsync(topics, earlier.Keys, cancellation), cancellation);
+        all.Gaps().ToList().ForEach(gap => Skip(gap.Detail));
+        foreach ((GroupListing group, Outcome refusal) in all.Offsets.Where(one => !one.Value.IsOk))
+        {
+            ApiKey request = group.Type == GroupType.Share ? ApiKey.DescribeShareGroupOffsets : ApiKey.OffsetFetch;
+            Skip($"the offsets of group {group.Id}", request, "DESCRIBE on it", refusal);
+        }
+
+        GroupListing[] readers =
+            [.. all.Offsets.Keys.Where(one => all.Offsets[one] is { IsOk: true, Value.Count: > 0 })];
+        List<OriginalGroup> groups =
+            await link.RetryAsync(() => GroupReads.DescribeAsync(Admin, readers, cancellation), cancellation);
         if (groups.FindAll(group => group.Configs is null) is [var first, ..] unread)
         {
             Skip($"the configs of {Amounts.Of(unread.Count, "group")}, such as {first.Id}, are not saved: the "
@@ -192,59 +213,37 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 
         return
         [
-            .. groups.Zip(readers, (group, i) => new SavedGroup(
-                group.Id, offsets[i]!, group.IsShare,
-                group.Configs?.Select(one => new SavedConfig(one.Name, one.Value!, one.Source)).ToArray(),
-                ExactlyOnce.IsStopped(all[i]))),
+            .. groups.Zip(readers, (group, listing) => new SavedGroup(
+                group.Id,
+                [
+                    .. all.Offsets[listing].Value.Select(
+                        one => new SavedOffset(one.Key.Topic, one.Key.Partition, one.Value.Offset, one.Value.Metadata)),
+                ],
+                group.IsShare,
+                SourceGroups.IsListed(listing)
+                    ? group.Configs?.Select(one => new SavedConfig(one.Name, one.Value!, one.Source)).ToArray()
+                    : earlier[group.Id].Configs,
+                ExactlyOnce.IsStopped(listing))),
         ];
     }
 
-    private async Task<SavedOffset[]> ReadGroupAsync(
-        GroupListing group, TopicPattern topics, CancellationToken cancellation)
+    private async Task<Outcome<T>> IfAllowedAsync<T>(
+        string part, ApiKey request, string right, Func<Task<T>> read, CancellationToken cancellation)
     {
-        List<SavedOffset> saved = [];
-        try
+        Outcome<T> result = await link.TryAsync(read, cancellation);
+        if (!result.IsOk)
         {
-            foreach ((TopicPartition partition, OffsetAndMetadata offset) in
-                await GroupReads.OffsetsAsync(Admin, group, cancellation))
-            {
-                if (offset.Offset >= 0 && topics.Matches(partition.Topic))
-                {
-                    saved.Add(new SavedOffset(partition.Topic, partition.Partition, offset.Offset, offset.Metadata));
-                }
-            }
-        }
-        catch (KafkaException error) when (error.Code == ErrorCode.GroupIdNotFound)
-        {
-            // The group was deleted after it was listed.
-        }
-        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion && group.Type == GroupType.Share)
-        {
-            Skip($"the share group {group.Id} is not saved: the cluster does not tell its start offsets");
+            Skip(part, request, right, result);
         }
 
-        return [.. saved];
+        return result;
     }
 
-    private async Task<T?> IfAllowedAsync<T>(
-        string part, string right, Func<Task<T>> read, CancellationToken cancellation)
-        where T : class
+    private void Skip(string part, ApiKey request, string right, Outcome refusal)
     {
-        try
-        {
-            return await link.RetryAsync(read, cancellation);
-        }
-        catch (KafkaException error) when (
-            error.Code is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed)
-        {
-            Skip($"{part} are not saved: the login lacks {right}");
-            return null;
-        }
-        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
-        {
-            Skip($"{part} are not saved: {error.Message}");
-            return null;
-        }
+        bool lacksRight = refusal.Error is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
+            or ErrorCode.TopicAuthorizationFailed;
+        Skip($"{part} are not saved: {(lacksRight ? $"the login lacks {right}" : Refusals.TextOf(request, refusal))}");
     }
 
     /// <summary>Notes a part that the point lacks.</summary>

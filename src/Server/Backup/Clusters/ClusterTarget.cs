@@ -30,13 +30,14 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
         Original original, IReadOnlySet<string> others, CancellationToken cancellation) =>
         new TargetSurvey(link, cancellation).ReadAsync(original, others);
 
-    public async Task CheckAsync(
+    public virtual async Task<AcceptedTopics> CheckAsync(
         string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation)
     {
         if (hasAcls)
         {
-            await link.RetryAsync(
+            Outcome trial = await link.TryAsync(
                 () => link.Admin.Acls.DescribeAsync(new AclFilter { Host = "*" }, cancellation), cancellation);
+            ClusterLink.ThrowIfFailed("--acls", trial.Error, trial.Message);
         }
 
         foreach (List<NewTopic> some in await MissingAsync(id, topics, cancellation))
@@ -52,6 +53,8 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
                 },
                 cancellation);
         }
+
+        return new(topics, []);
     }
 
     public Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
@@ -155,15 +158,9 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
 
     private static async Task<Dictionary<string, long>> ReadRoomAsync(ClusterLink link, CancellationToken cancellation)
     {
-        try
-        {
-            return (await link.RetryAsync(new TargetSurvey(link, cancellation).DisksAsync, cancellation))
-                .Where(disk => disk.Value.UsableBytes >= 0).ToDictionary(
-                    disk => $"{disk.Key.Path} of broker {disk.Key.Broker}", disk => DiskRoom.FreeOf(disk.Value));
-        }
-        catch (KafkaException error) when (!ErrorCodes.IsRetriable(error.Code))
-        {
-            return []; // the plan has named this
-        }
+        // The plan has named a refusal.
+        var disks = await link.TryAsync(new TargetSurvey(link, cancellation).DisksAsync, cancellation);
+        return (disks.IsOk ? disks.Value : []).Where(disk => disk.Value.UsableBytes >= 0).ToDictionary(
+            disk => $"{disk.Key.Path} of broker {disk.Key.Broker}", disk => DiskRoom.FreeOf(disk.Value));
     }
 }

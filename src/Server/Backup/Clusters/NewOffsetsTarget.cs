@@ -7,30 +7,57 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Backup.Restoring;
+using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Backup.Clusters;
 
-/// <summary>Any Kafka cluster, written as by an idempotent producer.</summary>
+/// <summary>A Kafka cluster, written as by an idempotent producer.</summary>
 /// <remarks>A topic gets its own configs after its records, which they could reject or change. Until then it has a
 /// <c>retention.ms</c> of millions of years whose digits name the restore: Kafka has no other place for a mark that
 /// is created together with the topic.</remarks>
 internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
 {
     private const string RetentionKey = "retention.ms";
+    private const string PolicyKey = "cleanup.policy";
+    private const string SizeKey = "max.message.bytes";
     private const long MarkBase = 1L << 62;
     private const short LastVersionWithNames = 12;
 
     private readonly ConcurrentDictionary<TopicPartition, long> _firstOffsets = new();
+    private readonly Dictionary<string, Dictionary<string, string>> _openConfigs = [];
     private Task<ILookup<string?, string>>? _topicsByMark;
-    private Dictionary<string, string> _openConfigs = [];
     private InitProducerIdResponse _producer = new();
+    private bool _hasMark;
 
     public override bool KeepsOffsets => false;
 
     public override async Task<IReadOnlyCollection<string>> ListUnfinishedAsync(
         string id, CancellationToken cancellation) =>
         [.. (await (_topicsByMark ??= ReadMarksAsync(cancellation)))[MarkOf(id)]];
+
+    public override async Task<AcceptedTopics> CheckAsync(
+        string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation)
+    {
+        ConfigTrials trials = new(Link, [.. await ListUnfinishedAsync(id, cancellation)], cancellation);
+        (Dictionary<string, string> open, int maxBytes) = await ChooseOpenConfigsAsync(id, topics[0], trials);
+        _hasMark = open.ContainsKey(RetentionKey);
+        List<PlanItem> gaps = _hasMark ? [] : [PlanItem.LeftOut(
+            PlanKinds.Cluster, "", $"the cluster limits {RetentionKey}, so a restore that stops cannot continue",
+            "If it stops, delete its topics and begin again")];
+        List<NewTopic> accepted = [];
+        foreach (NewTopic topic in topics)
+        {
+            Dictionary<string, string> refused = await trials.RefusedAsync(topic);
+            gaps.AddRange(refused.Select(one => GapOf(topic, one.Key, one.Value)));
+            accepted.Add(topic with { Configs = topic.Configs.ExceptBy(refused.Keys, one => one.Key).ToDictionary() });
+            _openConfigs[topic.Name] = open.UnionBy(EarlyConfigsOf(accepted[^1]), one => one.Key).ToDictionary();
+        }
+
+        await base.CheckAsync(id, accepted, hasAcls, cancellation);
+        await base.CheckAsync(id, accepted.ConvertAll(Opened), hasAcls: false, cancellation);
+        return new(accepted, gaps, maxBytes);
+    }
 
     protected override async Task CreateMissingAsync(
         string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
@@ -45,7 +72,6 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
                 return result;
             },
             cancellation);
-        _openConfigs = await ChooseOpenConfigsAsync(id, topics[0], cancellation);
         foreach (List<NewTopic> some in await MissingAsync(id, topics, cancellation))
         {
             await Link.RetryAsync(() => CreateAsync(id, some, cancellation), cancellation);
@@ -78,6 +104,13 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
             {
                 using BrokerResponse response = await leader.SendAsync(request, new(3, LastVersionWithNames));
                 var result = ((ProduceResponse)response.Message!).Responses[0].PartitionResponses[0];
+                if (result.ErrorCode is ErrorCode.InvalidRecord or ErrorCode.CorruptMessage
+                    && CanPauseCompaction(partition.Topic) && LacksKey(batches.Span))
+                {
+                    await PauseCompactionAsync(partition.Topic, cancellation);
+                    throw new KafkaException(ErrorCode.CorruptMessage, $"{partition} refuses a record without a key");
+                }
+
                 if (result.ErrorCode != ErrorCode.DuplicateSequenceNumber)
                 {
                     ClusterLink.ThrowIfFailed(partition, result.ErrorCode, result.ErrorMessage);
@@ -97,8 +130,9 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
         {
             changes[ConfigResource.Topic(topic.Name)] =
             [
-                .. topic.Configs.Except(OpenConfigsOf(topic)).Select(one => ConfigChange.Set(one.Key, one.Value)),
-                .. _openConfigs.Keys.Except(topic.Configs.Keys).Select(ConfigChange.Delete),
+                .. topic.Configs.Except(_openConfigs[topic.Name].Where(one => one.Key != PolicyKey))
+                    .Select(one => ConfigChange.Set(one.Key, one.Value)),
+                .. _openConfigs[topic.Name].Keys.Except(topic.Configs.Keys).Select(ConfigChange.Delete),
             ];
         }
 
@@ -120,11 +154,78 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
 
     private static string MarkOf(string id) => $"{MarkBase + Crc32C.Compute(Encoding.UTF8.GetBytes(id))}";
 
-    // A tiered topic must upload from its first record on.
-    private Dictionary<string, string> OpenConfigsOf(NewTopic topic) => topic.Configs.Keys.Any(CopiedConfigs.IsTiering)
-        ? topic.Configs.Where(one => CopiedConfigs.IsTiering(one.Key) || one.Key == "segment.bytes")
-            .Where(one => one.Value != "-1").Concat(_openConfigs).ToDictionary()
-        : _openConfigs;
+    private static PlanItem GapOf(NewTopic topic, string key, string reason) => new(
+        PlanKinds.Topic, topic.Name, RetentionPolicy.TopicKeys.Contains(key) ? PlanResults.Lost : PlanResults.LeftOut,
+        $"the cluster refuses {key}={topic.Configs[key]}, so its own default applies: {reason}",
+        "Have the cluster's limit changed, or check that the default fits");
+
+    // A tiered topic must upload from its first record on, and some services allow no later change to compaction.
+    private static IEnumerable<KeyValuePair<string, string>> EarlyConfigsOf(NewTopic topic) => topic.Configs.Where(
+        one => CopiedConfigs.IsTiering(one.Key) || one.Key == "segment.bytes"
+            ? one.Value != "-1" && topic.Configs.Keys.Any(CopiedConfigs.IsTiering)
+            : one.Key is PolicyKey or RetentionKey || CopiedConfigs.IsCompaction(one.Key));
+
+    private static bool LacksKey(ReadOnlySpan<byte> batches)
+    {
+        foreach (RecordBatchView batch in new RecordBatchEnumerator(batches))
+        {
+            using RecordReader records = new(batch);
+            while (records.MoveNext())
+            {
+                if (!records.Current.HasKey)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns the configs under which a topic takes each record as it is and keeps it, as far as the cluster
+    /// allows them.</summary>
+    private static async Task<(Dictionary<string, string> Configs, int MaxBytes)> ChooseOpenConfigsAsync(
+        string id, NewTopic first, ConfigTrials trials)
+    {
+        const string AfterKey = "message.timestamp.after.max.ms";
+        Dictionary<string, string> configs = new()
+        {
+            [RetentionKey] = MarkOf(id),
+            ["retention.bytes"] = "-1",
+            [SizeKey] = $"{int.MaxValue}",
+            ["message.timestamp.type"] = "CreateTime",
+            ["message.timestamp.before.max.ms"] = $"{long.MaxValue}",
+            [AfterKey] = $"{long.MaxValue}",
+        };
+        Dictionary<string, string> refused = await trials.RefusedAsync(first with { Configs = configs });
+        if (refused.ContainsKey(AfterKey))
+        {
+            // Before 3.6, Kafka has one key for both limits (KIP-937).
+            configs["message.timestamp.difference.max.ms"] = $"{long.MaxValue}";
+            refused = await trials.RefusedAsync(first with { Configs = configs });
+        }
+
+        configs = configs.ExceptBy(refused.Keys, one => one.Key).ToDictionary();
+        return refused.ContainsKey(SizeKey) && await trials.HighestAsync(first, SizeKey) is > 0 and int limit
+            ? (new(configs) { [SizeKey] = $"{limit}" }, limit)
+            : (configs, int.MaxValue);
+    }
+
+    private NewTopic Opened(NewTopic topic) => topic with { Configs = _openConfigs[topic.Name] };
+
+    // Without the mark, the policy "delete" would remove old records.
+    private bool CanPauseCompaction(string topic) =>
+        _hasMark && _openConfigs[topic].GetValueOrDefault(PolicyKey, "delete") != "delete";
+
+    /// <summary>Lets a compacted topic take the records without a key from the time before its compaction.</summary>
+    private async Task PauseCompactionAsync(string topic, CancellationToken cancellation)
+    {
+        Dictionary<string, string> configs = new(_openConfigs[topic]) { [PolicyKey] = "delete" };
+        Dictionary<ConfigResource, IReadOnlyDictionary<string, string>> change =
+            new() { [ConfigResource.Topic(topic)] = configs };
+        Outcome result = (await Link.Admin.Configs.ReplaceAsync(change, false, cancellation)).Values.Single();
+        ClusterLink.ThrowIfFailed($"topic {topic} has records without a key", result.Error, result.Message);
+    }
 
     private async Task<ILookup<string?, string>> ReadMarksAsync(CancellationToken cancellation)
     {
@@ -134,36 +235,9 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
             name => configs[ConfigResource.Topic(name)].Value.FirstOrDefault(one => one.Name == RetentionKey)?.Value);
     }
 
-    /// <summary>Returns the configs under which a topic takes any record as it is, and keeps it.</summary>
-    private async Task<Dictionary<string, string>> ChooseOpenConfigsAsync(
-        string id, NewTopic first, CancellationToken cancellation)
-    {
-        Dictionary<string, string> configs = new()
-        {
-            [RetentionKey] = MarkOf(id),
-            ["retention.bytes"] = "-1",
-            ["cleanup.policy"] = "delete",
-            ["max.message.bytes"] = $"{int.MaxValue}",
-            ["message.timestamp.type"] = "CreateTime",
-        };
-        Dictionary<string, string> current = new(configs)
-        {
-            ["message.timestamp.before.max.ms"] = $"{long.MaxValue}",
-            ["message.timestamp.after.max.ms"] = $"{long.MaxValue}",
-        };
-
-        // Before 3.6, Kafka has one key for both limits (KIP-937).
-        configs["message.timestamp.difference.max.ms"] = $"{long.MaxValue}";
-        var trial = await Link.Admin.Topics.CreateAsync([first with { Configs = current }], true, cancellation);
-        bool isOld = trial[first.Name] is { Error: ErrorCode.InvalidConfig } rejected
-            && rejected.Text.Contains("message.timestamp.", StringComparison.Ordinal);
-        return isOld ? configs : current;
-    }
-
     private async Task CreateAsync(string id, List<NewTopic> topics, CancellationToken cancellation)
     {
-        var results = await Link.Admin.Topics.CreateAsync(
-            topics.Select(topic => topic with { Configs = OpenConfigsOf(topic) }), false, cancellation);
+        var results = await Link.Admin.Topics.CreateAsync(topics.Select(Opened), false, cancellation);
 
         // A topic that exists with the mark is from a request whose response was lost.
         HashSet<string> own = results.Values.Any(result => result.Error == ErrorCode.TopicAlreadyExists)

@@ -43,7 +43,7 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
             OwnConfigs = await TryAsync("its groups' configs", () => GroupConfigsAsync(original)) ?? [],
             Acls = original.Acls.Count > 0 ? await TryAsync("its ACLs", AclsAsync) ?? [] : [],
             Schemas = original.Schemas is not null && others.Contains(SchemasTopic.Name)
-                ? await TryAsync("its schemas", () => SchemaReads.ReadAsync(Admin, link.Options, cancellation))
+                ? await TryAsync("its schemas", () => SchemaReads.ReadAsync(Admin, cancellation))
                 : new SchemaIds(),
             Room = DiskRoom.Of(
                 (await TryAsync("its disks", DisksAsync) ?? []).Values, topic => !others.Contains(topic)),
@@ -102,7 +102,7 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
     {
         try
         {
-            return await link.RetryAsync(read, cancellation);
+            return (await link.TryAsync(read, cancellation)).Value;
         }
         catch (KafkaException error)
         {

@@ -13,7 +13,8 @@ internal interface IBackupSource
 {
     Task<string> ReadClusterIdAsync(CancellationToken cancellation);
 
-    Task<SourceState> ReadStateAsync(TopicPattern topics, CancellationToken cancellation);
+    /// <param name="known">The groups of an earlier state, which the cluster may no longer list.</param>
+    Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation);
 
     Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
         IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation);
@@ -54,6 +55,9 @@ internal sealed record SourceState(
 internal sealed record SourceTopic(
     string Name, Uuid Id, int Partitions, int Replicas, IReadOnlyList<ConfigEntry> Configs)
 {
+    /// <inheritdoc cref="SavedTopic.LacksConfigs"/>
+    public bool LacksConfigs { get; init; }
+
     public IEnumerable<TopicPartition> All => Enumerable.Range(0, Partitions).Select(i => new TopicPartition(Name, i));
 
     public bool IsCompacted => ValueOf("cleanup.policy")?.Contains("compact", StringComparison.Ordinal) == true;

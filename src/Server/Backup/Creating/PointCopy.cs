@@ -138,7 +138,10 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
                where !entry.IsDefault || CopiedConfigs.Decides(entry.Name)
                select new SavedConfig(entry.Name, entry.Value!, entry.Source),
         ];
-        return new SavedTopic(topic.Name, topic.Id.ToString(), topic.Replicas, configs, partitions);
+        return new SavedTopic(topic.Name, topic.Id.ToString(), topic.Replicas, configs, partitions)
+        {
+            LacksConfigs = topic.LacksConfigs,
+        };
     }
 
     private SavedPartition Saved(PartitionCopy[] chain, string? index, HashSet<long> unfinished)

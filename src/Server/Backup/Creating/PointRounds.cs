@@ -24,7 +24,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
         for (int round = 1; ; round++)
         {
             // The group offsets come before the ends, so that no group is ahead of the records.
-            SourceState state = await source.ReadStateAsync(pattern, cancellation);
+            SourceState state = await source.ReadStateAsync(pattern, point?.Groups ?? [], cancellation);
             MirrorWait mirrors = new(source, archive.Services);
             await mirrors.BeforeEndsAsync(state.Topics, cancellation);
             var ends = await _planner.ReadSettledEndsAsync([.. state.Topics.SelectMany(one => one.All)], cancellation);
@@ -82,7 +82,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
         if (lost.Exists(range => range.Owners.Any()))
         {
             // An application commits and purges during the run too.
-            SourceState later = await source.ReadStateAsync(pattern, cancellation);
+            SourceState later = await source.ReadStateAsync(pattern, state.Groups, cancellation);
             lost.RemoveAll(range => range.IsPurged(later.Groups));
         }
 

@@ -53,6 +53,9 @@ internal sealed record SavedTopic(
 
     /// <summary>True if the cleaner can have removed a key's value because of a newer one after the point.</summary>
     public bool MayLackKeys { get; init; }
+
+    /// <summary>True if the cluster has refused to tell the configs.</summary>
+    public bool LacksConfigs { get; init; }
 }
 
 /// <summary>The state of the mirror that wrote a topic.</summary>

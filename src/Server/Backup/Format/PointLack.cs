@@ -48,6 +48,13 @@ internal sealed record PointLack(string Topic, string Detail, string Remedy, boo
                 "Raise that config, and begin a new backup", IsLoss: false);
         }
 
+        if (topic.LacksConfigs)
+        {
+            yield return new(
+                topic.Name, "its configs are not saved, so it is restored without retention and compaction",
+                "Set its configs after the restore", IsLoss: false);
+        }
+
         if (topic.MayLackKeys)
         {
             yield return new(

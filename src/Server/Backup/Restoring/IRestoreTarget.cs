@@ -20,8 +20,10 @@ internal interface IRestoreTarget
     /// <param name="others">The topics of the cluster that do not belong to the restore.</param>
     Task<Destination> DescribeAsync(Original original, IReadOnlySet<string> others, CancellationToken cancellation);
 
-    /// <summary>Throws if the cluster would not create the topics, or not take ACLs.</summary>
-    Task CheckAsync(string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation);
+    /// <summary>Returns the topics as the cluster would create them. Throws if it would not, or not take ACLs.
+    /// </summary>
+    Task<AcceptedTopics> CheckAsync(
+        string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation);
 
     /// <summary>Creates the topics that the restore does not have yet.</summary>
     Task BeginAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
@@ -49,3 +51,8 @@ internal interface IRestoreTarget
     /// <summary>Aborts the open transactions, and then makes all topics ordinary ones in one step.</summary>
     Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
 }
+
+/// <param name="Topics">The topics without the configs that the cluster refuses.</param>
+/// <param name="Gaps">The items that name those configs.</param>
+internal sealed record AcceptedTopics(
+    IReadOnlyList<NewTopic> Topics, IReadOnlyList<PlanItem> Gaps, int MaxBatchBytes = int.MaxValue);

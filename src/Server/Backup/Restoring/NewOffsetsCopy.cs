@@ -26,7 +26,8 @@ internal sealed class NewOffsetsCopy(RestorePlan plan, IRestoreTarget target)
         ILookup<RestoredPartition, SavedOffset> committed =
             plan.Groups.SelectMany(group => group.Offsets).ToLookup(offset => records.Find(offset)!);
         Dictionary<RestoredPartition, Renumbering> logs = records.Partitions.ToDictionary(
-            one => one, one => new Renumbering(one, aborted[one], committed[one].Select(offset => offset.Offset)));
+            one => one,
+            one => new Renumbering(one, aborted[one], committed[one].Select(old => old.Offset), plan.MaxBatchBytes));
         await TaskGroup.ForEachAsync(
             records.Partitions, Width,
             async (one, token) => logs[one].End = await target.ReadEndAsync(one.Target, 0, token) ?? 0, cancellation);
@@ -47,6 +48,24 @@ internal sealed class NewOffsetsCopy(RestorePlan plan, IRestoreTarget target)
         }
 
         return (partition, offset) => new(logs[partition].NewOffsetOf(offset.Offset), offset.Metadata);
+    }
+
+    /// <summary>Reads the pieces that can have a record above a cluster's limit.</summary>
+    /// <exception cref="BackupException">There is such a record.</exception>
+    public static Task CheckSizesAsync(RestoredRecords records, int limit, CancellationToken cancellation)
+    {
+        // A record can grow when it is compressed again.
+        int safe = limit / 2;
+        return Array.Exists(records.Partitions, one => one.LargestPiece > safe)
+            ? records.ReadAsync((_, piece) => piece.Size > safe, CheckAsync, null, cancellation)
+            : Task.CompletedTask;
+
+        Task CheckAsync(RestoredPartition partition, Memory<byte> batches, CancellationToken token) =>
+            new Renumbering(partition, [], [], limit).Convert(batches.Span).Find(one => one.Length > limit) is { } large
+                ? throw new BackupException(
+                    $"{partition.Source} has a record that needs max.message.bytes={large.Length}, and the cluster "
+                    + $"allows {limit}; nothing was changed", "have that limit raised, or choose other topics")
+                : Task.CompletedTask;
     }
 
     public static BackupException ForeignRecords(TopicPartition partition) => new(

@@ -9,10 +9,10 @@ namespace KRaftSharp.Server.Backup.Restoring;
 /// timestamp, key, value and headers, and with the codec that it had.</summary>
 /// <param name="groupOffsets">The old offsets for which <see cref="NewOffsetOf"/> is called.</param>
 internal sealed class Renumbering(
-    RestoredPartition partition, IEnumerable<FetchResponse.AbortedTransaction> aborted, IEnumerable<long> groupOffsets)
+    RestoredPartition partition, IEnumerable<FetchResponse.AbortedTransaction> aborted, IEnumerable<long> groupOffsets,
+    int maxBatchBytes)
 {
-    private const int BatchBytes = 512 * 1024;
-
+    private readonly int _batchBytes = Math.Min(512 * 1024, maxBatchBytes / 2);
     private readonly AbortedRanges _aborted = new(aborted);
     private readonly Queue<long> _waiting = new(groupOffsets.Distinct().Order());
     private readonly Dictionary<long, long> _translated = [];
@@ -46,7 +46,7 @@ internal sealed class Renumbering(
                     continue;
                 }
 
-                if (batch.Compression != codec || builder.UncompressedSize + records.Current.SizeInBytes > BatchBytes)
+                if (batch.Compression != codec || builder.UncompressedSize + records.Current.SizeInBytes > _batchBytes)
                 {
                     Close(builder, codec = batch.Compression, built);
                 }

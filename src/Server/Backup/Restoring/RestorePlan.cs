@@ -22,6 +22,9 @@ internal sealed record RestorePlan(
     /// <summary>The groups, with only their offsets in the restored partitions, under the old names.</summary>
     public SavedGroup[] Groups { get; init; } = [];
 
+    /// <summary>The size of the largest batch that the cluster takes.</summary>
+    public int MaxBatchBytes { get; init; } = int.MaxValue;
+
     public SavedQuota[] Quotas { get; init; } = [];
 
     /// <exception cref="BackupException">The copy does not fit, or has a loss that is not accepted.</exception>
@@ -66,12 +69,15 @@ internal sealed class RestoredPartition(TopicPartition source, TopicPartition ta
     /// <summary>The key of the oldest index with pieces of this log. Older ones can have those of another.</summary>
     public string? OldestIndex { get; set; }
 
+    public int LargestPiece { get; private set; }
+
     public bool HasTransactions { get; private set; }
 
     public void Count(Piece piece)
     {
         HasTransactions |= piece.Contents.HasTransactions;
         Bytes += piece.Size;
+        LargestPiece = Math.Max(LargestPiece, piece.Size);
         if (piece.Contents.MinTimestamp >= 0)
         {
             MinTimestamp = Math.Min(MinTimestamp, piece.Contents.MinTimestamp);

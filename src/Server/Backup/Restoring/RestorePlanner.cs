@@ -55,12 +55,14 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
                 Configs = copy.Configs[ConfigResource.Topic(topic.NewName)],
             }),
         ];
-        await target.CheckAsync(choice.Id, creations, copy.Acls.Count > 0, cancellation);
+        AcceptedTopics accepted = await target.CheckAsync(choice.Id, creations, copy.Acls.Count > 0, cancellation);
+        await NewOffsetsCopy.CheckSizesAsync(records, accepted.MaxBatchBytes, cancellation);
         RestoredTopic[] topics =
-            [.. saved.Select((topic, i) => new RestoredTopic(topic.Name, creations[i], partitions[i], lifted[i]))];
+            [.. saved.Select((one, i) => new RestoredTopic(one.Name, accepted.Topics[i], partitions[i], lifted[i]))];
         return new RestorePlan(choice.Id, point, topics, records, choice.IsResumed)
         {
-            Copy = copy,
+            Copy = CopyPlan.Of(original, here with { Gaps = [.. here.Gaps, .. accepted.Gaps] }),
+            MaxBatchBytes = accepted.MaxBatchBytes,
             AcceptsLoss = options.AcceptsLoss,
             UsesNext = choice.Between is not null,
             Groups = groups,

@@ -6,7 +6,6 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Copying;
-using KRaftSharp.Server.Operations;
 using GroupOffsets = System.Collections.Generic.Dictionary<
     KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
@@ -18,11 +17,13 @@ namespace KRaftSharp.Server.Mirroring.Source;
 internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = null) : IAsyncDisposable
 {
     private const int TopicsPerRequest = 500;
-    private const int ParallelGroups = 32;
 
     private readonly KafkaAdmin _admin = KafkaAdmin.Create(
         options.Client with { ApiTimeout = timeout ?? options.Client.ApiTimeout },
         options.Runtime ?? SocketRuntime.Create(options.Client));
+
+    // A group can commit for the first time as it stops, and be missing from the next list.
+    private string[] _lastGroups = [];
 
     /// <summary>The addresses without the schemes, slashes and spaces that the client allows.</summary>
     public string Servers => string.Join(',', options.Client.ParseBootstrap());
@@ -87,25 +88,19 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
         return configs;
     }
 
-    /// <summary>Returns the offsets in the selected topics, or the error, for each group.</summary>
-    /// <param name="isStable">True to wait for the offsets of open transactions (KIP-447).</param>
-    public async Task<Dictionary<GroupListing, Outcome<GroupOffsets>>> OffsetsAsync(
-        Func<string, bool> selects, bool isStable, CancellationToken cancellation)
+    /// <inheritdoc cref="GroupReads.OffsetsAsync"/>
+    public async Task<SourceGroups> OffsetsAsync(
+        IEnumerable<string> known, Func<string, bool> selects, bool isStable, CancellationToken cancellation)
     {
-        // Only listed groups are looked up: the search for a coordinator would create the source's offsets topic.
-        IReadOnlyList<GroupListing> groups =
-            await CallAsync("list the source's groups", Coordinators.ListAllGroupsAsync(_admin, cancellation));
-        Dictionary<GroupListing, Outcome<GroupOffsets>> offsets = [];
-        foreach (GroupListing[] some in groups.DistinctBy(group => group.Id).Chunk(ParallelGroups))
-        {
-            var results = await Task.WhenAll(some.Select(one => OffsetsAsync(one, selects, isStable, cancellation)));
-            foreach ((GroupListing group, var result) in some.Zip(results))
-            {
-                offsets[group] = result;
-            }
-        }
-
-        return offsets;
+        SourceGroups groups = await CallAsync(
+            "list the source's groups",
+            GroupReads.OffsetsAsync(_admin, known.Concat(_lastGroups), selects, isStable, cancellation));
+        _lastGroups = [.. groups.Offsets.Where(one => !Refusals.Has(one.Value.Error)).Select(one => one.Key.Id)];
+        return new(
+            groups.Offsets.ToDictionary(one => one.Key, one => one.Value.IsOk
+                ? one.Value
+                : Outcome.Failed<GroupOffsets>(one.Value.Error, options.Hide(one.Value.Text))),
+            groups.ListError is { } error ? options.Hide(error) : null);
     }
 
     /// <summary>Returns the offsets of one group. Unlike a list, it fails if the login may not see one.</summary>
@@ -140,7 +135,7 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
         CallAsync("read the configs of the source's groups", GroupReads.DescribeAsync(_admin, groups, cancellation));
 
     public Task<SchemaIds> SchemasAsync(CancellationToken cancellation) =>
-        CallAsync("read the topic _schemas", SchemaReads.ReadAsync(_admin, options.Client, cancellation));
+        CallAsync("read the topic _schemas", SchemaReads.ReadAsync(_admin, cancellation));
 
     /// <summary>Returns the bytes of the partitions on the disks of their brokers.</summary>
     public async Task<Dictionary<TopicPartition, long>> SizesAsync(
@@ -161,37 +156,6 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
     {
         await _admin.DisposeAsync();
         options.Dispose();
-    }
-
-    private async Task<Outcome<GroupOffsets>> OffsetsAsync(
-        GroupListing group, Func<string, bool> selects, bool isStable, CancellationToken cancellation)
-    {
-        try
-        {
-            // The open transactions of other topics must not delay this.
-            var offsets = (await GroupReads.OffsetsAsync(_admin, group, cancellation))
-                .Where(one => selects(one.Key.Topic)).ToDictionary();
-            return Outcome.Of(isStable && offsets.Count > 0 && group.Type != GroupType.Share
-                ? await StableAsync(group.Id, offsets, cancellation)
-                : offsets);
-        }
-        catch (KafkaException error)
-        {
-            return Outcome.Failed<GroupOffsets>(error.Code, options.Hide(error.Message));
-        }
-    }
-
-    private async Task<GroupOffsets> StableAsync(
-        string group, GroupOffsets offsets, CancellationToken cancellation)
-    {
-        try
-        {
-            return new(await _admin.Groups.ListOffsetsAsync(group, offsets.Keys, requireStable: true, cancellation));
-        }
-        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
-        {
-            return offsets;
-        }
     }
 
     private async Task<T> CallAsync<T>(string purpose, Task<T> call)

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Server.Copying;
 
@@ -8,7 +9,7 @@ internal static class AclSync
 {
     public static async Task RunAsync(SyncRound round)
     {
-        IReadOnlyList<AclBinding> source = await round.Source.AclsAsync(new AclFilter(), round.Cancellation);
+        IReadOnlyList<AclBinding> source = await ReadAsync(round);
         await round.ReadSourceAsync([]);
         MirroredTopics ours = round.Topics;
         ILookup<bool, string> topics = ours.Own.ToLookup(one => one.State.IsFollowing, one => one.Name);
@@ -22,6 +23,20 @@ internal static class AclSync
         // Denials come first and go last, because the ACLs may need several requests.
         await round.Local.CreateAclsAsync(plan.Add.OrderByDescending(IsDenial));
         await round.Local.DeleteAclsAsync(plan.Remove.OrderBy(IsDenial));
+    }
+
+    private static async Task<IReadOnlyList<AclBinding>> ReadAsync(SyncRound round)
+    {
+        try
+        {
+            return await round.Source.AclsAsync(new AclFilter(), round.Cancellation);
+        }
+        catch (MirrorException error) when (Refusals.Has(error.Error))
+        {
+            throw new MirrorException(
+                error.Error,
+                $"{error.Message}. To switch without them: kraftsharp mirror alter {round.Mirror.Name} --acls false");
+        }
     }
 
     private static bool IsDenial(AclBinding acl) => acl.Permission == AclPermission.Deny;

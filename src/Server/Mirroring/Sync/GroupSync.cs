@@ -30,7 +30,8 @@ internal sealed class GroupSync(SyncRound round)
             .. round.Topics.Own.Where(one => one.State.IsFollowing && round.Promoted?.Invoke(one.Name) != false)
                 .Select(one => one.Name),
         ];
-        Dictionary<string, GroupOffsets> source = await ReadSourceAsync(topics);
+        List<CopiedGroup> copied = await CopiedGroup.ReadAsync(round.Local, topics, one => one.Type != GroupType.Share);
+        Dictionary<string, GroupOffsets> source = await ReadSourceAsync(topics, copied);
         Dictionary<string, int> coordinators = await round.Local.FindCoordinatorsAsync(source.Keys);
         Dictionary<string, GroupOffsets> here =
             await round.Local.CommittedAsync(coordinators.Where(one => !IsShare(one.Key)).ToDictionary());
@@ -70,7 +71,7 @@ internal sealed class GroupSync(SyncRound round)
         }
 
         await CopyConfigsAsync();
-        await RemoveDeletedAsync(topics, source);
+        await RemoveDeletedAsync(copied, source);
         return _firstError is null ? DescribeMoved() : throw _firstError;
     }
 
@@ -97,11 +98,9 @@ internal sealed class GroupSync(SyncRound round)
     }
 
     /// <summary>Commits "no offset" as a copy, so that the coordinator protects a group that has moved.</summary>
-    private async Task RemoveDeletedAsync(HashSet<string> topics, Dictionary<string, GroupOffsets> source)
+    private async Task RemoveDeletedAsync(List<CopiedGroup> copied, Dictionary<string, GroupOffsets> source)
     {
-        List<CopiedGroup> groups = await CopiedGroup.ReadAsync(
-            round.Local, topics, group => group.Type != GroupType.Share && !_unread.Contains(group.Id));
-        foreach ((string id, int coordinator, GroupOffsets offsets) in groups)
+        foreach ((string id, int coordinator, GroupOffsets offsets) in copied.ExceptBy(_unread, one => one.Id))
         {
             try
             {
@@ -119,7 +118,8 @@ internal sealed class GroupSync(SyncRound round)
 
     private async Task CopyConfigsAsync()
     {
-        List<OriginalGroup> groups = await round.Source.GroupsAsync(_listed.Values, round.Cancellation);
+        List<OriginalGroup> groups =
+            await round.Source.GroupsAsync(_listed.Values.Where(SourceGroups.IsListed), round.Cancellation);
         (FollowedConfigs followed, ClusterDefaults defaults) = (round.Configs(), round.Local.Defaults());
         (ConfigResource, List<ConfigChange>)[] changed =
         [
@@ -138,7 +138,8 @@ internal sealed class GroupSync(SyncRound round)
         }
     }
 
-    private async Task<Dictionary<string, GroupOffsets>> ReadSourceAsync(HashSet<string> topics)
+    private async Task<Dictionary<string, GroupOffsets>> ReadSourceAsync(
+        HashSet<string> topics, List<CopiedGroup> copied)
     {
         Dictionary<string, GroupOffsets> groups = [];
         if (topics.Count == 0)
@@ -146,8 +147,15 @@ internal sealed class GroupSync(SyncRound round)
             return groups;
         }
 
-        foreach ((GroupListing group, var result) in
-            await round.Source.OffsetsAsync(topics.Contains, round.Promoted is not null, round.Cancellation))
+        SourceGroups source = await round.Source.OffsetsAsync(
+            copied.Select(one => one.Id), topics.Contains, round.Promoted is not null, round.Cancellation);
+        if (source.ListError is { } refusal && round.Promoted is null)
+        {
+            // A promotion has this as a loss in its plan, which the user can accept.
+            _firstError = new(ErrorCode.PolicyViolation, $"Cannot find the source's groups: {refusal}");
+        }
+
+        foreach ((GroupListing group, var result) in source.Offsets)
         {
             string id = group.Id;
             _unread.UnionWith(result.IsOk ? [] : [id]);
@@ -158,13 +166,14 @@ internal sealed class GroupSync(SyncRound round)
 
             if (result.Error == ErrorCode.GroupAuthorizationFailed)
             {
-                Fail(result.Error, $"The login is not authorized: it needs DESCRIBE on the source's group {id}");
+                Fail(result.Error, $"The login is not authorized: it needs DESCRIBE on the source's group {id}"
+                    + (SourceGroups.IsListed(group) ? "" : ". If the group is gone there, delete it here"));
             }
-            else if (result.Error is not (ErrorCode.None or ErrorCode.GroupIdNotFound))
+            else if (!result.IsOk)
             {
                 Fail(result.Error, $"Cannot read the offsets of the source's group {id}: {result.Text.TrimEnd('.')}");
             }
-            else if (result is { IsOk: true, Value.Count: > 0 })
+            else if (result.Value.Count > 0)
             {
                 (groups[id], _listed[id]) = (result.Value, group);
             }

@@ -21,6 +21,16 @@ internal sealed class MirrorSurvey(SyncRound round)
     public static OriginalTopic OriginalOf(SourceTopic topic, IReadOnlyList<ConfigEntry> configs) =>
         new(topic.Name!, topic.Partitions.Count, topic.Partitions.Min(one => one.ReplicaNodes.Count), configs);
 
+    /// <summary>Returns the configs with which a copy can begin, or null if it waits for the source or for a right.
+    /// Without any config, it keeps all records.</summary>
+    public static IReadOnlyList<ConfigEntry>? StartingConfigs(Outcome<IReadOnlyList<ConfigEntry>> read) =>
+        read.Error switch
+        {
+            ErrorCode.None => read.Value,
+            not ErrorCode.TopicAuthorizationFailed when Refusals.Has(read.Error) => [],
+            _ => null,
+        };
+
     /// <param name="isNew">True to check the choice of topics and the room too, as a new copy needs it.</param>
     /// <exception cref="MirrorException">The source does not tell its topics.</exception>
     public async Task<(Original Original, Destination Here)> ReadAsync(bool isNew)
@@ -30,6 +40,7 @@ internal sealed class MirrorSurvey(SyncRound round)
         _gaps.AddRange(isNew ? PlanItem.Unmatched(round.Pattern, known, MirrorGaps.CheckChoice) : []);
         bool hasTransactions = source.Exists(topic => topic.Name == TopicNames.TransactionState);
         _gaps.AddRange(hasTransactions ? [ExactlyOnce.NoTransactionalIds] : []);
+        _gaps.AddRange(source.Exists(topic => topic.Name == SchemasTopic.Name) ? [] : [SchemaReads.NoTopic]);
         Dictionary<string, string> foreign = [];
         List<SourceTopic> followed = round.Choose(source, foreign);
         _gaps.AddRange(foreign.Where(one => Selects(one.Key)).Select(one => MirrorGaps.NoCopy(one.Key, one.Value)));
@@ -59,8 +70,9 @@ internal sealed class MirrorSurvey(SyncRound round)
             .Select(one => PlanItem.Unread($"the configs of topic {one.Key}", one.Value.Text)));
         return
         [
-            .. chosen.Where(topic => configs[topic.Name!].IsOk).OrderBy(topic => topic.Name, StringComparer.Ordinal)
-                .Select(topic => OriginalOf(topic, configs[topic.Name!].Value) with
+            .. chosen.Where(topic => StartingConfigs(configs[topic.Name!]) is not null)
+                .OrderBy(topic => topic.Name, StringComparer.Ordinal)
+                .Select(topic => OriginalOf(topic, StartingConfigs(configs[topic.Name!])!) with
                 {
                     Sizes = sizes is null
                         ? []
@@ -72,8 +84,12 @@ internal sealed class MirrorSurvey(SyncRound round)
 
     private async Task<List<OriginalGroup>> GroupsAsync(HashSet<string> topics)
     {
-        var offsets = await round.Source.OffsetsAsync(topics.Contains, isStable: false, round.Cancellation);
-        _gaps.AddRange(offsets.Where(one => one.Value.Error is not (ErrorCode.None or ErrorCode.GroupIdNotFound))
+        List<CopiedGroup> copied = await CopiedGroup.ReadAsync(round.Local, topics, one => one.Type != GroupType.Share);
+        SourceGroups groups = await round.Source.OffsetsAsync(
+            copied.Select(one => one.Id), topics.Contains, isStable: false, round.Cancellation);
+        var offsets = groups.Offsets;
+        _gaps.AddRange(groups.Gaps());
+        _gaps.AddRange(offsets.Where(one => !one.Value.IsOk)
             .Select(one => PlanItem.Unread($"the offsets of group {one.Key.Id}", one.Value.Text)));
         if (round.Promoted is not null)
         {

@@ -114,8 +114,9 @@ internal sealed partial class MirrorSync(
     [LoggerMessage(5151, LogLevel.Error, "mirror {Mirror}: a round failed")]
     private static partial void LogFailed(ILogger logger, string mirror, Exception error);
 
-    private MirrorException TimedOut() => _lastError
-        ?? new MirrorException(ErrorCode.RequestTimedOut, $"The source ({mirror.Servers}) did not respond in time");
+    private MirrorException TimedOut() => _lastError ?? new MirrorException(
+        ErrorCode.RequestTimedOut,
+        $"The source ({mirror.Servers}) did not respond in time. A distant one can need a longer --timeout-ms");
 
     private async Task StorePlanAsync()
     {

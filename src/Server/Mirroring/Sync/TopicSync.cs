@@ -78,9 +78,9 @@ internal sealed class TopicSync(SyncRound round)
         foreach ((string name, Outcome<IReadOnlyList<ConfigEntry>> result) in
             await round.Source.ConfigsAsync(topics.Select(topic => topic.Name!), round.Cancellation))
         {
-            if (result.IsOk)
+            if ((result.IsOk || ours.Find(name) is null) && MirrorSurvey.StartingConfigs(result) is { } entries)
             {
-                configs[name] = _here.ConfigsOf(MirrorSurvey.OriginalOf(byName[name].First(), result.Value));
+                configs[name] = _here.ConfigsOf(MirrorSurvey.OriginalOf(byName[name].First(), entries));
                 if (configs[name].Skipped is [_, ..] skipped)
                 {
                     _configNotes[name] = $"Skipped unknown or invalid configs: {string.Join(", ", skipped)}";

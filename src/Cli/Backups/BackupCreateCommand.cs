@@ -143,6 +143,7 @@ internal sealed class BackupCreateCommand
         if (point.Number == 1)
         {
             session.Note($"began a new backup in {session.Archive.Name}");
+            session.Note("a hosted registry is not part of it; 'kraftsharp schemas copy' copies one");
         }
 
         if (context.Screen.IsTsv)

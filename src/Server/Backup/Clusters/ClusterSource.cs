@@ -179,7 +179,8 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         TopicPattern topics, IEnumerable<string> known, CancellationToken cancellation)
     {
         await _topics.ListAsync(cancellation); // a broker without its metadata lists no groups either
-        SourceGroups groups = await GroupReads.OffsetsAsync(Admin, known, topics.Matches, isStable: false, cancellation);
+        SourceGroups groups =
+            await GroupReads.OffsetsAsync(Admin, known, topics.Matches, isStable: false, cancellation);
         foreach ((GroupListing group, Outcome result) in groups.Offsets.Where(one => !Refusals.Has(one.Value.Error)))
         {
             ClusterLink.ThrowIfFailed($"group {group.Id}", result.Error, result.Message);

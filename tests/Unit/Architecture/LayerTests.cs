@@ -35,6 +35,7 @@ public sealed class LayerTests(ITestOutputHelper output)
         [
             "KRaftSharp.Server", "KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Client.SchemaRegistry",
             "KRaftSharp.CloudStores", "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol",
+            "KRaftSharp.Registry", "KRaftSharp.Schemas",
         ],
     };
 

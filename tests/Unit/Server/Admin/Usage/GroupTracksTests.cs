@@ -54,7 +54,7 @@ public sealed class GroupTracksTests
         long joinedMs = _time.GetUtcNow().ToUnixTimeMilliseconds() + 10_000;
         Assert.All(Enumerable.Range(0, 6), _ => Assert.Empty(Sample("Stable", 7).Topics[0].Stalled!));
 
-        Assert.Equal([new StalledPartition(0, 7, End - 7, joinedMs)], Sample("Stable", 7).Topics[0].Stalled!);
+        Assert.Equal([new StalledPartition(0, 7, End - 7, joinedMs, End)], Sample("Stable", 7).Topics[0].Stalled!);
         Assert.Empty(Sample("Stable", 8).Topics[0].Stalled!);
     }
 

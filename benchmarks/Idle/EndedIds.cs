@@ -27,7 +27,7 @@ internal sealed class EndedIds(Side side, Func<Task<double>> idlePercent)
         await AddAsync("filled");
 
         await side.RestartAsync(
-            "transactional.id.expiration.ms=1", "transaction.remove.expired.transaction.cleanup.interval.ms=1000");
+            1, "transactional.id.expiration.ms=1", "transaction.remove.expired.transaction.cleanup.interval.ms=1000");
         long begun = Stopwatch.GetTimestamp();
         while (await CountAsync() is > 0 and var left)
         {

@@ -26,28 +26,26 @@ internal sealed class Side(string name, string script, string data, int portBase
             .Select(file => int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture)),
     ];
 
-    public Task UpAsync(int nodes) => StartAsync(nodes, ["--fresh", .. flags], []);
-
-    /// <summary>Restarts the cluster on its data, with further lines of server.properties.</summary>
-    public async Task RestartAsync(params string[] configs)
-    {
-        await DownAsync();
-        await StartAsync(Nodes, flags, configs);
-    }
-
-    private async Task StartAsync(int nodes, string[] options, string[] configs)
+    public async Task UpAsync(int nodes)
     {
         Nodes = nodes;
 
         // Each run deletes its topic. With Kafka's delay of a minute, the files would fill the page cache.
         string config = data + ".properties";
-        await File.WriteAllLinesAsync(
-            config, ["log.segment.delete.delay.ms=100", "log.initial.task.delay.ms=1000", .. configs]);
+        await File.WriteAllLinesAsync(config, ["log.segment.delete.delay.ms=100", "log.initial.task.delay.ms=1000"]);
         await RunScriptAsync(
         [
-            "up", "--nodes", $"{nodes}", "--config", config, "--port-step", $"{PortStep}",
-            "--port-base", $"{portBase}", "--controller-port-base", $"{portBase + 1}", .. options,
+            "up", "--fresh", "--nodes", $"{nodes}", "--config", config, "--port-step", $"{PortStep}",
+            "--port-base", $"{portBase}", "--controller-port-base", $"{portBase + 1}", .. flags,
         ]);
+    }
+
+    /// <summary>Restarts a node with further lines of server.properties.</summary>
+    public async Task RestartAsync(int node, params string[] configs)
+    {
+        await RunScriptAsync(["stop", $"{node}"]);
+        await File.AppendAllLinesAsync(Path.Combine(data, $"{node}.properties"), configs);
+        await RunScriptAsync(["start", $"{node}"]);
     }
 
     public Task DownAsync() => RunScriptAsync(["down"]);

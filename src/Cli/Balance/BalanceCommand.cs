@@ -125,7 +125,8 @@ internal sealed class BalanceCommand
         PlanReport result = run.Report!;
         output.Finish(result, run.FinishedMoves);
         bool isDrained = !result.Plan.Before.Any(load => drained.Contains(load.Broker.Id) && load.Replicas > 0);
-        return isDrained && run.SkippedMoves == 0 ? 0 : CommandErrors.Failed;
+        bool isStuck = run.FinishedMoves == 0 && result.Plan.Moves.Count > 0;
+        return isDrained && !isStuck && run.SkippedMoves == 0 ? 0 : CommandErrors.Failed;
     }
 
     private static string Leftovers(RunRecord record) => record.Moves.Count > 0

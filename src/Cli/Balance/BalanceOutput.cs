@@ -11,10 +11,13 @@ namespace KRaftSharp.Cli.Balance;
 /// <summary>Prints a plan to standard output, and the progress of its run to standard error.</summary>
 internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDisposable
 {
+    private const int MaxShownMoves = 12;
+
     private ProgressLine _progress = new(context.Configuration) { PrintLine = context.Warn };
 
     public static void Show(ToolContext context, PlanReport report, long rate)
     {
+        Summarize(context, report, rate);
         BalancePlan plan = report.Plan;
         Report brokers = new(
             "broker", "state", "bytes before", "bytes after", "replicas before", "replicas after", "leaders before",
@@ -26,9 +29,30 @@ internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDi
                 before.Replicas, after.Replicas, before.Leaders, after.Leaders);
         }
 
-        context.Screen.Show(ReassignmentPlan.Show(
-            plan.Moves.ToDictionary(KeyOf, move => move.Replicas), plan.Moves.ToDictionary(KeyOf, move => move.Current))
-            .Add("brokers", brokers));
+        Page page = ReassignmentPlan.Show(
+            plan.Moves.ToDictionary(KeyOf, move => move.Replicas),
+            plan.Moves.ToDictionary(KeyOf, move => move.Current));
+        if (!context.Configuration.IsOutputTerminal || context.Screen.IsJson || context.Screen.IsTsv)
+        {
+            context.Screen.Show(page.Add("brokers", brokers));
+            return;
+        }
+
+        // A long list would push the summary off the screen.
+        context.Screen.Show(brokers);
+        if (plan.Moves.Count > MaxShownMoves)
+        {
+            context.Screen.PrintNote($"--output tsv lists the {Amounts.Of(plan.Moves.Count, "partition")}");
+        }
+        else if (plan.Moves.Count > 0)
+        {
+            context.Screen.Show(page.Reports[0].Report);
+        }
+    }
+
+    private static void Summarize(ToolContext context, PlanReport report, long rate)
+    {
+        BalancePlan plan = report.Plan;
         long busiest = plan.After.Select(load => plan.Moves.Where(move => move.Adding.Contains(load.Broker.Id))
             .Sum(move => move.SizeBytes)).DefaultIfEmpty().Max();
         string time = Quantities.Duration(TimeSpan.FromSeconds(Math.Min((double)busiest / rate, int.MaxValue)));

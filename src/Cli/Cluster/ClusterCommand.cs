@@ -1,5 +1,7 @@
 using System.CommandLine;
+using KRaftSharp.Cli.Balance;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 
@@ -8,6 +10,8 @@ namespace KRaftSharp.Cli.Cluster;
 /// <summary><c>cluster</c>: shows the health, brokers and log directories, and unregisters nodes.</summary>
 internal static class ClusterCommand
 {
+    private static readonly TimeSpan CordonTimeout = TimeSpan.FromSeconds(3);
+
     public static Command Create(ClusterOptions options) =>
         options.AddTo(new("cluster", "Inspect health, brokers and log directories, and unregister nodes")
         {
@@ -23,6 +27,7 @@ internal static class ClusterCommand
             IReadOnlyList<TopicView> topics = await admin.Topics.ListAsync(includeInternal: true, cancellation);
             ILookup<int, PartitionView> led = topics.SelectMany(topic => topic.Partitions).ToLookup(
                 partition => partition.LeaderId);
+            int[] cordoned = await CordonedAsync(context, admin, cluster, cancellation);
             Report brokers = new("broker", "address", "rack", "state", "leads", "replicas", "out of sync");
             foreach (BrokerNode broker in cluster.Brokers)
             {
@@ -30,11 +35,15 @@ internal static class ClusterCommand
                     partition => partition.Replicas.Contains(broker.Id))];
                 int behind = copies.Count(partition => !partition.Isr.Contains(broker.Id));
                 bool isLost = context.Outage.Current?.Unreachable.Contains(broker.Id) == true;
-                string state = isLost ? "unreachable" : "active";
-                state = cluster.Fenced.Contains(broker.Id) ? "fenced" : state;
+                (string state, Tone tone) = broker.Id switch
+                {
+                    var id when cluster.Fenced.Contains(id) => ("fenced", Tone.Bad),
+                    _ when isLost => ("unreachable", Tone.Bad),
+                    var id when cordoned.Contains(id) => ("cordoned", Tone.Warning),
+                    _ => ("active", Tone.Good),
+                };
                 brokers.Add(
-                    broker.Id, broker.Address.ToString(), broker.Rack,
-                    Cell.Of(state, state).As(state == "active" ? Tone.Good : Tone.Bad),
+                    broker.Id, broker.Address.ToString(), broker.Rack, Cell.Of(state, state).As(tone),
                     led[broker.Id].Count(), copies.Length,
                     ((Cell)behind).As(behind > 0 ? Tone.Warning : Tone.Plain));
             }
@@ -51,6 +60,38 @@ internal static class ClusterCommand
                 .Fact("partitions", topics.Sum(topic => topic.Partitions.Count))
                 .Add("brokerStates", brokers));
         });
+    }
+
+    /// <summary>Returns the brokers that take no new replicas. Only each broker itself tells that.</summary>
+    private static async Task<int[]> CordonedAsync(
+        ToolContext context, KafkaAdmin admin, ClusterDescription cluster, CancellationToken cancellation)
+    {
+        int[] live = context.Outage.Current is null
+            ? [.. cluster.Brokers.Select(broker => broker.Id).Except(cluster.Fenced)]
+            : [];
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(CordonTimeout);
+        bool?[] found = await Task.WhenAll(live.Select(AskAsync));
+        if (live.Where((_, at) => found[at] is null).ToArray() is [_, ..] unknown)
+        {
+            context.Warn($"a cordon of broker {string.Join(", ", unknown)} would not show: there was no response, or "
+                + "this user lacks DESCRIBE on the cluster");
+        }
+
+        return [.. live.Where((_, at) => found[at] == true)];
+
+        async Task<bool?> AskAsync(int id)
+        {
+            try
+            {
+                return (await new AdminCluster(admin, limit.Token).DescribeDirsAsync(id, [])).Dirs.Count == 0;
+            }
+            catch (Exception error) when (
+                error is KafkaException or OperationCanceledException && !cancellation.IsCancellationRequested)
+            {
+                return null;
+            }
+        }
     }
 
     private static Command LogDirs(ClusterOptions options)

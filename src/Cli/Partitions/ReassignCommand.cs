@@ -159,7 +159,7 @@ internal sealed class ReassignCommand(ClusterOptions options)
         }
 
         var settled = await PlannerInput.SettledAsync(admin, current, cancellation);
-        var plan = Planner.Plan(brokers, settled, new Goal(factor));
+        var plan = Planner.Plan(brokers, settled, new Goal(factor), partition => partition.Topic);
         return current.Keys.Except(plan.Keys).ToArray() is [var partition, ..]
             ? throw new ArgumentException($"{partition} needs {factor ?? settled[partition].Count} replicas, but the "
                 + $"selection has only {Amounts.Of(brokers.Count(broker => !broker.IsCordoned), "broker")}")

@@ -12,5 +12,18 @@ public static class BalanceConfigs
     /// <summary>The start of the undeclared keys in which the balancer stores its work in progress.</summary>
     public const string RunPrefix = "kraftsharp.balance.run|";
 
+    /// <summary>The key of one broker that a drain sets to <see cref="AllDirs"/> (KIP-1066).</summary>
+    public const string Cordon = "cordoned.log.dirs";
+    public const string AllDirs = "*";
+
+    /// <summary>Returns the run's key for a broker that must still be cordoned.</summary>
+    public static string PendingCordon(int broker) => $"{RunPrefix}cordon|{broker}";
+
+    /// <summary>Returns the run's key for a throttle that it has set.</summary>
+    public static string Override(int resourceType, string resource, string key, string value) =>
+        $"{RunPrefix}set|{resourceType}|{resource}|{key}|{value}";
+
+    public static bool IsOwnKey(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
+
     public static bool IsRunKey(string key) => key.StartsWith(RunPrefix, StringComparison.Ordinal);
 }

@@ -67,6 +67,7 @@ internal sealed class ClusterControl(ControllerState state, BrokerSessions sessi
 
         List<VersionedRecord> records = [];
         partitions.RemoveBroker(broker.Id, records, mayHaveLostData: true);
+        records.AddRange(DrainRemains.Remove(state.Image.Configs, broker.Id));
         records.Add(new VersionedRecord(
             new UnregisterBrokerRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch }, 0));
         return new ControllerDecision(records, new UnregisterBrokerResponse(), IsAtomic: false);

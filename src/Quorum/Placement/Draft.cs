@@ -12,7 +12,8 @@ internal sealed class Draft
     /// <summary>The copied bytes for each byte that a broker has above the mean.</summary>
     private const double CopyBound = 1.5;
 
-    private readonly double[] _maxBytes;
+    /// <summary>The bytes that each broker must copy.</summary>
+    private readonly long[] _incoming;
     private readonly List<Step> _moves = [];
     private readonly Band _leaders;
 
@@ -24,6 +25,7 @@ internal sealed class Draft
         Rules = rules;
         int brokers = rules.Brokers.Length;
         Bytes = new long[brokers];
+        _incoming = new long[brokers];
         _sole = new int[brokers];
         Dictionary<string, int[]?> spreads = partitions.CountBy(one => one.Id.Topic)
             .ToDictionary(topic => topic.Key, topic => topic.Value > 1 ? new int[brokers] : null);
@@ -43,7 +45,6 @@ internal sealed class Draft
         }
 
         _leaders = Band.OfCounts((double)Partitions.Length / Math.Max(1, rules.Targets.Length));
-        _maxBytes = [.. rules.Brokers.Select((broker, at) => Bytes[at] + broker.RoomBytes)];
         Topics = [.. Enumerable.Reverse(Partitions).Where(one => one.Spread is not null)
             .GroupBy(one => one.Source.Id.Topic, DraftPartition[] (_, topic) => [.. topic.Reverse()])];
     }
@@ -110,7 +111,7 @@ internal sealed class Draft
         }
     }
 
-    /// <summary>Returns the numbers of replicas with which a topic counts as evenly spread.</summary>
+    /// <summary>Returns the numbers of replicas or leaders with which a topic counts as evenly spread.</summary>
     public Band BandOf(int[] spread)
     {
         double mean = Rules.Targets.Average(at => spread[at]), slack = Math.Max(1, mean * Band.Tolerance);
@@ -153,7 +154,7 @@ internal sealed class Draft
         return after - LeaderExcess();
     }
 
-    public bool HasRoom(int broker, long size) => Bytes[broker] + size <= _maxBytes[broker];
+    public bool HasRoom(int broker, long size) => _incoming[broker] + size <= Rules.Brokers[broker].RoomBytes;
 
     public bool CanMove(DraftPartition partition, int from, int to) => !partition.IsPinned
         && Rules.KeepsRacks(partition.Chosen, from, to) && !partition.Chosen.Contains(to)
@@ -205,6 +206,7 @@ internal sealed class Draft
     private void Count(DraftPartition partition, int broker, int change)
     {
         Bytes[broker] += change * partition.Size;
+        _incoming[broker] += partition.Current.Contains(broker) ? 0 : change * partition.Size;
         _sole[broker] += change * partition.Sole;
         if (partition.Spread is { } spread)
         {

@@ -2,7 +2,8 @@ namespace KRaftSharp.Quorum.Placement;
 
 /// <summary>One pass over the goals of a plan with sizes: safety, then even loads, then evenly spread topics.</summary>
 /// <remarks>A pass depends only on the assignment, and each one that moves a replica improves the first goal that it
-/// changes. So passes end, and a plan that ends with an empty pass is followed by an empty plan.</remarks>
+/// changes. So passes end, and a plan that ends with an empty pass is followed by an empty plan, unless it has
+/// made room on a full disk.</remarks>
 internal sealed class LoadPass
 {
     /// <summary>An uneven cluster is brought this near to the mean, so that sizes can drift before the next plan.

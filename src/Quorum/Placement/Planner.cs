@@ -31,9 +31,12 @@ public static class Planner
 
     /// <summary>Returns the new replicas of each partition, except those for which there are too few brokers.</summary>
     /// <remarks>In this order: a partition uses as many racks as it can, the brokers hold equal numbers of replicas,
-    /// few replicas are copied, the brokers lead equal numbers of partitions, and few leaders change.</remarks>
+    /// few replicas are copied, the brokers lead equal numbers of partitions, also of each topic, and few leaders
+    /// change.</remarks>
+    /// <param name="topicOf">Null if all partitions belong to one topic.</param>
     public static Dictionary<TKey, IReadOnlyList<int>> Plan<TKey>(
-        IReadOnlyList<PlacementBroker> brokers, IReadOnlyDictionary<TKey, IReadOnlyList<int>> current, Goal goal)
+        IReadOnlyList<PlacementBroker> brokers, IReadOnlyDictionary<TKey, IReadOnlyList<int>> current, Goal goal,
+        Func<TKey, string>? topicOf = null)
         where TKey : notnull
     {
         PlacementRules rules = new(
@@ -53,7 +56,8 @@ public static class Planner
         }
 
         new Leveler(rules.Targets).Level(choices.Values);
-        Order[] orders = [.. choices.Values.Select(choice => new Order(choice.Current, choice.Chosen, false))];
+        Order[] orders = [.. choices.Select(
+            one => new Order(topicOf?.Invoke(one.Key) ?? "", one.Value.Current, one.Value.Chosen, false))];
         if (goal.Drained is null)
         {
             LevelLeaders(rules, orders);
@@ -81,13 +85,16 @@ public static class Planner
             cause = Settle(draft, cause);
         }
 
-        Order[] orders = [.. draft.Partitions.Select(one => new Order(one.Current, one.Chosen, one.IsPinned))];
+        Order[] orders = [.. draft.Partitions.Select(
+            one => new Order(one.Source.Id.Topic, one.Current, one.Chosen, one.IsPinned))];
 
         // A change of leader copies nothing, so a plan that moves replicas evens them out fully.
-        bool levelsLeaders = cause != BalanceCause.None || !Measure.Leaders.IsEven(before);
-        if (levelsLeaders && LevelLeaders(rules, orders) && !Measure.Leaders.IsEven(before))
+        bool areEven = Measure.Leaders.IsEven(before);
+        if ((cause != BalanceCause.None || !areEven || draft.Topics.Any(topic => IsLedUnevenly(draft, topic)))
+            && LevelLeaders(rules, orders))
         {
-            cause = cause > BalanceCause.Leaders ? cause : BalanceCause.Leaders;
+            BalanceCause found = areEven ? BalanceCause.Topics : BalanceCause.Leaders;
+            cause = cause > found ? cause : found;
         }
 
         PlannedMove[] moves = [.. draft.Partitions.Zip(orders)
@@ -125,19 +132,28 @@ public static class Planner
             (broker, at) => new BrokerLoad(broker, draft.Bytes[at], draft.Held[at].Count, led.GetValueOrDefault(at)))];
     }
 
+    private static bool IsLedUnevenly(Draft draft, DraftPartition[] topic)
+    {
+        int[] led = new int[draft.Rules.Brokers.Length];
+        Array.ForEach(topic, partition => led[partition.Current[0]]++);
+        return draft.Rules.Targets is [_, ..] targets && draft.BandOf(led) is var band
+            && Array.Exists(targets, at => band.Excess(led[at]) > 0);
+    }
+
     /// <summary>Evens out the preferred leaders with the fewest changes. Returns true if it has changed one.</summary>
     private static bool LevelLeaders(PlacementRules rules, Order[] orders)
     {
-        Leveler.Choice[] leaders = Array.ConvertAll(orders, order => new Leveler.Choice(
-            [.. order.Current.Take(1)], [order.Replicas[0]],
-            (_, to) => !order.IsPinned && order.Replicas.Contains(to)));
-        new Leveler(rules.Targets).Level(leaders);
+        Order[] led = Array.FindAll(orders, order => rules.Brokers[order.Replicas[0]].IsTarget);
+        LeaderFlow.Seat[] seats = Array.ConvertAll(led, order => new LeaderFlow.Seat(
+            order.Topic, order.Current.FirstOrDefault(-1),
+            order.IsPinned ? [order.Replicas[0]] : order.Replicas.FindAll(at => rules.Brokers[at].IsTarget)));
+        LeaderFlow.Level(rules.Targets, seats);
         bool hasChanged = false;
-        foreach ((Order order, Leveler.Choice leader) in orders.Zip(leaders))
+        foreach ((Order order, LeaderFlow.Seat seat) in led.Zip(seats))
         {
-            if (order.Replicas[0] != leader.Chosen[0])
+            if (order.Replicas[0] != seat.Leader)
             {
-                (order.Replicas, hasChanged) = ([.. leader.Chosen.Union(order.Replicas)], true);
+                (order.Replicas, hasChanged) = ([.. order.Replicas.Prepend(seat.Leader).Distinct()], true);
             }
         }
 
@@ -145,7 +161,7 @@ public static class Planner
     }
 
     /// <summary>The chosen brokers of a partition, with the preferred leader first.</summary>
-    private sealed record Order(List<int> Current, List<int> Chosen, bool IsPinned)
+    private sealed record Order(string Topic, List<int> Current, List<int> Chosen, bool IsPinned)
     {
         public List<int> Replicas { get; set; } = PlacementRules.InPlace(Current, Chosen);
     }

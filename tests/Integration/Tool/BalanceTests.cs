@@ -83,6 +83,13 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
         AssertEnds(0, "broker 4 is cordoned", await ToolAsync("balance --drain 4 --execute"));
         AssertEnds(0, "no partition needs to move", await ToolAsync("balance"));
         Assert.Equal("12 12 0", await CountsAsync(_admin, 2));
+        Assert.Matches(@"\n3\t.*\tactive\t.*\n4\t.*\tcordoned\t", (await ToolAsync("cluster describe")).Output);
+
+        await _nodes[3].DisposeAsync();
+        _nodes.RemoveAt(3);
+        Assert.Equal(0, (await ToolAsync("cluster unregister 4")).Code);
+        await Wait.UntilAsync(async () => (await _http.GetStringAsync("/v1/metadata/records?type=ConfigRecord"))
+            .Contains($"\"name\":\"{BalanceConfigs.Cordon}\",\"value\":null"));
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Balancing.Automatic;
 using KRaftSharp.Server.Balancing.Execution;
 using KRaftSharp.Server.Balancing.Planning;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Property.Balancing;
 
@@ -50,20 +51,45 @@ public sealed class BalanceRulesTests
         {
             Results =
             [
-                new() { TotalBytes = 1000, UsableBytes = 900 }, new() { TotalBytes = 1000, UsableBytes = 200 },
+                new() { TotalBytes = 1000, UsableBytes = 900 },
+                new() { TotalBytes = 1000, UsableBytes = 200, LogDir = "/full" },
                 new() { TotalBytes = 1000, UsableBytes = 10, IsCordoned = true },
             ],
         })!;
 
-        Assert.Equal((50, 100), (disks.DiskRoom, disks.RoomBytes));
+        PartitionState[] held =
+            [.. Enumerable.Range(0, 4).Select(i => new PartitionState(new("t", i), [1], [1], 1, []))];
+        Survey survey = new(
+            new([new(1, null), new(2, null) { RoomBytes = disks.RoomBytes }], held.ToDictionary(one => one.Id), []),
+            new Dictionary<int, BrokerDisks>
+            {
+                [1] = disks with { Sizes = held.ToDictionary(one => one.Id, _ => 51L) },
+                [2] = disks,
+            });
+
+        Assert.Equal(50, disks.RoomBytes);
+        Assert.All([survey, survey.WithCordon([1])], one =>
+        {
+            PlanReport report = new(one, one.Plan(_ => false));
+            Assert.Empty(report.Plan.Moves);
+            Assert.Contains("the disk /full of broker 2", report.Notes().First().Text, StringComparison.Ordinal);
+        });
     }
+
+    [Theory]
+    [InlineData("was|2|salaries|retention.ms|1")]
+    [InlineData("set|4|1|log.retention.ms|1")]
+    [InlineData("set|32|group|leader.replication.throttled.rate|1")]
+    public void Record_OverrideOfAnotherConfigThanAThrottle_IsLeftOut(string key) =>
+        Assert.Empty(RunRecord.Of([BalanceConfigs.RunPrefix + key]).Overrides);
 
     [Fact]
     public void Record_DamagedKeys_AreLeftOutOrSurviveARoundTrip()
     {
         RunRecord record = new() { Head = new(3, RunHead.Request, 7), StoppedTerm = 2, Cordons = { 4 } };
         record.Moves[new("a.b-1", 2)] = new(new("a.b-1", 2), [1, 2], [3, 2], 99);
-        record.Overrides[new(ConfigResource.Topic("a"), "k")] = new("", ["0:1,0:2", "0:1"]);
+        record.Overrides[new(ConfigResource.Topic("a"), ReassignmentThrottle.LeaderReplicas)] =
+            new("", ["0:1,0:2", "0:1"]);
         string[] keys = [.. record.Keys()];
         Prng random = new((ulong)GeneratedValues.First(1));
 

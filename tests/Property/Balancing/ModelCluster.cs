@@ -103,7 +103,7 @@ internal sealed class ModelCluster : TimeProvider, IBalanceCluster
         Dictionary<TopicPartition, long> sizes = Partitions.Values.Where(one => one.Replicas.Contains(broker))
             .ToDictionary(one => one.Id, one => _copied.GetValueOrDefault((one.Id, broker), Sizes[one.Id]));
         return Task.FromResult(
-            new BrokerDisks(sizes, Rooms.GetValueOrDefault(broker, long.MaxValue) - sizes.Values.Sum(), 1, 0));
+            new BrokerDisks(sizes, Rooms.GetValueOrDefault(broker, long.MaxValue) - sizes.Values.Sum(), ["/d"], 0));
     }
 
     public Task<IReadOnlyDictionary<string, string?>?> DescribeConfigsAsync(ConfigResource resource) =>

@@ -30,16 +30,18 @@ internal sealed record BalanceCase(PlacementBroker[] Brokers, PlacementPartition
             ("pinned", Partitions.Zip(after.Partitions).All(pair => !pair.First.IsPinned || pair.First == pair.Second)),
             ("racks", moves.All(move => Racks(move.Replicas) >= Racks(move.Current.Intersect(Targets)))
                 && after.Partitions.All(after.UsesAllRacks)),
-            ("room", Brokers.All(one => after.BytesOf(one.Id) - BytesOf(one.Id) <= Math.Max(0, one.RoomBytes))),
+            ("room", Brokers.All(one => CopiedTo(one.Id, moves) <= Math.Max(0, one.RoomBytes))),
             ("drained", !IsEasy || after.Partitions.All(one => one.Replicas.All(Targets.Contains))),
             ("even bytes", !IsEasy || after.IsEven(after.BytesOf, slack: 0)),
             ("even replicas", !IsEasy || after.IsEven(id => after.Partitions.Count(one => one.Replicas.Contains(id)))),
             ("even leaders", !IsEasy || after.IsEven(id => after.Partitions.Count(one => one.Replicas[0] == id))),
             ("even topics", !HasGrown || after.Partitions.GroupBy(one => one.Id.Topic).All(
                 topic => after.IsEven(id => topic.Count(one => one.Replicas.Contains(id))))),
+            ("leaders of topics", moves.Count == 0 || !after.HasBetterLeaders()),
             ("few bytes", !HasGrown || moves.Sum(move => move.CopiedBytes) <= 1.5 * BytesAboveMean()),
             ("same plan", Text(moves) == Text(planner(shuffled))),
-            ("second plan is empty", planner(after).Count == 0),
+            ("second plan is empty", planner(after).Count == 0 || moves.SelectMany(move => move.Adding)
+                .Any(id => double.IsFinite(Brokers[id - 1].RoomBytes))),
             ("no way back", !IsEasy || !MovesBack(moves, after, planner)),
         ];
         return string.Join(", ", properties.Where(one => !one.Holds).Select(one => one.Name));
@@ -109,16 +111,28 @@ internal sealed record BalanceCase(PlacementBroker[] Brokers, PlacementPartition
     private BalanceCase After(IReadOnlyList<PlannedMove> moves)
     {
         var targets = moves.ToDictionary(move => move.Partition, move => move.Replicas);
-        BalanceCase moved = this with
+        return this with
         {
             Partitions = [.. Partitions.Select(
                 one => targets.TryGetValue(one.Id, out var to) ? one with { Replicas = to } : one)],
+            Brokers = [.. Brokers.Select(one => one with { RoomBytes = one.RoomBytes - CopiedTo(one.Id, moves) })],
         };
-        return moved with
-        {
-            Brokers = [.. Brokers.Select(
-                one => one with { RoomBytes = one.RoomBytes + BytesOf(one.Id) - moved.BytesOf(one.Id) })],
-        };
+    }
+
+    private static long CopiedTo(int id, IEnumerable<PlannedMove> moves) =>
+        moves.Where(move => move.Adding.Contains(id)).Sum(move => move.SizeBytes);
+
+    /// <summary>True if two brokers can exchange two leaders so that the topics are led more evenly.</summary>
+    private bool HasBetterLeaders()
+    {
+        var led = Partitions.CountBy(one => (one.Id.Topic, one.Replicas[0])).ToDictionary();
+        int[] targets = Targets;
+        var gains = (from one in Partitions
+                     where !one.IsPinned && one.Replicas.All(targets.Contains)
+                     from to in one.Replicas.Skip(1)
+                     let gain = led[(one.Id.Topic, one.Replicas[0])] - led.GetValueOrDefault((one.Id.Topic, to)) - 1
+                     group gain by (From: one.Replicas[0], To: to)).ToDictionary(way => way.Key, way => way.Max());
+        return gains.Any(way => gains.TryGetValue((way.Key.To, way.Key.From), out int back) && way.Value + back > 0);
     }
 
     private double BytesOf(int id) => Partitions.Where(one => one.Replicas.Contains(id)).Sum(one => one.SizeBytes);

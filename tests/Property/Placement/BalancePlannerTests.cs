@@ -29,6 +29,7 @@ public sealed class BalancePlannerTests
     [InlineData("even replicas", "half of the moves are left out")]
     [InlineData("even leaders", "replicas are sorted")]
     [InlineData("even topics", "topics are ignored")]
+    [InlineData("leaders of topics", "topics are ignored")]
     [InlineData("few bytes", "the plan starts from nothing")]
     [InlineData("same plan", "the order of the input decides")]
     [InlineData("second plan is empty", "half of the moves are left out")]
@@ -65,6 +66,48 @@ public sealed class BalancePlannerTests
         BalancePlan plan = Planner.Balance(Brokers(3), [.. Topic("a", 9, _ => [1, 2, 3], _ => 1000)]);
 
         Assert.Equal((BalanceCause.Leaders, 0, 6), (plan.Cause, plan.CopiedBytes, plan.Moves.Count));
+    }
+
+    [Fact]
+    public void Balance_AnIdleTopicIsLedUnevenly_ChangesOnlyItsLeaders()
+    {
+        BalancePlan plan = Planner.Balance(Brokers(3),
+            [.. Topic("idle", 48, i => LedBy(1 + (i % 2)), _ => 0), .. Topic("busy", 18, LedBy, _ => 1000)]);
+
+        Assert.Equal(Enumerable.Repeat("idle", 16), plan.Moves.Select(move => move.Partition.Topic));
+    }
+
+    [Fact]
+    public void Balance_EvenTotalsButOneLeaderForEachTopic_SpreadsTheLeaders()
+    {
+        BalancePlan plan = Planner.Balance(
+            Brokers(3), [.. Enumerable.Range(0, 3).SelectMany(id => Topic($"t{id}", 6, _ => LedBy(id), _ => 1000))]);
+
+        Assert.Equal((BalanceCause.Topics, 0, 12), (plan.Cause, plan.CopiedBytes, plan.Moves.Count));
+    }
+
+    [Fact]
+    public void Leaders_AnySmallCluster_AreTheBestOfAllChoices()
+    {
+        foreach (int seed in Enumerable.Range(GeneratedValues.First(1), Seeds))
+        {
+            Prng random = new((ulong)seed);
+            int[] brokers = [.. Enumerable.Range(0, random.Between(2, 5))];
+            LeaderFlow.Seat[] seats = [.. Enumerable.Range(0, random.Between(1, 9))
+                .Select(_ => brokers.OrderBy(id => id + random.Below(6)).Take(random.Between(1, 3)).ToList())
+                .Select(ids => new LeaderFlow.Seat($"t{random.Below(3)}", random.Below(5) == 0 ? -1 : ids[0], ids))];
+            IEnumerable<int[]> choices = seats.Aggregate<LeaderFlow.Seat, IEnumerable<int[]>>(
+                [[]], (all, seat) => all.SelectMany(_ => seat.Candidates, int[] (some, id) => [.. some, id]));
+
+            LeaderFlow.Level(brokers, seats);
+
+            Assert.Equal((seed, choices.Min(CostOf)), (seed, CostOf([.. seats.Select(seat => seat.Leader)])));
+
+            (int, int, int) CostOf(int[] leaders) => (
+                leaders.CountBy(id => id).Sum(one => one.Value * one.Value),
+                leaders.Zip(seats).CountBy(one => (one.First, one.Second.Topic)).Sum(one => one.Value * one.Value),
+                leaders.Zip(seats).Count(one => one.First != one.Second.Current));
+        }
     }
 
     [Fact]
@@ -126,6 +169,8 @@ public sealed class BalancePlannerTests
         Assert.Equal([30, 10, 10, 10], plan.After.Select(load => load.Replicas));
         Assert.Equal(20_000, plan.CopiedBytes);
     }
+
+    private static int[] LedBy(int turn) => [.. Enumerable.Range(turn, 3).Select(at => 1 + (at % 3))];
 
     private static PlacementBroker[] Brokers(int count) =>
         [.. Enumerable.Range(1, count).Select(id => new PlacementBroker(id, null))];

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Apis.Rules;
@@ -41,7 +42,7 @@ internal static class ConfigAccess
             // Kafka reports a malformed item first, and has no text for a denial that the node itself decides.
             return Check(access, operation, resource) switch
             {
-                null => null,
+                null => CheckBalancer(access, alteration),
                 _ when byResource[resource].Count() > 1 =>
                     new Denial(ErrorCode.InvalidRequest, "Each resource must appear at most once."),
                 _ when ConfigChecks.CheckForm(alteration) is { IsFailure: true } error =>
@@ -52,6 +53,14 @@ internal static class ConfigAccess
             };
         };
     }
+
+    // The controller moves replicas and throttles topics by these keys, so they need the right of a reassignment too.
+    private static Denial? CheckBalancer(RequestAccess access, ConfigAlteration alteration) =>
+        alteration.Resource.Type == ConfigResourceType.Broker
+        && alteration.Changes.Any(change => BalanceConfigs.IsOwnKey(change.Name))
+        && access.Cluster(AclOperation.Alter) is { } denial
+            ? new Denial(denial.Error, $"The keys {BalanceConfigs.Prefix}* also need ALTER on the cluster.")
+            : null;
 
     private static Denial? Check(RequestAccess access, AclOperation operation, ConfigResource resource) =>
         resource.Type switch

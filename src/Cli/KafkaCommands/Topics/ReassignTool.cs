@@ -99,7 +99,7 @@ internal sealed class ReassignTool : KafkaCommand
             "Not all brokers have rack information. Add --disable-rack-aware in command line to make replica "
             + "assignment without rack information.");
         var settled = await PlannerInput.SettledAsync(Admin, current.Replicas);
-        var plan = Planner.Plan(targets, settled, new Goal());
+        var plan = Planner.Plan(targets, settled, new Goal(), partition => partition.Topic);
         int factor = settled.Values.Select(replicas => replicas.Count).DefaultIfEmpty().Max();
         FailIf(plan.Count < settled.Count, Planner.TooFewBrokers(factor, targets.Count(broker => !broker.IsCordoned)));
         Print($"Current partition replica assignment\n{current}\n\nProposed partition reassignment configuration");

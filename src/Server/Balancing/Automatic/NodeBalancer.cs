@@ -98,7 +98,7 @@ internal sealed class NodeBalancer : IMetadataSubscriber, IDisposable
     private void Read(MetadataImage image, bool leads)
     {
         IReadOnlyDictionary<string, string> configs = image.Configs.Written(ConfigResource.DefaultBroker);
-        if (!configs.Keys.Any(key => key.StartsWith(BalanceConfigs.Prefix, StringComparison.Ordinal)))
+        if (!configs.Keys.Any(BalanceConfigs.IsOwnKey))
         {
             (_options, _head) = (null, null);
             return;

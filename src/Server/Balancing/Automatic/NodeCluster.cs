@@ -4,6 +4,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Balancing.Planning;
@@ -27,7 +28,7 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
         [.. image.Cluster.Brokers.Values.Select(broker => new PlacementBroker(
             broker.Id, broker.Rack, !broker.IsActive,
             !broker.TakesReplicas || image.Configs.Written(ConfigResource.Broker(broker.Id))
-                .GetValueOrDefault(Survey.CordonKey) == Survey.AllDirs))];
+                .GetValueOrDefault(BalanceConfigs.Cordon) == BalanceConfigs.AllDirs))];
 
     public Task<ClusterState> DescribeAsync(IReadOnlyCollection<string>? topics)
     {

@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Balancing.Planning;
@@ -121,6 +122,7 @@ internal sealed class BalanceRun
         RunPermit permit = _services.Permit(state);
         Record.Head = Record.Head! with { Rate = permit.Rate };
         _drained.UnionWith(Record.Cordons);
+        _drained.IntersectWith(state.Brokers.Select(broker => broker.Id));
         if (isStopping || Record.StoppedTerm >= Record.Head.Term)
         {
             Rest = Rest.Stopped;
@@ -203,7 +205,7 @@ internal sealed class BalanceRun
         var disks = await MoveProgress.DisksAsync(Cluster, state, Record.Moves.Values, _queue.Targets);
         _running.Measure(state, disks, Record.Head!.Rate);
         List<PlannedMove> moves = _queue.Take(
-            Record.Moves.Values, state, id => disks.GetValueOrDefault(id)?.DiskRoom ?? -1);
+            Record.Moves.Values, state, id => disks.GetValueOrDefault(id)?.RoomBytes ?? -1);
         string? plannedFor = _plannedFor;
         if (moves.Count > 0)
         {
@@ -241,19 +243,16 @@ internal sealed class BalanceRun
 
     private async Task CordonAsync(ClusterState state)
     {
+        // The next broker with the id of an unregistered one must not inherit its cordon.
+        Record.Cordons.IntersectWith(state.Brokers.Select(broker => broker.Id));
         foreach (int id in Record.Cordons.ToList())
         {
             ConfigResource broker = ConfigResource.Broker(id);
             if (await Cluster.DescribeConfigsAsync(broker) is not null)
             {
-                await Cluster.AlterAsync(broker, [(Survey.CordonKey, Survey.AllDirs)]);
+                await Cluster.AlterAsync(broker, [(BalanceConfigs.Cordon, BalanceConfigs.AllDirs)]);
+                Record.Cordons.Remove(id);
             }
-            else if (state.Brokers.Any(one => one.Id == id))
-            {
-                continue;
-            }
-
-            Record.Cordons.Remove(id);
         }
     }
 

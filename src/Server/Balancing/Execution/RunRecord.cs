@@ -4,6 +4,7 @@ using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Balancing.Planning;
+using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Balancing.Execution;
 
@@ -77,15 +78,15 @@ internal sealed class RunRecord
 
         foreach (((ConfigResource resource, string name), ConfigOverride one) in Overrides)
         {
-            object[] slot = [(int)resource.Type, resource.Name, name];
-            foreach (string key in one.Values.Select(value => Key(["set", .. slot, value]))
-                .Concat(one.Earlier is null ? [] : [Key(["was", .. slot, one.Earlier])]))
+            int type = (int)resource.Type;
+            foreach (string key in one.Values.Select(value => BalanceConfigs.Override(type, resource.Name, name, value))
+                .Concat(one.Earlier is null ? [] : [Key("was", type, resource.Name, name, one.Earlier)]))
             {
                 yield return key;
             }
         }
 
-        foreach (string key in Cordons.Select(id => Key("cordon", id))
+        foreach (string key in Cordons.Select(BalanceConfigs.PendingCordon)
             .Concat(StoppedTerm == 0 ? [] : [Key("stop", StoppedTerm)]))
         {
             yield return key;
@@ -107,6 +108,11 @@ internal sealed class RunRecord
 
     private static int[] Ids(string text) => Array.ConvertAll(text.Split(','), Id);
 
+    // The controller restores a config with its own rights, so a stored key must not be able to name any other.
+    private static bool IsThrottle(ConfigResourceType type, string key) => (type, key)
+        is (ConfigResourceType.Broker, ReassignmentThrottle.LeaderRate or ReassignmentThrottle.FollowerRate)
+        or (ConfigResourceType.Topic, ReassignmentThrottle.LeaderReplicas or ReassignmentThrottle.FollowerReplicas);
+
     private void Merge(string[] fields)
     {
         switch (fields)
@@ -127,7 +133,8 @@ internal sealed class RunRecord
                 Moves[move.Partition] = move;
                 StalledMoves.UnionWith(state == Stalled ? [move.Partition] : []);
                 break;
-            case [("was" or "set") and var kind, var type, var name, var key, var value]:
+            case [("was" or "set") and var kind, var type, var name, var key, var value]
+                when IsThrottle((ConfigResourceType)Id(type), key):
                 ConfigSlot slot = new(new((ConfigResourceType)Id(type), name), key);
                 ConfigOverride known = Overrides.GetValueOrDefault(slot) ?? new(null, []);
                 Overrides[slot] = kind == "was"

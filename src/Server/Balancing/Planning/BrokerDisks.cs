@@ -5,16 +5,14 @@ using KRaftSharp.Protocol.Topics;
 namespace KRaftSharp.Server.Balancing.Planning;
 
 /// <summary>The facts of a broker's DescribeLogDirs response. The sizes of a tiered topic are the local ones.</summary>
-/// <param name="DiskRoom">The bytes that fit on each disk that takes new replicas.</param>
-/// <param name="Disks">The number of these disks.</param>
-internal sealed record BrokerDisks(Dictionary<TopicPartition, long> Sizes, double DiskRoom, int Disks, long StrayBytes)
+/// <param name="RoomBytes">The bytes that fit wherever the broker puts them. It chooses the directory of a replica, so
+/// the fullest one counts.</param>
+/// <param name="Dirs">The directories that take new replicas, the fullest first.</param>
+internal sealed record BrokerDisks(
+    Dictionary<TopicPartition, long> Sizes, double RoomBytes, IReadOnlyList<string> Dirs, long StrayBytes)
 {
     /// <summary>No move fills more of a disk.</summary>
     public const int MaxPercent = 85;
-
-    /// <summary>The room of the whole broker. It chooses the directory of a replica, so the fullest one counts.
-    /// </summary>
-    public double RoomBytes => DiskRoom * Math.Max(1, Disks);
 
     /// <param name="partitions">Null for all partitions and the stray logs.</param>
     public static DescribeLogDirsRequest Request(IEnumerable<TopicPartition>? partitions) => partitions is null
@@ -47,14 +45,15 @@ internal sealed record BrokerDisks(Dictionary<TopicPartition, long> Sizes, doubl
             }
         }
 
-        // Free bytes include what sizes do not show, such as stray logs. Equal figures are taken for one disk.
-        double[] rooms = [.. response.Results.Where(dir => dir is { ErrorCode: ErrorCode.None, IsCordoned: false })
-            .Select(dir => dir.TotalBytes <= 0
-                ? double.PositiveInfinity
-                : dir.UsableBytes - (dir.TotalBytes * (100.0 - MaxPercent) / 100))
-            .Distinct()];
+        var usable = response.Results.Where(dir => dir is { ErrorCode: ErrorCode.None, IsCordoned: false })
+            .OrderBy(RoomOf).ToList();
         return new BrokerDisks(
-            sizes, rooms.DefaultIfEmpty().Min(), rooms.Length,
+            sizes, usable.Select(RoomOf).FirstOrDefault(), usable.ConvertAll(dir => dir.LogDir),
             response.Results.Sum(dir => OwnMessages.StrayBytes.Read(dir.UnknownTags) ?? 0));
     }
+
+    // Free bytes include what sizes do not show, such as stray logs.
+    private static double RoomOf(DescribeLogDirsResponse.DescribeLogDirsResult dir) => dir.TotalBytes <= 0
+        ? double.PositiveInfinity
+        : dir.UsableBytes - (dir.TotalBytes * (100.0 - MaxPercent) / 100);
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Operations;
 
@@ -19,6 +20,7 @@ internal sealed record PlanReport(Survey Survey, BalancePlan Plan)
             (int id, string replicas) = (load.Broker.Id, Amounts.Of(load.Replicas, "replica"));
             yield return new($"holder {id}", load.Broker.IsCordoned
                 ? $"broker {id} keeps {replicas}: too few other brokers can take them, or they are offline or moving"
+                    + string.Concat(TooFullFor(id).Select(full => $"; {DiskLimit(full)}"))
                 : $"broker {id} is fenced, so the partitions of its {replicas} stay as they are; drain it if it will "
                     + "not return");
         }
@@ -56,14 +58,32 @@ internal sealed record PlanReport(Survey Survey, BalancePlan Plan)
         _ => "topics are spread unevenly",
     };
 
+    private double RoomLeft(PlacementBroker broker) =>
+        broker.RoomBytes - Plan.Moves.Where(move => move.Adding.Contains(broker.Id)).Sum(move => move.SizeBytes);
+
+    /// <summary>Returns the brokers without room for the largest replica of another.</summary>
+    private IEnumerable<PlacementBroker> TooFullFor(int holder)
+    {
+        long size = Survey.State.Partitions.Values.Where(one => one.Replicas.Contains(holder)).Select(Survey.SizeOf)
+            .DefaultIfEmpty().Max();
+        return Survey.State.Brokers.Where(broker => broker.IsTarget && RoomLeft(broker) < size);
+    }
+
+    private string DiskLimit(PlacementBroker broker)
+    {
+        string limit = $"of broker {broker.Id} must stay below {BrokerDisks.MaxPercent} %";
+        return Survey.Disks[broker.Id].Dirs is [var fullest, _, ..]
+            ? $"the disk {fullest} {limit} (add it to that broker's {BalanceConfigs.Cordon} to fill only the others)"
+            : $"the disk {limit}";
+    }
+
     private string Obstacle(Measure measure)
     {
         BrokerLoad[] targets = [.. Plan.After.Where(load => load.Broker.IsTarget)];
         BrokerLoad emptiest = targets.MinBy(measure.Of)!;
-        long gained = emptiest.Bytes - Plan.Before.First(load => load.Broker == emptiest.Broker).Bytes;
-        if (emptiest.Broker.RoomBytes - gained < Math.Max(0, Measure.Bytes.MeanOf(Plan.After) - emptiest.Bytes))
+        if (RoomLeft(emptiest.Broker) < Math.Max(0, Measure.Bytes.MeanOf(Plan.After) - emptiest.Bytes))
         {
-            return $"the disk of broker {emptiest.Broker.Id} must stay below {BrokerDisks.MaxPercent} %";
+            return DiskLimit(emptiest.Broker);
         }
 
         if (Survey.State.Reassignments.Count > 0 || Plan.After.Any(load => !load.Broker.IsTarget && load.Replicas > 0))

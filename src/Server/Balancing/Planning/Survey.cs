@@ -1,4 +1,5 @@
 using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Operations;
@@ -9,9 +10,6 @@ namespace KRaftSharp.Server.Balancing.Planning;
 /// <param name="Disks">The disks of the live brokers.</param>
 internal sealed record Survey(ClusterState State, IReadOnlyDictionary<int, BrokerDisks> Disks)
 {
-    public const string CordonKey = "cordoned.log.dirs";
-    public const string AllDirs = "*";
-
     /// <summary>Asks the cluster.</summary>
     public static async Task<Survey> TakeAsync(IBalanceCluster cluster)
     {
@@ -24,11 +22,12 @@ internal sealed record Survey(ClusterState State, IReadOnlyDictionary<int, Broke
         {
             // Apache Kafka before KIP-1066 stores the key without effect, and hides its value.
             bool hasCordon = await cluster.DescribeConfigsAsync(ConfigResource.Broker(broker.Id)) is { } configs
-                && configs.TryGetValue(CordonKey, out string? dirs) && dirs is null or AllDirs;
+                && configs.TryGetValue(BalanceConfigs.Cordon, out string? dirs)
+                && dirs is null or BalanceConfigs.AllDirs;
             BrokerDisks? own = disks.GetValueOrDefault(broker.Id);
             brokers.Add(broker with
             {
-                IsCordoned = broker.IsCordoned || hasCordon || own?.Disks == 0,
+                IsCordoned = broker.IsCordoned || hasCordon || own?.Dirs.Count == 0,
                 RoomBytes = own?.RoomBytes ?? 0,
             });
         }

@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Admin.Http;
@@ -95,7 +96,7 @@ internal sealed class BalanceRoutes(AdminServices services)
         foreach (int id in added)
         {
             await services.Configs.AlterAsync(
-                ConfigResourceType.Broker, $"{id}", [new(Survey.CordonKey, null)], call.IsDryRun);
+                ConfigResourceType.Broker, $"{id}", [new(BalanceConfigs.Cordon, null)], call.IsDryRun);
             await services.WaitForAsync(
                 image => call.IsDryRun || image.Cluster.Broker(id)?.TakesReplicas == true ? image : null);
         }

@@ -1,10 +1,10 @@
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.Balancing.Automatic;
-using KRaftSharp.Server.Balancing.Planning;
 
 namespace KRaftSharp.Server.Admin.Routes.Placement;
 
@@ -29,7 +29,8 @@ internal sealed class DrainRoutes(AdminServices services)
         {
             // The automatic mode would fill the empty broker again.
             await services.Configs.AlterAsync(
-                ConfigResourceType.Broker, $"{broker}", [new(Survey.CordonKey, Survey.AllDirs)], call.IsDryRun);
+                ConfigResourceType.Broker, $"{broker}", [new(BalanceConfigs.Cordon, BalanceConfigs.AllDirs)],
+                call.IsDryRun);
         }
 
         if (plan.Any(move => move.To is not null))

@@ -1,0 +1,205 @@
+namespace KRaftSharp.Quorum.Placement;
+
+/// <summary>Chooses preferred leaders. In this order: the brokers lead equally many partitions, they lead equally many
+/// of each topic, and few leaders change.</summary>
+/// <remarks>It is a minimum-cost flow, so the result is the best one. There is a node for each broker, and one for its
+/// share of each topic. Each topic is evened out first. The brokers then pass leaders on along the cheapest paths.
+/// </remarks>
+internal static class LeaderFlow
+{
+    // The parts of a cost. Each edge also costs 1, so that the cheapest paths are short and form no circle.
+    private const long TopicCost = 1L << 40;
+    private const long ChangeCost = 1L << 20;
+    private const long Unreached = long.MaxValue;
+
+    /// <param name="seats">Each must begin with its current leader, if that is a candidate.</param>
+    public static void Level(IEnumerable<int> brokers, IEnumerable<Seat> seats)
+    {
+        Dictionary<int, Node> totals = brokers.ToDictionary(id => id, id => new Node(id));
+        List<Node> all = [.. totals.Values];
+        foreach (Seat[] topic in seats.GroupBy(seat => seat.Topic, (_, same) => same.ToArray()))
+        {
+            if (topic is [var only])
+            {
+                Connect(only, totals);
+                continue;
+            }
+
+            Dictionary<int, Node> shares = topic.SelectMany(seat => seat.Candidates).Distinct()
+                .ToDictionary(id => id, id => new Node(id) { IsShare = true });
+            Array.ForEach(topic, seat => Connect(seat, shares));
+            List<Node> nodes = [.. shares.Values];
+            EvenOut(nodes, nodes);
+            all.AddRange(nodes);
+            foreach (Node share in nodes)
+            {
+                Node total = totals[share.Broker];
+                total.Count += share.Count;
+                total.Edges.Add(new Edge(share, null));
+                share.Edges.Add(new Edge(total, null));
+            }
+        }
+
+        EvenOut([.. totals.Values], all);
+    }
+
+    private static void Connect(Seat seat, Dictionary<int, Node> nodes)
+    {
+        nodes[seat.Leader].Count++;
+        foreach (int from in seat.Candidates)
+        {
+            foreach (int to in seat.Candidates.Where(to => to != from))
+            {
+                nodes[from].Edges.Add(new Edge(nodes[to], seat));
+            }
+        }
+    }
+
+    /// <summary>Evens out the counts of the ends, by paths through all nodes.</summary>
+    private static void EvenOut(List<Node> ends, List<Node> all)
+    {
+        for (bool hasMoved = ends.Count > 1; hasMoved;)
+        {
+            // The mean does most of the work. The other levels serve brokers that cannot reach it.
+            int mean = ends.Sum(end => end.Count) / ends.Count;
+            Drain(mean);
+            int[] counts = [.. ends.Select(end => end.Count).Distinct().Order()];
+            hasMoved = false;
+            foreach (int level in counts.Zip(counts.Skip(1), (low, high) => (low + high) / 2))
+            {
+                hasMoved |= level != mean && Drain(level);
+            }
+        }
+
+        bool Drain(int level)
+        {
+            int passes = 0;
+            while (Pass(ends, all, level))
+            {
+                passes++;
+            }
+
+            return passes > 0;
+        }
+    }
+
+    /// <summary>Moves leaders from the ends above a level to the others. Returns false if no move is a gain.</summary>
+    private static bool Pass(List<Node> ends, List<Node> all, int level)
+    {
+        Node[] givers = [.. ends.Where(end => end.Count > level).OrderByDescending(end => end.Count)];
+        FindDistances(givers, all);
+        bool hasMoved = false;
+        foreach (Node giver in givers.Where(giver => giver.Distance == 0))
+        {
+            while (giver.Count > level && Push(giver, giver, level))
+            {
+                giver.Count--;
+                hasMoved = true;
+            }
+        }
+
+        return hasMoved;
+    }
+
+    // Bellman-Ford. No circle has a negative cost, because leaders move only along cheapest paths.
+    private static void FindDistances(Node[] givers, List<Node> all)
+    {
+        all.ForEach(node => (node.Distance, node.NextEdge) = (Unreached, 0));
+        Array.ForEach(givers, node => (node.Distance, node.IsOpen) = (0, true));
+        Queue<Node> open = new(givers);
+        while (open.TryDequeue(out Node? from))
+        {
+            from.IsOpen = false;
+            foreach (Edge edge in from.Edges)
+            {
+                if (from.Distance + CostOf(from, edge) is not { } distance || distance >= edge.To.Distance)
+                {
+                    continue;
+                }
+
+                edge.To.Distance = distance;
+                if (!edge.To.IsOpen)
+                {
+                    edge.To.IsOpen = true;
+                    open.Enqueue(edge.To);
+                }
+            }
+        }
+    }
+
+    /// <summary>Passes one leader on, to an end at which it evens out the counts or lowers the cost.</summary>
+    private static bool Push(Node giver, Node at, int level)
+    {
+        if (at.IsShare == giver.IsShare && at.Count <= level && (giver.Count - at.Count > 1 || at.Distance < 0))
+        {
+            at.Count++;
+            return true;
+        }
+
+        for (; at.NextEdge < at.Edges.Count; at.NextEdge++)
+        {
+            Edge edge = at.Edges[at.NextEdge];
+            if (at.Distance + CostOf(at, edge) != edge.To.Distance || !Push(giver, edge.To, level))
+            {
+                continue;
+            }
+
+            if (edge.Seat is { } seat)
+            {
+                seat.Leader = edge.To.Broker;
+            }
+            else if (at.IsShare)
+            {
+                at.Count++;
+            }
+            else
+            {
+                edge.To.Count--;
+            }
+
+            return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns null if the edge has no leader to pass on. Each further leader of a share costs more.</summary>
+    private static long? CostOf(Node from, Edge edge) => edge.Seat switch
+    {
+        null => 1 + (TopicCost * (from.IsShare ? from.Count : 1 - edge.To.Count)),
+        var seat when seat.Leader != from.Broker => null,
+        var seat when seat.Current == from.Broker => 1 + ChangeCost,
+        var seat when seat.Current == edge.To.Broker => 1 - ChangeCost,
+        _ => 1,
+    };
+
+    /// <summary>The preferred leader of one partition.</summary>
+    /// <param name="Current">The leader that needs no change.</param>
+    /// <param name="Candidates">The brokers that may lead. The first one does at the start.</param>
+    internal sealed record Seat(string Topic, int Current, List<int> Candidates)
+    {
+        public int Leader { get; set; } = Candidates[0];
+    }
+
+    /// <param name="Seat">Null between a broker and one of its shares.</param>
+    private readonly record struct Edge(Node To, Seat? Seat);
+
+    private sealed class Node(int broker)
+    {
+        public int Broker => broker;
+
+        /// <summary>True if it counts the leaders of one topic, and not all those of its broker.</summary>
+        public bool IsShare { get; init; }
+
+        public List<Edge> Edges { get; } = [];
+
+        public int Count { get; set; }
+
+        public long Distance { get; set; }
+
+        public bool IsOpen { get; set; }
+
+        /// <summary>The edges before this one lead to no gain in the current pass.</summary>
+        public int NextEdge { get; set; }
+    }
+}

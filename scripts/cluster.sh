@@ -4,6 +4,7 @@
 #             [--separate]   N brokers and N controllers, each a process; the controllers are nodes 101, 102, ...
 #             [--kafka]      nodes of Apache Kafka from KRAFTSHARP_KAFKA_HOME, for comparisons; start takes it too
 #             [--secure]     TLS, SASL and ACLs, with the users admin and alice; prints the lines that clients need
+#   cluster.sh add                                                start one more broker
 #   cluster.sh down | status                                      stop all nodes; print one line per node
 #   cluster.sh kill ID | stop ID | start ID                       SIGKILL; graceful stop; start again
 #   cluster.sh pause ID | resume ID | logs ID                     SIGSTOP; SIGCONT; print the node's log
@@ -12,13 +13,13 @@
 #   --data DIR                 KRAFTSHARP_DATA                  ./data (DIR for the other commands too: set the variable
 #                                                               or give --data DIR after the command)
 #   --port-base P              KRAFTSHARP_PORT_BASE             9092: node I listens at I * step + 9092
-#   --controller-port-base P   KRAFTSHARP_CONTROLLER_PORT_BASE  9093
+#   --controller-port-base P   KRAFTSHARP_CONTROLLER_PORT_BASE  --port-base + 1
 #   --admin-port-base P        KRAFTSHARP_ADMIN_PORT_BASE       8080: admin HTTP and the console (with another
 #                                                               --port-base: that base + 2). The schema registry has the
 #                                                               next port if the step is 1000 or more
 #   --port-step P              KRAFTSHARP_PORT_STEP             10000
 #   --config FILE              KRAFTSHARP_CONFIG                lines added to every server.properties, in which {id} is
-#                                                               the node id and {data} is DIR
+#                                                               the node id and {data} is DIR. A change restarts the nodes
 #   --release-version V        KRAFTSHARP_RELEASE_VERSION       the latest; formats new data for a release such as 4.2
 #   --timeout SECONDS          KRAFTSHARP_START_TIMEOUT         60
 set -euo pipefail
@@ -70,13 +71,13 @@ done
 
 case $command in
   kill | stop | start | pause | resume | logs) [ -n "$node_id" ] || fail "$command needs a node's id" ;;
-  up | down | status) [ -z "$node_id" ] || fail "$command takes no node id" ;;
+  up | add | down | status) [ -z "$node_id" ] || fail "$command takes no node id" ;;
   -h | --help) usage; exit 0 ;;
   *) usage >&2; exit 2 ;;
 esac
 case $command in
   up) choose_tool_for_nodes; arguments=(${flags[@]+"${flags[@]}"} ${native:+--native} ${kafka:+--kafka}) ;;
-  start)
+  start | add)
     if [ -f "$KRAFTSHARP_DATA/native" ]; then native=1; else native=''; fi
     if [ -f "$KRAFTSHARP_DATA/.runs-kafka" ]; then kafka=1; fi
     choose_tool_for_nodes

@@ -28,7 +28,7 @@ command -v kcat >/dev/null 2>&1 || fail "kcat is missing"
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/kraftsharp-operations.XXXXXX")
 export KRAFTSHARP_DATA=$work/data KRAFTSHARP_NODES=3
-base=${KRAFTSHARP_PORT_BASE:-9092} controller_base=${KRAFTSHARP_CONTROLLER_PORT_BASE:-9093} step=${KRAFTSHARP_PORT_STEP:-10000}
+base=${KRAFTSHARP_PORT_BASE:-9092} controller_base=${KRAFTSHARP_CONTROLLER_PORT_BASE:-$((${KRAFTSHARP_PORT_BASE:-9092} + 1))} step=${KRAFTSHARP_PORT_STEP:-10000}
 admin=http://127.0.0.1:$((${KRAFTSHARP_ADMIN_PORT_BASE:-$([ -n "${KRAFTSHARP_PORT_BASE:-}" ] && echo $((base + 2)) || echo 8080)} + step))
 bootstrap=$(node_addresses 3)
 cleanup() {

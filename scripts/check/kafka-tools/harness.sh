@@ -5,7 +5,7 @@ ok=0 failed=0 out='' did=''
 records=3000 # in the topic "records", which prepare makes
 
 prepare() {
-  local controller=${KRAFTSHARP_CONTROLLER_PORT_BASE:-9093} step=${KRAFTSHARP_PORT_STEP:-10000} id
+  local controller=${KRAFTSHARP_CONTROLLER_PORT_BASE:-$((${KRAFTSHARP_PORT_BASE:-9092} + 1))} step=${KRAFTSHARP_PORT_STEP:-10000} id
   require_kafka
   work=$(mktemp -d "${TMPDIR:-/tmp}/kraftsharp-tools.XXXXXX")
   export KRAFTSHARP_DATA=${KRAFTSHARP_DATA:-$work/data}

@@ -1,11 +1,11 @@
 namespace KRaftSharp.Cli.Dev;
 
-/// <summary>The nodes and the ports of a new cluster. A port of node I is I times the step plus its base.</summary>
+/// <summary>The nodes and the ports of a cluster. A port of node I is I times the step plus its base.</summary>
+/// <param name="Nodes">The number of nodes at its creation. Later ones are only brokers.</param>
 internal sealed record ClusterPlan(int Nodes, int PortBase, int ControllerBase, int AdminBase, int PortStep)
 {
     public const int DefaultNodes = 3;
     public const int DefaultPortBase = 9092;
-    public const int DefaultControllerBase = 9093;
     public const int DefaultAdminBase = 8080;
     public const int DefaultPortStep = 10_000;
 
@@ -17,7 +17,9 @@ internal sealed record ClusterPlan(int Nodes, int PortBase, int ControllerBase, 
     /// <summary>The user's lines for each node, in which {id} is the node and {data} the folder.</summary>
     public string MoreLines { get; init; } = "";
 
-    public IEnumerable<int> NodeIds => IsSeparate ? Numbers.Concat(Numbers.Select(ControllerId)) : Numbers;
+    public IEnumerable<int> NodeIds => Numbers.Union(ControllerIds);
+
+    public IEnumerable<int> ControllerIds => Numbers.Select(ControllerId);
 
     private IEnumerable<int> Numbers => Enumerable.Range(1, Nodes);
 
@@ -32,21 +34,31 @@ internal sealed record ClusterPlan(int Nodes, int PortBase, int ControllerBase, 
             $"ports of {Nodes} nodes exceed {ushort.MaxValue}: choose a smaller --port-step (such as 1000)");
     }
 
+    /// <summary>True if a node's config has the ports of this plan.</summary>
+    public bool HasPortsOf(NodeFiles node) => node.Ports.All(port => port - (NumberOf(node.Id) * PortStep) is var own
+        && (own == PortBase || own == ControllerBase || own == AdminBase));
+
+    /// <summary>Returns a node's config with <see cref="MoreLines"/> in the place of earlier ones.</summary>
+    public string WithMoreLines(string config, int id, ClusterFolder folder) => ConfigBlock.Put(
+        config,
+        MoreLines.Replace("{id}", $"{id}", StringComparison.Ordinal)
+            .Replace("{data}", folder.ConfigPath, StringComparison.Ordinal));
+
     /// <summary>Returns the text of a node's properties file.</summary>
     public string ConfigOf(int id, ClusterFolder folder)
     {
         (int factor, int minInSync) = Nodes < 3 ? (1, 1) : (3, 2);
-        int number = id > NodeFiles.MaxBrokerId ? id - NodeFiles.MaxBrokerId : id;
+        int number = NumberOf(id);
         string kafka = $"{(folder.Secure.IsSet ? ClusterSecrets.Listener : "PLAINTEXT")}://{At(number, PortBase)}";
         string controller = $"CONTROLLER://{At(number, ControllerBase)}";
-        (string roles, string listeners) = (IsSeparate, id == number) switch
+        (string roles, string listeners) = (IsSeparate || number > Nodes, id == number) switch
         {
             (false, _) => ("broker,controller", $"{kafka},{controller}"),
             (true, true) => ("broker", kafka),
             (true, false) => ("controller", controller),
         };
         string voters = string.Join(',', Numbers.Select(one => $"{ControllerId(one)}@{At(one, ControllerBase)}"));
-        return $"""
+        string config = $"""
             process.roles={roles}
             node.id={id}
             controller.quorum.voters={voters}
@@ -64,10 +76,11 @@ internal sealed record ClusterPlan(int Nodes, int PortBase, int ControllerBase, 
 
             """
             + (id == number ? $"{HttpLines(id, folder)}\nbroker.rack=rack-{id}\n" : "")
-            + (folder.Secure.IsSet ? new ClusterSecrets(folder).NodeProperties() : "")
-            + MoreLines.Replace("{id}", $"{id}", StringComparison.Ordinal)
-                .Replace("{data}", folder.ConfigPath, StringComparison.Ordinal);
+            + (folder.Secure.IsSet ? new ClusterSecrets(folder).NodeProperties() : "");
+        return WithMoreLines(config, id, folder);
     }
+
+    private static int NumberOf(int id) => id > NodeFiles.MaxBrokerId ? id - NodeFiles.MaxBrokerId : id;
 
     private string HttpLines(int id, ClusterFolder folder)
     {

@@ -11,7 +11,7 @@ internal static class ClusterStatus
         NodeFiles[] nodes = context.Folder.ListNodes();
         if (nodes.Length == 0)
         {
-            context.Io.Output.WriteLine($"no cluster in {context.Folder.Name}");
+            context.Io.Output.WriteLine($"no cluster in {context.Folder.FullPath}");
         }
 
         foreach (NodeFiles node in nodes)

@@ -4,17 +4,15 @@ using KRaftSharp.Log.Storage;
 namespace KRaftSharp.Cli.Dev;
 
 /// <summary>The options of <c>dev up</c>.</summary>
-/// <param name="Plan">The cluster to create if the folder has none.</param>
-/// <param name="HasNodeCount">True if the user has chosen the number of nodes.</param>
-internal sealed record UpOptions(
-    ClusterPlan Plan, StartOptions Start, bool HasNodeCount, bool IsFresh, bool IsSecure, bool IsNative);
+internal sealed record UpOptions(PlanOptions Given, StartOptions Start, bool IsFresh, bool IsSecure, bool IsNative);
 
-/// <summary><c>dev up</c>: creates the cluster unless it exists, and starts the nodes that are down.</summary>
+/// <summary><c>dev up</c>: creates the cluster or applies a new config, and starts the nodes that are down.</summary>
 internal sealed class ClusterUp(DevContext context, UpOptions options)
 {
     private const string FreshHint = "(--fresh deletes it and creates a new one)";
 
     private readonly ClusterFolder _folder = context.Folder;
+    private readonly ClusterPlan _plan = options.Given.ToPlan();
 
     public async Task RunAsync()
     {
@@ -25,7 +23,9 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
         }
         else
         {
-            RequireSameKind();
+            PlanOptions? stored = PlanOptions.Load(_folder) ?? OptionsOfOlderCluster();
+            RequireSameKind(stored);
+            await ApplyLinesAsync(stored);
         }
 
         _folder.Native.Set(options.IsNative);
@@ -59,18 +59,18 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
 
     private async Task PrepareNewAsync()
     {
-        options.Plan.Validate();
+        _plan.Validate();
         DevException.ThrowIf(
             _folder.ConfigPath.AsSpan().ContainsAny(",\\\r\n"),
-            $"log.dirs cannot name {_folder.Name}: choose a folder without commas and backslashes with --data");
+            $"log.dirs cannot name {_folder.FullPath}: choose a folder without commas and backslashes with --data");
         if (options.IsFresh)
         {
             await new NodeStopper(context).DownAsync();
-            _folder.Delete();
+            _folder.Delete(_plan.NodeIds.Select(id => _plan.WithMoreLines("", id, _folder)));
         }
 
         // The next --fresh would delete such a folder.
-        foreach (NodeFiles node in options.Plan.NodeIds.Select(_folder.Node))
+        foreach (NodeFiles node in _plan.NodeIds.Select(_folder.Node))
         {
             DevException.ThrowIf(
                 Directory.Exists(node.LogDirectory) && !node.IsFormatted
@@ -81,20 +81,66 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
         Directory.CreateDirectory(_folder.FullPath);
     }
 
-    private void RequireSameKind()
+    /// <summary>Returns the given options if they lead to the ports of the nodes, or else null.</summary>
+    private PlanOptions? OptionsOfOlderCluster()
+    {
+        NodeFiles[] nodes = _folder.ListNodes();
+        PlanOptions found = options.Given with
+        {
+            Nodes = nodes.Count(node => node.List("process.roles").Contains("controller")),
+            IsSeparate = nodes[^1].Id > NodeFiles.MaxBrokerId,
+        };
+
+        // In older releases, the controllers did not follow --port-base.
+        return new[] { found, found with { ControllerBase = ClusterPlan.DefaultPortBase + 1 } }
+            .FirstOrDefault(one => nodes.All(one.ToPlan().HasPortsOf));
+    }
+
+    private async Task ApplyLinesAsync(PlanOptions? stored)
+    {
+        NodeFiles[] changed = Array.FindAll(
+            _folder.ListNodes(), node => options.Given.Lines is not null && ConfigOf(node) != node.ReadConfig());
+        if (Array.Exists(changed, context.IsUp))
+        {
+            // Before the files change, so that an interrupted command leaves no node running on an old config.
+            await context.Io.Error.WriteLineAsync("--config has changed: restarting the nodes");
+            await new NodeStopper(context).DownAsync();
+        }
+
+        _folder.HideSecrets();
+        Array.ForEach(changed, node => node.WriteConfig(ConfigOf(node)));
+        if (stored is not null)
+        {
+            (stored with { Lines = options.Given.Lines ?? stored.Lines }).Save(_folder);
+        }
+
+        string ConfigOf(NodeFiles node) => _plan.WithMoreLines(node.ReadConfig(), node.Id, _folder);
+    }
+
+    private void RequireSameKind(PlanOptions? stored)
     {
         NodeFiles[] nodes = _folder.ListNodes();
         int brokers = nodes.Count(node => node.Id <= NodeFiles.MaxBrokerId);
         DevException.ThrowIf(
-            options.HasNodeCount && brokers != options.Plan.Nodes,
-            $"{_folder.Name} holds a cluster of {brokers} nodes, not {options.Plan.Nodes} {FreshHint}");
+            options.Given.Nodes is { } count && count != brokers && count != stored?.ToPlan().Nodes,
+            $"{_folder.FullPath} holds a cluster of {brokers} nodes, not {_plan.Nodes} {FreshHint}"
+            + (_plan.Nodes > brokers ? $"; '{context.Command} add' adds a broker" : ""));
         DevException.ThrowIf(
-            options.Plan.IsSeparate && brokers == nodes.Length,
-            $"{_folder.Name} holds a cluster of combined nodes {FreshHint}");
+            _plan.IsSeparate && brokers == nodes.Length,
+            $"{_folder.FullPath} holds a cluster of combined nodes {FreshHint}");
         DevException.ThrowIf(
             options.IsSecure && !_folder.Secure.IsSet,
-            $"{_folder.Name} holds an open cluster (--fresh deletes it; docs/security.md shows how to secure it with "
-            + "its data)");
+            $"{_folder.FullPath} holds an open cluster (--fresh deletes it; docs/security.md shows how to secure it "
+            + "with its data)");
+        string? conflict = options.Given switch
+        {
+            var given when stored is not null => given.Conflicts(stored).FirstOrDefault(),
+            { PortBase: null, ControllerBase: null, AdminBase: null, PortStep: null } => null,
+            _ => "other ports",
+        };
+        DevException.ThrowIf(
+            conflict is not null,
+            $"{_folder.FullPath} holds a cluster with {conflict} {FreshHint}; a second cluster needs another --data");
     }
 
     // The configs get their names last, because they make the folder a cluster.
@@ -105,8 +151,9 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
             new ClusterSecrets(_folder).Create();
         }
 
-        NodeFiles[] nodes = [.. options.Plan.NodeIds.Select(_folder.Node)];
-        Array.ForEach(nodes, node => File.WriteAllText(Draft(node), options.Plan.ConfigOf(node.Id, _folder)));
+        NodeFiles[] nodes = [.. _plan.NodeIds.Select(_folder.Node)];
+        Array.ForEach(nodes, node => File.WriteAllText(Draft(node), _plan.ConfigOf(node.Id, _folder)));
+        options.Given.Save(_folder);
         File.WriteAllText(_folder.ClusterIdFile, $"{StorageRandomUuidCommand.Next()}\n");
         Array.ForEach(nodes, node => HeldFiles.Replace(Draft(node), node.Config));
 

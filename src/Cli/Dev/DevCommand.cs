@@ -4,7 +4,7 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Cli.Dev;
 
-/// <summary><c>dev</c>: runs a cluster on this machine. Every command can be repeated.</summary>
+/// <summary><c>dev</c>: runs a cluster on this machine.</summary>
 internal sealed class DevCommand
 {
     private readonly DevOptions _options = new();
@@ -16,6 +16,9 @@ internal sealed class DevCommand
         ClusterStatus.Print(context);
         return Task.CompletedTask;
     }
+
+    private static Task DownAsync(DevContext context, ParseResult arguments) =>
+        context.Folder.ListNodes().Length == 0 ? StatusAsync(context, arguments) : new NodeStopper(context).DownAsync();
 
     private static Task IfUpAsync(DevContext context, NodeFiles node, Func<NodeFiles, Task> end) =>
         context.IsUp(node) ? end(node) : context.Io.Output.WriteLineAsync($"node {node.Id} is down already");
@@ -40,7 +43,10 @@ internal sealed class DevCommand
             OfCluster(
                 "up", "Create the cluster unless it exists, start its nodes, and wait until they serve",
                 (context, arguments) => new ClusterUp(context, _options.ReadUp(arguments)).RunAsync(), _options.OfUp),
-            OfCluster("down", "Stop all nodes; the data stays", (context, _) => new NodeStopper(context).DownAsync()),
+            OfCluster(
+                "add", "Add a broker, and wait until it serves",
+                (context, arguments) => BrokerAdd.RunAsync(context, _options.ReadStart(arguments)), _options.OfStart),
+            OfCluster("down", "Stop all nodes; the data stays", DownAsync),
             OfCluster("status", "Print one line for each node", StatusAsync),
             OfNode(
                 "kill", "End a node at once, as in a crash",

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Input;
+using KRaftSharp.Client.Configuration;
 
 namespace KRaftSharp.Cli.Dev;
 
@@ -14,10 +15,12 @@ internal sealed class DevOptions
     private readonly VariableOption _nodes = new("--nodes", "N", "NODES", "Number of nodes (default: 3)");
 
     private readonly VariableOption _portBase = new(
-        "--port-base", "PORT", "PORT_BASE", "Node I serves clients at I * step + this port (default: 9092)");
+        "--port-base", "PORT", "PORT_BASE",
+        "Node I serves clients at I * step + this port (default: 9092). All other ports follow it");
 
     private readonly VariableOption _controllerBase = new(
-        "--controller-port-base", "PORT", "CONTROLLER_PORT_BASE", "The same for the controller (default: 9093)");
+        "--controller-port-base", "PORT", "CONTROLLER_PORT_BASE",
+        "The same for the controller (default: --port-base + 1)");
 
     private readonly VariableOption _adminBase = new(
         "--admin-port-base", "PORT", "ADMIN_PORT_BASE",
@@ -28,7 +31,8 @@ internal sealed class DevOptions
         "--port-step", "N", "PORT_STEP", "Distance between the ports of two nodes (default: 10000)");
 
     private readonly VariableOption _config = new(
-        "--config", "FILE", "CONFIG", "Lines to add to each node's config; {id} is the node and {data} the folder");
+        "--config", "FILE", "CONFIG",
+        "Lines to add to each node's config; {id} is the node and {data} the folder. A change restarts the nodes");
 
     private readonly VariableOption _release = new(
         "--release-version", "V", "RELEASE_VERSION", "Format new data for a release such as 4.2 (default: the latest)");
@@ -72,20 +76,14 @@ internal sealed class DevOptions
 
     public UpOptions ReadUp(ParseResult arguments)
     {
-        int? nodes = _nodes.Number(arguments);
-        int portBase = _portBase.Number(arguments) ?? ClusterPlan.DefaultPortBase;
-        ClusterPlan plan = new(
-            nodes ?? ClusterPlan.DefaultNodes, portBase,
-            _controllerBase.Number(arguments) ?? ClusterPlan.DefaultControllerBase,
-            _adminBase.Number(arguments)
-                ?? (portBase == ClusterPlan.DefaultPortBase ? ClusterPlan.DefaultAdminBase : portBase + 2),
-            _portStep.Number(arguments) ?? ClusterPlan.DefaultPortStep)
-        {
-            IsSeparate = arguments.GetValue(_separate),
-            MoreLines = _config.Text(arguments) is { } file ? TextFile.Read(file) : "",
-        };
+        string? lines = _config.Text(arguments) is { } file ? TextFile.Read(file) : null;
+        _ = PropertyFile.Parse(lines ?? ""); // Text that cannot be read must not get into the nodes' configs.
+        PlanOptions given = new(
+            _nodes.Number(arguments), _portBase.Number(arguments), _controllerBase.Number(arguments),
+            _adminBase.Number(arguments), _portStep.Number(arguments), arguments.GetValue(_separate), lines,
+            _release.Text(arguments));
         return new UpOptions(
-            plan, ReadStart(arguments), nodes is not null, arguments.GetValue(_fresh), arguments.GetValue(_secure),
+            given, ReadStart(arguments), arguments.GetValue(_fresh), arguments.GetValue(_secure),
             arguments.GetValue(_native));
     }
 

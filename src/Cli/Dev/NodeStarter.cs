@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Cli.Dev;
@@ -20,6 +21,8 @@ internal sealed partial class NodeStarter(DevContext context, StartOptions optio
     // Linux keeps the port of a closed connection for another minute.
     private static readonly TimeSpan ClosedPortWait = TimeSpan.FromSeconds(70);
     private static readonly TimeSpan RelaunchBackoff = TimeSpan.FromSeconds(2);
+
+    private readonly HashSet<string> _warned = [];
 
     /// <exception cref="DevException">Another program keeps a port of a node.</exception>
     public async Task RequireFreePortsAsync(NodeFiles[] nodes)
@@ -62,7 +65,7 @@ internal sealed partial class NodeStarter(DevContext context, StartOptions optio
 
     private static DevException PortError(NodeFiles node, int port) => new(
         $"node {node.Id}: port {port} is in use by {PortOwner.Find(port) ?? "another process"}: stop it, or choose "
-        + "other ports for a new cluster with --port-base, --controller-port-base and --admin-port-base");
+        + "other ports for a new cluster with --port-base");
 
     [GeneratedRegex("(address|port) ?(is|already) ?in ?use", RegexOptions.IgnoreCase)]
     private static partial Regex PortInUse();
@@ -122,6 +125,11 @@ internal sealed partial class NodeStarter(DevContext context, StartOptions optio
                 return launch.IsReady || !isAlive;
             },
             options.Timeout);
+        foreach (string warning in launch.Warnings.Where(_warned.Add))
+        {
+            await context.Io.Error.WriteLineAsync($"node {launch.Node.Id}: warning: {VisibleText.Line(warning)}");
+        }
+
         DevException.ThrowIf(
             !isDecided,
             $"node {launch.Node.Id} was not ready within {options.TimeoutSeconds} s (see {launch.Node.Log})");

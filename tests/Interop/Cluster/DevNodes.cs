@@ -10,8 +10,7 @@ public sealed class DevNodes : LocalNodes
     /// <summary>The command line of <c>dev up</c> without the tool and the folder.</summary>
     public string[] Up =>
     [
-        "up", "--port-base", $"{PortBase}", "--controller-port-base", $"{PortBase + 1}", "--port-step", $"{PortStep}",
-        "--timeout", "300",
+        "up", "--port-base", $"{PortBase}", "--port-step", $"{PortStep}", "--timeout", "300",
     ];
 
     /// <summary>Returns the standard output, and so also waits until no process has that pipe any more.</summary>

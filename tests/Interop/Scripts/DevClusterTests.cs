@@ -64,6 +64,20 @@ public sealed class DevClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Cluster_GetsAConfigAndABroker_AppliesTheConfigToBoth()
+    {
+        await _nodes.DevAsync([.. _nodes.Up, "--nodes", "1"]);
+        await File.WriteAllTextAsync(_nodes.PathOf("lines"), "broker.rack=new-{id}\nnum.partitons=2\n");
+        string[] up = [.. _nodes.Up, "--nodes", "1", "--config", _nodes.PathOf("lines")];
+
+        Assert.Contains("num.partitons is not known", await _nodes.InShellAsync("\"$@\" 2>&1", up));
+        string status = await _nodes.DevAsync("add", "--timeout", "300");
+
+        Assert.Equal(status, await _nodes.DevAsync(up));
+        Assert.Matches(@"new-1\t.*\n2\t.*new-2\t", await _nodes.ToolAsync("cluster", "describe"));
+    }
+
+    [Fact]
     public async Task Down_PidNowBelongsToAReaderOfTheConfig_LeavesThatProcess()
     {
         await File.WriteAllTextAsync(_nodes.PathOf("1.properties"), "");

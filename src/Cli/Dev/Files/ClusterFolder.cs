@@ -1,3 +1,4 @@
+using KRaftSharp.Client.Configuration;
 using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Cli.Dev;
@@ -8,13 +9,12 @@ internal sealed class ClusterFolder(string given)
 {
     public string FullPath { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given, WorkingDirectory()));
 
-    /// <summary>The path for messages.</summary>
-    public string Name => Directory.Exists(FullPath) ? FullPath : given;
-
     /// <summary>The path for properties files, in which a backslash would start an escape.</summary>
     public string ConfigPath => FullPath.Replace(Path.DirectorySeparatorChar, '/');
 
     public string ClusterIdFile => PathOf("cluster-id");
+
+    public string OptionsFile => PathOf(".options.json");
 
     public string SecurityFolder => PathOf("security");
 
@@ -39,11 +39,27 @@ internal sealed class ClusterFolder(string given)
 
     /// <exception cref="DevException">The cluster has no such node.</exception>
     public NodeFiles FindNode(string id) => Array.Find(ListNodes(), node => node.Id == NodeFiles.ParseNumber(id))
-        ?? throw new DevException($"there is no node {id} in {Name}");
+        ?? throw new DevException($"there is no node {id} in {FullPath}");
+
+    /// <summary>Keeps the new files of a secure cluster private: configs and the metadata log hold secrets.</summary>
+    public void HideSecrets()
+    {
+        if (Secure.IsSet && !OperatingSystem.IsWindows())
+        {
+            UnixFiles.KeepNewFilesPrivate();
+        }
+    }
 
     /// <summary>Deletes the cluster with its data. Other files in the folder stay.</summary>
-    public void Delete()
+    /// <param name="moreConfigs">Further configs that can name data of the cluster.</param>
+    public void Delete(params IEnumerable<string> moreConfigs)
     {
+        ConfiguredData data = new(FullPath, File.Exists(ClusterIdFile) ? File.ReadAllText(ClusterIdFile).Trim() : "");
+        foreach (string config in ListNodes().Select(node => node.ReadConfig()).Concat(moreConfigs))
+        {
+            data.Delete(PropertyFile.Parse(config));
+        }
+
         foreach (NodeFiles node in ListNodes())
         {
             DeleteTree(node.LogDirectory);
@@ -73,7 +89,7 @@ internal sealed class ClusterFolder(string given)
             DeleteTree(SecurityFolder);
         }
 
-        Array.ForEach([Secure.Path, ClusterIdFile, Native.Path, RunsKafka.Path], HeldFiles.Delete);
+        Array.ForEach([Secure.Path, ClusterIdFile, OptionsFile, Native.Path, RunsKafka.Path], HeldFiles.Delete);
     }
 
     private static void DeleteTree(string folder)

@@ -50,8 +50,14 @@ internal sealed record NodeFiles(string Folder, int Id)
     /// <summary>Opens the log output, while the node can still write it.</summary>
     public FileStream OpenLog() => new(Log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 
+    public string ReadConfig() => TextFile.Read(Config);
+
+    public IReadOnlyDictionary<string, string> ReadProperties() => PropertyFile.Parse(ReadConfig());
+
+    public void WriteConfig(string text) => File.WriteAllText(Config, text);
+
     /// <summary>Returns the items of a key of the config.</summary>
-    public string[] List(string key) => PropertyFile.Parse(TextFile.Read(Config)).GetValueOrDefault(key, "")
+    public string[] List(string key) => ReadProperties().GetValueOrDefault(key, "")
         .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Returns null if the node has no listener of that name.</summary>

@@ -30,11 +30,7 @@ internal sealed class ClusterSecrets(ClusterFolder folder)
             Path.Exists(folder.SecurityFolder) && !folder.Secure.IsSet,
             $"{folder.SecurityFolder} exists and is not this cluster's: move it away");
         folder.Secure.Set(true);
-        if (!OperatingSystem.IsWindows())
-        {
-            UnixFiles.KeepNewFilesPrivate(); // the nodes' properties and the metadata log hold secrets too
-        }
-
+        folder.HideSecrets();
         try
         {
             CertificatesCommand.Issue(

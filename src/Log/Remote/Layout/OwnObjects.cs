@@ -9,20 +9,23 @@ namespace KRaftSharp.Log.Remote.Layout;
 /// <param name="prefix">The start of all keys of the cluster.</param>
 public sealed class OwnObjects(IObjectStore store, string prefix)
 {
+    public const string Folder = "kraftsharp/";
+    public const string ClusterId = Folder + "cluster-id";
+
     private const int MaxTextBytes = 128;
     private const int UsualDescriptionBytes = 8192;
     private const int MaxDescriptionBytes = 64 << 20;
     private const int HashBytes = 16;
 
-    public string ClusterIdKey => prefix + "kraftsharp/cluster-id";
+    public string ClusterIdKey => prefix + ClusterId;
 
-    public string CatalogIdKey => prefix + "kraftsharp/catalog-id";
+    public string CatalogIdKey => prefix + Folder + "catalog-id";
 
     /// <summary>The folder of the descriptions and the holds.</summary>
-    public string Topics => prefix + "kraftsharp/topics/";
+    public string Topics => prefix + Folder + "topics/";
 
     /// <summary>The folder of the marks that prove a deletion.</summary>
-    public string Deletions => prefix + "kraftsharp/deleted/";
+    public string Deletions => prefix + Folder + "deleted/";
 
     /// <summary>Returns the key of a partition's <see cref="LogDescription"/>.</summary>
     public string DescriptionOf(RemotePartition partition) => FolderOf(partition) + "description";

@@ -1,6 +1,7 @@
 using KRaftSharp.Cli;
 using KRaftSharp.Cli.Dev;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client.Configuration;
 
 namespace KRaftSharp.Tests.Unit.Cli.Dev;
 
@@ -23,6 +24,8 @@ public sealed class DevCommandTests : IDisposable
     [InlineData("up --fresh --nodes 6 --port-base 9092 --port-step 10000", "ports of 6 nodes exceed 65535")]
     [InlineData("up --fresh --admin-port-base 65535 --port-step 1", "nodes exceed 65535")]
     [InlineData("up --fresh --config missing.properties", "missing.properties")]
+    [InlineData("up --port-step 7", "holds a cluster with other ports")]
+    [InlineData("add", "the options of this cluster are not known")]
     [InlineData("kill 2", "there is no node 2 in ")]
     [InlineData("logs ../1", "there is no node ../1 in ")]
     [InlineData("resume 1", "node 1 is down")]
@@ -93,6 +96,54 @@ public sealed class DevCommandTests : IDisposable
         Assert.Equal(others, Files());
     }
 
+    [Theory]
+    [InlineData("c/tier", "own", true)]
+    [InlineData("c/tier", "other", false)]
+    [InlineData("c-tier", "own", false)]
+    public void Delete_StoreOfTheConfig_GoesOnlyIfItIsTheClustersAndInside(string store, string owner, bool isDeleted)
+    {
+        Write("c/1.properties", $"kraftsharp.remote.storage.url=file://{_folder}/{store}\nlog.dirs={_folder}/c/b\n");
+        Write("c/cluster-id", "own\n");
+        Write("c/b/meta.properties", "cluster.id=own\n");
+        Write($"{store}/kraftsharp/cluster-id", owner);
+        Write($"{store}/notes", "");
+
+        new ClusterFolder(Path.Combine(_folder, "c")).Delete();
+
+        Assert.Equal(isDeleted ? ["notes"] : ["cluster-id", "notes"], Files().Select(file => Path.GetFileName(file)));
+    }
+
+    [Theory]
+    [InlineData("up --port-step 7", "--port-step 10000, not 7")]
+    [InlineData("up --controller-port-base 9093", "--controller-port-base 9193, not 9093")]
+    [InlineData("up --admin-port-base 8080", "--admin-port-base 9194, not 8080")]
+    [InlineData("up --release-version 4.2", "--release-version at its default, not 4.2")]
+    [InlineData("add", "only while most controllers are up")]
+    public async Task Command_DoesNotFitTheStoredOptions_IsRefused(string line, string error)
+    {
+        Write("1.properties", Node);
+        new PlanOptions(Nodes: 1, PortBase: 9192).Save(new ClusterFolder(_folder));
+
+        Assert.Contains(error, (await RunAsync(line)).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Down_NoCluster_NamesTheFolder() =>
+        Assert.Equal((0, $"no cluster in {_folder}\n"), await RunAsync("down"));
+
+    [Fact]
+    public void ConfigBlock_AnyLinesInTurn_LeavesOnlyTheLastOnesAndTheEdits()
+    {
+        string[] texts = ["", "a=1", "a=2\r\nb=3\r\n", "c=4\\", ConfigBlock.Put("d=5\n", "e=6")];
+        foreach ((string first, string second) in texts.SelectMany(_ => texts, (first, second) => (first, second)))
+        {
+            string config = ConfigBlock.Put(ConfigBlock.Put("a=0\n", first) + "edit=1", second);
+
+            Assert.Equal(PropertyFile.Parse($"a=0\nedit=1\n{second}\n"), PropertyFile.Parse(config));
+            Assert.Same(config, ConfigBlock.Put(config, second));
+        }
+    }
+
     [Fact]
     public void Config_DefaultPlan_HasTheDocumentedPorts()
     {
@@ -118,7 +169,10 @@ public sealed class DevCommandTests : IDisposable
             kraftsharp.admin.listeners=http://127.0.0.1:18080
             schema.registry.optional.listeners=http://127.0.0.1:18081,http://127.0.0.1:8081
             broker.rack=rack-1
+            # The lines of --config:
             a=1 {folder.ConfigPath}
+
+            # The end of --config.
 
             """,
             plan.ConfigOf(1, folder));

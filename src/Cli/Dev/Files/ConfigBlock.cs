@@ -1,0 +1,25 @@
+namespace KRaftSharp.Cli.Dev;
+
+/// <summary>The lines of <c>--config</c> in a node's config. Two comments enclose them, so that they can be replaced
+/// while the user's own edits stay.</summary>
+internal static class ConfigBlock
+{
+    private const string Start = "# The lines of --config:\n";
+
+    // The empty line ends a last value that has a backslash at its end.
+    private const string End = "\n\n# The end of --config.\n";
+
+    /// <summary>Returns the config itself if it has these lines. New ones come last, where they override all others.
+    /// </summary>
+    public static string Put(string config, string lines)
+    {
+        string text = config.ReplaceLineEndings("\n");
+        string block = string.IsNullOrWhiteSpace(lines) ? "" : Start + Without(lines, Start, End).TrimEnd('\n') + End;
+        int start = text.IndexOf(Start, StringComparison.Ordinal), end = text.IndexOf(End, StringComparison.Ordinal);
+        string old = start >= 0 && end > start ? text[start..(end + End.Length)] : "";
+        return old == block ? config : $"{Without(text, old, Start, End).TrimEnd('\n')}\n{block}";
+    }
+
+    private static string Without(string text, params string[] parts) => parts.Where(part => part.Length > 0)
+        .Aggregate(text.ReplaceLineEndings("\n"), (rest, part) => rest.Replace(part, "\n", StringComparison.Ordinal));
+}

@@ -29,10 +29,12 @@ internal static class MirrorStatuses
                 ? [copy.Reason, left.GetValueOrDefault($"{node.Image.Topics.ByName.GetValueOrDefault(copy.Topic)}")]
                 : [copy.Reason, blocked.GetValueOrDefault(copy.Topic), configs.GetValueOrDefault(copy.Topic)];
             string reason = string.Join(". ", reasons.OfType<string>().Select(one => one.TrimEnd('.')));
+            bool isAsking =
+                copy is { State: MirrorState.Unreachable } or { State: MirrorState.Mirroring, IsLagKnown: true };
             long lag = copy.IsLagKnown ? copy.Lag : TopicStatus.UnknownLag;
             topics[copy.Topic] = new TopicStatus(
                 copy.Topic, NameOf(copy.State), lag, copy.Lost, reason.Length > 0 ? reason : null, copy.LagAgeMs,
-                copy.Copied);
+                copy.Copied, isAsking ? copy.SilentMs : null);
         }
 
         MirrorFindings findings = new(node.Image, mirror.Name);

@@ -52,9 +52,16 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         {
             await page.GoAsync(address.Replace("~", $"topics/{topic}").Replace("@", console.Busy));
             await page.AuditAsync($"{scheme} {address}");
-            Assert.Empty(await page.Page.Locator(".scroll:not(.story *)").EvaluateAllAsync<string[]>(
-                "tables => tables.filter(one => one.scrollWidth > one.clientWidth).map(one => one.ariaLabel)"));
+            Assert.Empty(await page.CutTablesAsync());
         }
+    }
+
+    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    public async Task Broker_InService_CanBeRetiredButNotAdded()
+    {
+        await using ConsolePage page = await console.OpenAsync("cluster/1");
+
+        await page.Expect(".heading.top button").ToHaveTextAsync(["Fence", "Retire", "Unregister"]);
     }
 
     [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]

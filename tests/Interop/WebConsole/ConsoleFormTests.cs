@@ -128,13 +128,16 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
     [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task DeadLetter_WithARetryTopic_ShowsItsMessageAndReturnsToItsGroupOnly()
     {
+        const string Reason = "the record at console-mail-0 offset 0 cannot be sent: No stamp is on the letter";
         await console.CreateAsync("console-mail");
         await console.CreateAsync("console-mail.g.retry-1");
         await console.CreateAsync("console-mail.g.dlq", Record(
             "k", "letter", "__dlq.errors.topic=console-mail", "__dlq.errors.partition=0", "__dlq.errors.offset=0",
-            "__dlq.errors.group=g", "__dlq.errors.message=System.InvalidOperationException: No stamp"));
+            "__dlq.errors.group=g", $"__dlq.errors.message=System.InvalidOperationException: {Reason}"));
         await using ConsolePage page = await console.OpenAsync("topics/console-mail.g.dlq");
-        await page.Expect(".records td.reason").ToHaveTextAsync("No stamp (InvalidOperationException)");
+        await page.Expect(".records td.reason").ToHaveTextAsync($"{Reason} (InvalidOperationException)");
+        Assert.True(await page.Page.Locator("td.reason").EvaluateAsync<bool>("td => td.scrollWidth <= td.clientWidth"));
+        await page.AuditAsync("dead letters");
         await page.BeginAsync("Replay dead letters");
         await page.SubmitAsync("Replayed 1 record");
         await page.GoAsync("topics/console-mail.g.retry-1");

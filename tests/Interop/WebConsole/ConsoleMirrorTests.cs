@@ -15,6 +15,7 @@ public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<C
         await using KafkaTestCluster source = await KafkaTestCluster.StartAsync();
         await source.CreateTopicAsync("mirrored-a");
         await source.CreateTopicAsync("mirrored-b", configs: new Dictionary<string, string> { [Own] = "true" });
+        await source.ProduceAsync("mirrored-a", "key", "value");
         await using ConsolePage page = await console.OpenAsync("mirrors");
 
         await page.BeginAsync("Create mirror", "Name", "old", "Brokers of the source", "no-port");
@@ -27,13 +28,14 @@ public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<C
         await page.AuditAsync("mirror plan");
         await page.SubmitAsync("Created mirror old with 2 topics");
         await page.ShowsAsync("mirroring", "tr[data-key='mirrored-b']");
+        await VisitOtherPagesAsync(page);
 
         await page.BeginAsync("Promote", "Topics, as a regular expression", ".*-a");
         await page.ShowsAsync("makes 1 topic writable", "dialog");
         await page.AuditAsync("promote mirror");
         await page.SubmitAsync("Made 1 topic writable");
         await page.ShowsAsync("writable", "tr[data-key='mirrored-a']");
-        await page.AuditAsync("mirror");
+        await page.AuditWithPhoneAsync("mirror");
         await page.GoAsync("mirrors");
         await page.ShowsAsync("1 mirroring 1 writable", "tr[data-key='old']");
         await page.AuditAsync("mirrors");
@@ -44,5 +46,43 @@ public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<C
         await page.SubmitAsync("Made 1 topic writable");
         await page.BeginAsync("Delete");
         await page.SubmitAsync("No mirrors", "main");
+    }
+
+    private async Task VisitOtherPagesAsync(ConsolePage page)
+    {
+        await page.GoAsync("cluster");
+        await page.ShowsAsync("Mirror old was created", ".log");
+        await page.GoAsync("metadata?filter=mirror");
+        await page.ShowsAsync("Mirror old: topic mirrored-a is a read-only copy", ".log");
+        await page.Expect("summary:has-text('[hidden]')").ToHaveCountAsync(0);
+        await page.AuditAsync("mirror in the metadata log");
+
+        await page.GoAsync("topics/mirrored-a");
+        await page.ShowsAsync("is a read-only copy that mirror 'old' writes");
+        await page.Expect(".heading.top button").ToHaveTextAsync(["Delete"]);
+        await page.AuditAsync("mirrored topic");
+        Assert.Contains("read-only copy", await page.Page.EvaluateAsync<string>("""
+            async () => (await fetch('/v1/topics/mirrored-a/records?dry_run=true',
+              { method: 'DELETE', headers: { 'content-type': 'application/json' } })).text()
+            """));
+
+        await console.CommitStartAsync("mirrored-readers", "mirrored-a");
+        await page.Page.GetByText("Open the mirror").ClickAsync();
+        await page.ShowsAsync("s ago", ".facts");
+        await page.Expect("[aria-label=Groups] td:first-child").ToHaveTextAsync(["mirrored-readers"]);
+        await page.ShowsAsync("Now0", ".chart .legend >> nth=0");
+
+        // A real source counts as unreachable only after 15 seconds.
+        await page.Page.RouteAsync("**/v1/mirrors/old", route => route.FulfillAsync(new()
+        {
+            Body = """
+                {"source":"a:9092","source_cluster_id":"A","warnings":[],"topics":[{"topic":"t","state":"unreachable",
+                "lag":-1,"lost":0,"silent_ms":28000,"reason":"Cannot reach the source at a:9092: Connection refused"}]}
+                """,
+        }));
+        await page.ShowsAsync("28 s ago", ".facts .bad");
+        await page.ShowsAsync("t: Cannot reach the source", ".narrow");
+        await page.AuditWithPhoneAsync("mirror without its source");
+        await page.Page.UnrouteAllAsync();
     }
 }

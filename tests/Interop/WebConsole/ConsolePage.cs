@@ -96,6 +96,22 @@ internal sealed class ConsolePage : IAsyncDisposable
         await Page.ScreenshotAsync(new() { Path = Repository.PathOf("artifacts", "console", $"{file}.png") });
     }
 
+    /// <summary>Audits the page as it is, and then dark on a phone, where no table may scroll sideways.</summary>
+    public async Task AuditWithPhoneAsync(string name)
+    {
+        await AuditAsync(name);
+        PageViewportSizeResult size = Page.ViewportSize!;
+        await Page.SetViewportSizeAsync(390, 844);
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
+        await AuditAsync($"{name} phone");
+        _errors.AddRange(await CutTablesAsync());
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
+        await Page.SetViewportSizeAsync(size.Width, size.Height);
+    }
+
+    public Task<string[]> CutTablesAsync() => Page.Locator(".scroll:not(.story *)").EvaluateAllAsync<string[]>(
+        "tables => tables.filter(one => one.scrollWidth > one.clientWidth).map(one => one.ariaLabel)");
+
     public async ValueTask DisposeAsync()
     {
         await Page.CloseAsync();

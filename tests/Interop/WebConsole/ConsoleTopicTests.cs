@@ -42,9 +42,11 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
 
         await page.ClickAsync("Filters");
         await page.FillAsync("Search", "", "To time", $"{console.Start.AddHours(5.5).AddSeconds(8):s}");
+        await page.ShowsAsync($"= {console.Start:yyyy-MM-dd} 05:30:08 +05:30", ".filters");
         await page.FillAsync("From offset", "1");
         await page.ClickAsync("Search");
         await ListsAsync(8, 3);
+        await page.ShowsAsync($"{console.Start:yyyy-MM-dd} 05:30:08.000 +05:30", ".records");
         await page.Page.GoBackAsync();
         await ListsAsync(119, 3);
     }

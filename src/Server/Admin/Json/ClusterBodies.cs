@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace KRaftSharp.Server.Admin.Json;
 
@@ -14,7 +15,7 @@ internal sealed record OverviewData(
 /// <param name="DownSinceMs">Null unless the broker is fenced and does not respond.</param>
 internal sealed record BrokerState(
     int Id, string? Rack, string? Host, int? Port, string State, long Epoch, int Leads, int Keeps, string? Admin,
-    long? DownSinceMs);
+    long? DownSinceMs, bool IsCordoned = false);
 
 internal sealed record CensusData(
     int Topics, int Partitions, int Offline, int UnderReplicated, int UnderMinIsr, int NotPreferred, int Reassigning,
@@ -23,7 +24,16 @@ internal sealed record CensusData(
 internal sealed record LeaderData(int? Leader, int Epoch);
 
 /// <param name="Data">The record's fields, as Kafka's own tools write them.</param>
-internal sealed record MetadataRecordData(long Offset, int Epoch, long TimestampMs, string Type, JsonElement Data);
+internal sealed record MetadataRecordData(long Offset, int Epoch, long TimestampMs, string Type, JsonElement Data)
+{
+    /// <summary>The meaning of a hidden value that is the state of a mirrored or restored topic.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CopyStateData? Copy { get; init; }
+}
+
+/// <param name="Mirror">Null for a restore.</param>
+/// <param name="Phase">Copying, Held, Stopped, Aborting or Writable.</param>
+internal sealed record CopyStateData(string? Mirror, string Phase);
 
 /// <summary>The quorum as its leader sees it.</summary>
 internal sealed record QuorumData(

@@ -6,6 +6,7 @@ using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Balancing.Automatic;
 
 namespace KRaftSharp.Server.Admin.Live;
 
@@ -88,7 +89,7 @@ internal sealed class Overview(AdminServices services)
                 : await WithinAsync(services.Peers.AddressOfAsync(broker.Id), limit);
             return new BrokerState(
                 broker.Id, broker.Rack, endpoint?.Host, endpoint?.Port, StateOf(broker, reach), broker.Epoch, leads,
-                keeps, admin, DownSince(broker, reach));
+                keeps, admin, DownSince(broker, reach), NodeCluster.IsCordoned(image, broker));
         }));
     }
 

@@ -89,7 +89,9 @@ internal sealed class LeaderScans(AdminServices services)
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException or RemoteReadException)
         {
-            reason = error.Message;
+            reason = error is RemoteReadException
+                ? $"the remote store fails or is slow. {error.Message}"
+                : error.Message;
         }
 
         return new(range.Partition) { Error = $"Broker {services.Node.Config.NodeId} cannot read the log: {reason}" };

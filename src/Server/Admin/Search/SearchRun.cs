@@ -25,7 +25,7 @@ internal sealed class SearchRun(
     private readonly MemoryLease _memory = call.Budget.Memory;
     private readonly long _otherBytes = call.Budget.Memory.Bytes;
     private readonly long _startedAt = services.Time.GetTimestamp();
-    private readonly SortedDictionary<int, long> _failingSince = [];
+    private readonly SortedDictionary<int, (long Since, string Cause)> _failing = [];
     private readonly SortedDictionary<int, string> _failed = [];
     private readonly SortedDictionary<int, string> _skipped = [];
     private readonly SortedSet<int> _fetchedFrom = [];
@@ -152,8 +152,10 @@ internal sealed class SearchRun(
     {
         if (result.Error is not null)
         {
-            _failingSince.TryAdd(result.Partition, services.Time.GetTimestamp());
-            if (services.Time.GetElapsedTime(_failingSince[result.Partition]) >= LeaderTimeout)
+            long since =
+                _failing.TryGetValue(result.Partition, out var last) ? last.Since : services.Time.GetTimestamp();
+            _failing[result.Partition] = (since, result.Error);
+            if (services.Time.GetElapsedTime(since) >= LeaderTimeout)
             {
                 Fail(merge, result.Partition, result.Error);
             }
@@ -162,7 +164,7 @@ internal sealed class SearchRun(
         }
 
         merge.Add(result);
-        _failingSince.Remove(result.Partition);
+        _failing.Remove(result.Partition);
         _failed.Remove(result.Partition);
         _scannedBytes += result.ScannedBytes;
         _scannedRecords += result.ScannedRecords;
@@ -182,12 +184,14 @@ internal sealed class SearchRun(
     {
         _reportedAt = services.Time.GetTimestamp();
         TimeSpan elapsed = services.Time.GetElapsedTime(_startedAt);
+        int[] waiting = [.. _failing.Keys.Except(_failed.Keys)];
         output.Write(new SearchProgress(
             type, query.Limit - merge.HitsLeft, _scannedRecords, _scannedBytes, _scannedBytes + merge.RemainingBytes,
             (long)(_scannedBytes / Math.Max(elapsed.TotalSeconds, 0.001)), (long)elapsed.TotalMilliseconds,
             Format(CursorOf(merge, isNewer: false)), Format(CursorOf(merge, isNewer: true)), merge.HasMore,
-            [.. _failingSince.Keys.Except(_failed.Keys)], [.. _fetchedFrom],
-            [.. _failed.Concat(_skipped).Select(error => new SearchError(error.Key, error.Value))]));
+            waiting, [.. _fetchedFrom],
+            [.. _failed.Concat(_skipped).Select(error => new SearchError(error.Key, error.Value))],
+            waiting.Select(partition => _failing[partition].Cause).FirstOrDefault()));
 
         static string Format(long?[] cursor) => string.Join('.', cursor.Select(one => one is null ? "-" : $"{one}"));
     }

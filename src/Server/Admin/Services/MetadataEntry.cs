@@ -46,8 +46,15 @@ internal readonly record struct MetadataEntry(long Offset, int Epoch, long Times
         }
 
         using JsonDocument document = JsonDocument.Parse(bytes.ToArray());
-        return new MetadataRecordData(Offset, Epoch, TimestampMs, Type, document.RootElement.Clone());
+        return new MetadataRecordData(Offset, Epoch, TimestampMs, Type, document.RootElement.Clone()) { Copy = Copy() };
     }
+
+    private CopyStateData? Copy() =>
+        Record is ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker, ResourceName: "" } config
+        && config.Name.StartsWith(MirrorKeys.Topic, StringComparison.Ordinal)
+        && MirrorKeys.Decode(config.Value, new CopiedTopicData()) is { } copy
+            ? new(copy.IsRestore ? null : copy.Owner, $"{(CopyPhase)copy.Phase}")
+            : null;
 
     // A deleted topic has no name to check, so its records need the right to fetch the metadata log.
     private static bool MayDescribe(AdminCaller caller, TopicsImage topics, Uuid id) =>

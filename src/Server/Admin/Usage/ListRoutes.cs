@@ -46,6 +46,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             [
                 .. Paging,
                 new("topic", "string", "Only groups with offsets in this topic, and only its figures."),
+                new("mirror", "string", "The same for the topics that this mirror has created."),
                 new("state", "string", "Only groups in this state."),
             ],
         },
@@ -103,7 +104,9 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                    own.Sum(one => one.RecordsIn), sizes?.Sum(one => one.BytesIn), sizes?.Sum(one => one.BytesOut),
                    readers[topic.Name].Count(), readers[topic.Name].Max(one => one.Lag),
                    RetentionOf(call, image, topic.Name), InternalTopics.LossOf(topic.Name), isTiered,
-                   tiers?.Sum(one => one.RemoteBytes), tiers?.Sum(one => one.UploadLagBytes)),
+                   tiers?.Sum(one => one.RemoteBytes), tiers?.Sum(one => one.UploadLagBytes),
+                   image.Mirrors.CheckWritable(topic.Id, topic.Name),
+                   image.Mirrors.Closed(topic.Id)?.Owner is { IsRestore: false } owner ? owner.Name : null),
         ];
         int[] missing = Missing(nodes.Where(node => node.Topics is null || node.Groups is null));
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageTopicRow);
@@ -115,14 +118,15 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
     private async ValueTask<AdminResponse> GroupsAsync(AdminCall call)
     {
         NodeUsage[] nodes = await usage.OfAllAsync();
-        (string? topic, string? state) = (call.Query("topic"), call.Query("state"));
+        (Func<string, bool>? hasTopic, string? state) = (TopicFilter(call), call.Query("state"));
         Func<string, bool> isWanted = NameFilter(call);
         (int total, int offset, (GroupUsage Group, GroupRow Row)[] page) = Page(
             call,
             VisibleGroups(call, nodes)
                 .Where(one => isWanted(one.Id) && state?.Equals(one.State, StringComparison.OrdinalIgnoreCase) != false)
-                .Select(one => one with { Topics = [.. one.Topics.Where(part => (topic ?? part.Topic) == part.Topic)] })
-                .Where(one => topic is null || one.Topics.Length > 0)
+                .Select(one =>
+                    one with { Topics = [.. one.Topics.Where(part => hasTopic?.Invoke(part.Topic) ?? true)] })
+                .Where(one => hasTopic is null || one.Topics.Length > 0)
                 .OrderBy(one => one.Id, StringComparer.Ordinal).Select(one => (Group: one, Row: GroupRow.Of(one))),
             new()
             {
@@ -141,6 +145,18 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         .. silent.Select(node => node.Node)
             .Union(services.Kafka.Leaderless(TopicNames.ConsumerOffsets).SelectMany(one => one.Value.Replicas)),
     ];
+
+    private Func<string, bool>? TopicFilter(AdminCall call)
+    {
+        (string? topic, string? mirror) = (call.Query("topic"), call.Query("mirror"));
+        MetadataImage image = services.Image;
+        return (topic ?? mirror) is null
+            ? null
+            : name => (topic ?? name) == name && (mirror is null || OwnerOf(name) == new CopyOwner(mirror));
+
+        CopyOwner? OwnerOf(string name) =>
+            image.Mirrors.Topics.GetValueOrDefault(image.Topics.ByName.GetValueOrDefault(name))?.Owner;
+    }
 
     private string? RetentionOf(AdminCall call, MetadataImage image, string topic)
     {

@@ -6,9 +6,12 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
-/// <summary>Records the last 24 hours of this node and its busiest topics and groups, in memory. Thread-safe.</summary>
+/// <summary>Records the last 24 hours of this node, its mirrors and its busiest topics and groups, in memory.
+/// Thread-safe.</summary>
 internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDisposable
 {
+    public const string LagAge = "lag_age_ms";
+
     private const int Tracked = 100;
     private const int MaxForecastDays = 3650;
 
@@ -20,6 +23,7 @@ internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDis
     private readonly NodeSampler _sampler = new(services.Node, services.Listeners, services.Time);
     private readonly BusiestSeries _topics = new(Tracked, "records_in", "bytes_in", "bytes_out", "size_bytes");
     private readonly BusiestSeries _groups = new(Tracked, "lag", "rate");
+    private readonly BusiestSeries _mirrors = new(Tracked, "lag", LagAge, "unknown_lags");
     private readonly Dictionary<string, TimeSeries> _disks = [];
 
     private readonly TimeSeries _node = new(
@@ -45,6 +49,14 @@ internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDis
         lock (_lock)
         {
             return _groups.Read(id, endMs, minutes);
+        }
+    }
+
+    public HistoryData OfMirror(string name, long endMs, int minutes)
+    {
+        lock (_lock)
+        {
+            return _mirrors.Read(name, endMs, minutes);
         }
     }
 
@@ -92,6 +104,7 @@ internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDis
         GroupRow[]? groups = usage.Groups?.Select(GroupRow.Of).ToArray();
         LatencyData? produce = node.Produce.Count > 0 ? node.Produce : null;
         LatencyData? fetch = node.Fetch.Count > 0 ? node.Fetch : null;
+        var mirrors = services.Node.Mirrors.DescribeLocal().GroupBy(topic => topic.Mirror).ToArray();
         lock (_lock)
         {
             // The totals drop when a topic is deleted.
@@ -105,6 +118,8 @@ internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDis
             _groups.Add(
                 node.TimeMs, groups ?? [], one => one.Id, one => 0.01 + (one.Rate + one.ProduceRate ?? 0),
                 one => [one.Lag, one.Rate]);
+            _mirrors.Add(node.TimeMs, mirrors, topics => topics.Key, _ => 1, topics =>
+                [topics.Sum(one => one.Lag), topics.Max(one => one.LagAgeMs), topics.Count(one => !one.IsLagKnown)]);
             foreach (DiskState disk in node.Disks.Where(disk => disk.IsOnline))
             {
                 SeriesOf(disk).Add(node.TimeMs, disk.TotalBytes - disk.FreeBytes);

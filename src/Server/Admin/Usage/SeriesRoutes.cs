@@ -5,7 +5,7 @@ using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
-/// <summary>Routes for the recorded history of nodes, topics and groups.</summary>
+/// <summary>Routes for the recorded history of nodes, topics, groups and mirrors.</summary>
 internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
 {
     // The newest step is left out until all nodes have had time to record it.
@@ -30,13 +30,26 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
             call => CollectAsync(
                 call, $"/v1/topics/{services.In(call).Topic(services.Image).Name}", UsageJson.Default.HistoryData,
                 (end, minutes) => history.OfTopic(call.Route("topic_name"), end, minutes),
-                (parts, missing) => Combine(parts, missing, (left, right) => left + right, series =>
+                (parts, missing) => Combine(parts, missing, adds: _ => true, series =>
                     series == "records_in" || call.Caller.MaySeeSizeOf(call.Route("topic_name")))))
         { Response = UsageJson.Default.HistoryData, Query = Period },
         new("GET", "/v1/groups/{group_id}/history", Right.DescribeGroup, "A group's lag and rate over time.",
             GroupAsync)
         { Response = UsageJson.Default.HistoryData, Query = Period },
+        new("GET", "/v1/mirrors/{mirror}/history", Right.DescribeCluster, "A mirror's lag over time.", MirrorAsync)
+        { Response = UsageJson.Default.HistoryData, Query = Period },
     ];
+
+    private ValueTask<AdminResponse> MirrorAsync(AdminCall call)
+    {
+        string name = call.Route("mirror");
+        return services.Image.Mirrors.Definitions.ContainsKey(name)
+            ? CollectAsync(
+                call, $"/v1/mirrors/{V3Scope.Escape(name)}", UsageJson.Default.HistoryData,
+                (end, minutes) => history.OfMirror(name, end, minutes),
+                (parts, missing) => Combine(parts, missing, adds: series => series != NodeHistory.LagAge, _ => true))
+            : throw AdminHttpException.NotFound($"There is no mirror {name}");
+    }
 
     private async ValueTask<AdminResponse> GroupAsync(AdminCall call)
     {
@@ -48,7 +61,7 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
         return await CollectAsync(
             call, $"/v1/groups/{V3Scope.Escape(id)}", UsageJson.Default.HistoryData,
             (end, minutes) => history.OfGroup(id, end, minutes),
-            (parts, missing) => Combine(parts, missing, Math.Max, _ => isVisible));
+            (parts, missing) => Combine(parts, missing, adds: _ => false, _ => isVisible));
     }
 
     private async ValueTask<AdminResponse> CollectAsync<T>(
@@ -66,18 +79,19 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
         return AdminResponse.Ok(combine([read(endMs, minutes), .. others.OfType<T>()], missing), type);
     }
 
+    /// <param name="adds">True for a series that is the sum of the nodes, and false for their maximum.</param>
     private static HistoryData Combine(
-        HistoryData[] parts, int[] missing, Func<float, float, float> combine, Func<string, bool> shows)
+        HistoryData[] parts, int[] missing, Func<string, bool> adds, Func<string, bool> shows)
     {
         var byName = parts.SelectMany(part => part.Series).GroupBy(one => one.Key, one => one.Value);
         return parts[0] with
         {
             MissingNodes = missing,
             Series = byName.ToDictionary(
-                one => one.Key, one => shows(one.Key) ? one.Aggregate(Merge) : new float?[one.First().Length]),
+                one => one.Key, one => shows(one.Key) ? Merge(one, adds(one.Key)) : new float?[one.First().Length]),
         };
 
-        float?[] Merge(float?[] all, float?[] next) =>
-            [.. all.Zip(next, (left, right) => left is { } a && right is { } b ? combine(a, b) : left ?? right)];
+        static float?[] Merge(IEnumerable<float?[]> nodes, bool isSum) => nodes.Aggregate((all, next) =>
+            [.. all.Zip(next, (left, right) => isSum ? left + right ?? left ?? right : new[] { left, right }.Max())]);
     }
 }

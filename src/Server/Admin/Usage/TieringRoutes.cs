@@ -7,6 +7,7 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Stores;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
@@ -24,7 +25,8 @@ internal sealed class TieringRoutes(AdminServices services)
     {
         MetadataImage image = services.Image;
         TopicImage topic = services.In(call).Topic(image);
-        TopicTieringOptions? tiering = services.Effective.LogOptionsOf(image.Configs, topic.Name).Tiering;
+        LogOptions log = services.Effective.LogOptionsOf(image.Configs, topic.Name);
+        TopicTieringOptions? tiering = log.Tiering;
         Dictionary<TopicPartition, TierSizes> sizes =
             tiering is null ? [] : await TierCalls.DescribeAsync(services.Kafka, call.Caller, topic.Name);
 
@@ -39,10 +41,19 @@ internal sealed class TieringRoutes(AdminServices services)
                 one?.RemoteBytes, one?.UploadLagBytes, showsErrors ? one?.Error : null));
         }
 
+        StoreState? store = services.Store?.State();
+        bool isFailing = store?.Fault > StoreFault.Stalled || sizes.Values.Any(one => one.Error is not null);
+        TieringLimits? limits =
+            tiering is not null && call.Caller.Allows(AclOperation.DescribeConfigs, AclResourceType.Topic, topic.Name)
+                ? new(
+                    tiering.LocalRetentionMs, tiering.LocalRetentionBytes, log.SegmentMs, log.SegmentBytes,
+                    tiering.CopyLagMs, tiering.CopyLagBytes)
+                : null;
         return AdminResponse.Ok(
             new TopicTiering(
                 services.Node.Config.GetBool(TieringKeys.Enable), tiering is not null,
-                tiering is { IsCopyDisabled: false }, [.. partitions]),
+                tiering is { IsCopyDisabled: false }, [.. partitions], isFailing, showsErrors ? store?.Name : null,
+                limits),
             UsageJson.Default.TopicTiering);
     }
 }

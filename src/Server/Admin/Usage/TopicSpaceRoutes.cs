@@ -46,6 +46,11 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
     private async ValueTask<AdminResponse> EmptyAsync(AdminCall call)
     {
         TopicImage topic = services.In(call).Topic(services.Image);
+        if (services.Image.Mirrors.CheckWritable(topic.Id, topic.Name) is { } closed)
+        {
+            throw AdminHttpException.Of(ErrorCode.PolicyViolation, closed);
+        }
+
         CheckPolicy(topic.Name);
         (string Topic, int Partition)[] keys = [.. topic.Partitions.Keys.Select(partition => (topic.Name, partition))];
         var starts = await services.Offsets.ListAsync(keys, OffsetCalls.Earliest);

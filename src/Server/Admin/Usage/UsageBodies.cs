@@ -33,16 +33,28 @@ internal sealed record ListPage<T>(int Total, int Offset, int[] MissingNodes, T[
 /// <param name="Lag">The largest lag of a group in the topic.</param>
 /// <param name="Retention">The cleanup in words. Null without DESCRIBE_CONFIGS.</param>
 /// <param name="Warning">The harm of deleting an internal topic.</param>
+/// <param name="ReadOnly">The reason why producers cannot write, with the remedy; null if they can.</param>
+/// <param name="Mirror">The mirror that writes the topic.</param>
 internal sealed record TopicRow(
     string Name, bool IsInternal, int Partitions, int ReplicationFactor, int Offline, int UnderReplicated,
     int UnderMinIsr, long? SizeBytes, long? DiskBytes, long Records, double RecordsIn, double? BytesIn,
     double? BytesOut, int Groups, long? Lag, string? Retention, string? Warning, bool IsTiered, long? RemoteBytes,
-    long? UploadLagBytes);
+    long? UploadLagBytes, string? ReadOnly = null, string? Mirror = null);
 
 /// <param name="IsAvailable">True if this node has tiered storage.</param>
 /// <param name="IsCopying">False for a tiered topic whose remote records are only read.</param>
 /// <param name="Partitions">Empty if the topic is not tiered.</param>
-internal sealed record TopicTiering(bool IsAvailable, bool IsTiered, bool IsCopying, PartitionTiering[] Partitions);
+/// <param name="IsFailing">True if a leader cannot copy, or this node finds a fault of the store.</param>
+/// <param name="Store">Null without DESCRIBE on the cluster.</param>
+/// <param name="Limits">Null without DESCRIBE_CONFIGS.</param>
+internal sealed record TopicTiering(
+    bool IsAvailable, bool IsTiered, bool IsCopying, PartitionTiering[] Partitions, bool IsFailing = false,
+    string? Store = null, TieringLimits? Limits = null);
+
+/// <summary>The limits that decide when a segment is copied, and when it leaves the disks. -1 is no limit.</summary>
+internal sealed record TieringLimits(
+    long LocalRetentionMs, long LocalRetentionBytes, long SegmentMs, long SegmentBytes, long CopyLagMs,
+    long CopyLagBytes);
 
 /// <summary>The sizes of a tiered partition on its leader. They are null if the leader reports none.</summary>
 /// <param name="Error">The cause for which copying or expiry fails.</param>

@@ -23,12 +23,15 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
 
     public static BrokerRequests RequestsOf(KafkaNode node) => new(node.Peers, "balance", Timeout);
 
-    /// <summary>Returns the registered brokers. A cordon counts before its broker has reported it.</summary>
+    /// <summary>Returns the registered brokers.</summary>
     public static PlacementBroker[] BrokersOf(MetadataImage image) =>
         [.. image.Cluster.Brokers.Values.Select(broker => new PlacementBroker(
-            broker.Id, broker.Rack, !broker.IsActive,
-            !broker.TakesReplicas || image.Configs.Written(ConfigResource.Broker(broker.Id))
-                .GetValueOrDefault(BalanceConfigs.Cordon) == BalanceConfigs.AllDirs))];
+            broker.Id, broker.Rack, !broker.IsActive, IsCordoned(image, broker)))];
+
+    /// <summary>True also before the broker has reported its cordon.</summary>
+    public static bool IsCordoned(MetadataImage image, BrokerRegistration broker) =>
+        !broker.TakesReplicas || image.Configs.Written(ConfigResource.Broker(broker.Id))
+            .GetValueOrDefault(BalanceConfigs.Cordon) == BalanceConfigs.AllDirs;
 
     public Task<ClusterState> DescribeAsync(IReadOnlyCollection<string>? topics)
     {

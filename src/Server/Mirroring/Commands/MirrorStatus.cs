@@ -14,8 +14,10 @@ internal sealed record MirrorStatus(
 /// <param name="Reason">The cause of the state, or a warning.</param>
 /// <param name="LagAgeMs">The time since the copy was last complete.</param>
 /// <param name="Copied">The offsets between the start and the end of the copy.</param>
+/// <param name="SilentMs">The time since the last response of the source; null if no leader here asks it.</param>
 internal sealed record TopicStatus(
-    string Topic, string State, long Lag, long Lost, string? Reason, long LagAgeMs = 0, long Copied = 0)
+    string Topic, string State, long Lag, long Lost, string? Reason, long LagAgeMs = 0, long Copied = 0,
+    long? SilentMs = null)
 {
     public const long UnknownLag = -1;
 }

@@ -13,7 +13,6 @@ import { loginPage } from './pages/login.js';
 import { metadataPage } from './pages/metadata.js';
 import { operationsPage } from './pages/operations.js';
 import { schemasPage, subjectPage } from './pages/schemas.js';
-import { securityPage } from './pages/security.js';
 import { topicPage } from './pages/topic.js';
 import { topicsPage } from './pages/topics.js';
 import { transactionsPage } from './pages/transactions.js';
@@ -30,7 +29,8 @@ const PAGES = new Map(Object.entries({
   schemas: ['Schemas', 'M6 2H4v4L2 8l2 2v4h2M10 2h2v4l2 2-2 2v4h-2', schemasPage, subjectPage],
   transactions: ['Transactions', 'M2 5h12l-3-3M14 11H2l3 3', transactionsPage],
   mirrors: ['Mirrors', 'M8 1v14M5 4v8l-4-4zM11 4v8l4-4z', mirrorsPage],
-  security: ['Security', 'M3 7h10v7H3zM5 7V5a3 3 0 016 0v2', securityPage],
+  security: ['Security', 'M3 7h10v7H3zM5 7V5a3 3 0 016 0v2', (view, ...rest) => [heading('Security'),
+    view.lazy(async () => (await import('./pages/security.js')).securityPage(view, ...rest))]],
   balance: ['Balance', 'M3 14V6M8 14V3M13 14V8M1 14h14',
     view => [heading('Balance'), view.lazy(async () => (await import('./pages/balance.js')).balancePage(view))]],
   operations: ['Operations', 'M2 5h12M2 11h12M6 3v4M10 9v4', operationsPage],

@@ -9,7 +9,7 @@ const scaled = units => orDash(value => {
 
 export const exact = orDash(value => grouped.format(value));
 export const count = scaled([[1, ''], [1e3, 'k'], [1e6, 'M'], [1e9, 'G']]);
-export const bytes = scaled([' B', ' KB', ' MB', ' GB', ' TB', ' PB'].map((unit, i) => [1000 ** i, unit]));
+export const bytes = scaled([' B', ' KiB', ' MiB', ' GiB', ' TiB', ' PiB'].map((unit, i) => [1024 ** i, unit]));
 export const duration = scaled([[1, ' ms'], [1e3, ' s'], [6e4, ' min'], [36e5, ' h'], [864e5, ' d']]);
 export const rate = orDash(value => `${count(value)}/s`);
 export const byteRate = orDash(value => `${bytes(value)}/s`);
@@ -20,10 +20,15 @@ export const firstOf = (names, max) =>
   names.slice(0, max).join(', ') + (names.length > max ? ` and ${names.length - max} more` : '');
 export const partitionName = item => `${item.topic}-${item.partition}`;
 
-/** Local time as "2026-01-31 12:00:00.000". Producers can set any timestamp: one that is no date stays a number. */
-export const timestamp = orDash(ms => !(ms >= 0 && ms < 25e13) ? String(ms)
-  : new Date(ms - new Date(ms).getTimezoneOffset() * 6e4).toISOString().slice(0, -1).replace('T', ' '));
-export const dateTime = ms => timestamp(ms).slice(0, 19);
+const isDate = ms => ms >= 0 && ms < 25e13;
+const offsetOf = ms => -Math.round(new Date(ms).getTimezoneOffset()) * 6e4;
+export const zone = ms => (offsetOf(ms) < 0 ? '-' : '+') + new Date(Math.abs(offsetOf(ms))).toISOString().slice(11, 16);
+
+/** Local time as "2026-01-31 12:00:00.000 +01:00", which the tool reads. Producers can set any timestamp: one that is
+ *  no date stays a number. */
+export const timestamp = orDash(ms => !isDate(ms) ? String(ms)
+  : `${new Date(ms + offsetOf(ms)).toISOString().slice(0, -1).replace('T', ' ')} ${zone(ms)}`);
+export const dateTime = ms => timestamp(ms).replace(/\.\d+/, '');
 export const clock = ms => timestamp(ms).slice(11, 19);
 
 export const fromBase64 = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0));

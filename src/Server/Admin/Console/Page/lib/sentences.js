@@ -1,6 +1,6 @@
 // Describes metadata records in sentences.
 import { get } from './api.js';
-import { exact } from './format.js';
+import { exact, firstOf } from './format.js';
 
 const NO_CHANGE = -2;
 const RESOURCES = { 2: 'Topic', 4: 'Broker', 8: 'Logger of broker', 16: 'Client metrics', 32: 'Group' };
@@ -13,6 +13,43 @@ const partitionOf = data => `${nameOf(data.topicId)}-${data.partitionId}`;
 const ids = list => list.join(', ') || 'none';
 const stateOf = data => data.fenced === 1 ? 'is fenced and leads no partition'
   : data.fenced === -1 ? 'is unfenced and serves clients' : data.inControlledShutdown === 1 && 'is shutting down';
+
+const resourceOf = data => `${RESOURCES[data.resourceType] ?? 'Resource'} ${data.resourceName || 'default'}`;
+
+const PHASES = { Copying: 'is a read-only copy', Held: 'is compared with its source', Stopped: 'is no longer copied',
+  Aborting: 'is failing over', Writable: 'is writable' };
+
+// Mirrors, restores and the balancer store their state as configs. These give the words for each kind of key.
+const MIRROR_KEYS = {
+  definition: ([name], isSet) => `Mirror ${name} was ${isSet ? 'created or changed' : 'deleted'}`,
+  login: ([name], isSet) => `Mirror ${name}: its login was ${isSet ? 'stored' : 'removed'}`,
+  note: ([name, kind], isSet) => `Mirror ${name}: a note (${kind}) was ${isSet ? 'stored' : 'removed'}`,
+  topic: ([id], _, copy) => !copy ? `Topic ${nameOf(id)} belongs to no mirror or restore any more`
+    : `${copy.mirror ? `Mirror ${copy.mirror}` : 'Restore'}: topic ${nameOf(id)} ${PHASES[copy.phase]}`,
+  shift: ([id], isSet) => `Topic ${nameOf(id)}: its range of producer ids was ${isSet ? 'stored' : 'removed'}`,
+  partition: ([id, index], isSet) =>
+    `${nameOf(id)}-${index}: the state of its copy was ${isSet ? 'stored' : 'removed'}`,
+};
+const RUN_KEYS = {
+  head: fields => `its progress${fields.at(-1) && ` (${fields.at(-1)})`}`,
+  move: ([topic, index, from, to]) => `the move of ${topic}-${index} from ${from} to ${to}`,
+  set: () => 'a throttle', was: () => 'an earlier throttle', stop: () => 'a request to stop',
+  cordon: ([id]) => `the drain of broker ${id}`,
+};
+
+/** Returns the kind and the fields of such a key, or nothing. */
+const keyOf = (data, prefix, separator) => data.resourceName === '' && data.name?.startsWith(prefix)
+  ? data.name.slice(prefix.length).split(separator) : [];
+const mirrorKey = data => keyOf(data, 'kraftsharp.mirror.state.', /(?<=^\w+)\.|\//);
+const runKey = data => keyOf(data, 'kraftsharp.balance.run|', '|');
+const topicIdOf = data => /^(topic|shift|partition)$/.test(mirrorKey(data)[0]) ? mirrorKey(data)[1] : data.topicId;
+
+function configSentence(data, copy) {
+  const isSet = data.value !== null, [kind, ...names] = mirrorKey(data), [fact, ...fields] = runKey(data);
+  if (Object.hasOwn(MIRROR_KEYS, kind)) return MIRROR_KEYS[kind](names, isSet, copy);
+  if (Object.hasOwn(RUN_KEYS, fact)) return `The balancer ${isSet ? 'noted' : 'cleared'} ${RUN_KEYS[fact](fields)}`;
+  return `${resourceOf(data)}: ${data.name} ${isSet ? `= ${data.value}` : 'was reset to its default'}`;
+}
 
 const SENTENCES = {
   NoOpRecord: () => 'Heartbeat of the controller',
@@ -27,8 +64,7 @@ const SENTENCES = {
     data.addingReplicas?.length && `adding ${ids(data.addingReplicas)}`,
     data.replicas && `replicas ${ids(data.replicas)}`,
   ].filter(Boolean).join('; ') || 'metadata changed'}`,
-  ConfigRecord: data => `${RESOURCES[data.resourceType] ?? 'Resource'} ${data.resourceName || 'default'}: ${
-    data.name} ${data.value === null ? 'was reset to its default' : `= ${data.value}`}`,
+  ConfigRecord: configSentence,
   RegisterBrokerRecord: data => `Broker ${data.brokerId} registered, and is fenced until it has caught up`,
   UnregisterBrokerRecord: data => `Broker ${data.brokerId} was unregistered`,
   BrokerRegistrationChangeRecord: data => `Broker ${data.brokerId} ${stateOf(data) || 'reported its log directories'}`,
@@ -39,13 +75,13 @@ const SENTENCES = {
 };
 
 /** Returns undefined for a type without a sentence. */
-export const sentence = ({ type, data }) => SENTENCES[type]?.(data);
+export const sentence = ({ type, data, copy }) => SENTENCES[type]?.(data, copy);
 
 /** Loads metadata records, and the topic names that their sentences need. */
 export async function loadRecords(query) {
   const records = await get(`/v1/metadata/records?${query}`);
   for (const { type, data } of records) if (type === 'TopicRecord') setTopicName(data.topicId, data.name);
-  const unknown = records.map(({ data }) => data.topicId).filter(id => id && !topicNames.has(id));
+  const unknown = records.map(({ data }) => topicIdOf(data)).filter(id => id && !topicNames.has(id));
   if (unknown.length) {
     const topics = await get('/v1/topics');
     for (const id of unknown) setTopicName(id, null);
@@ -54,7 +90,14 @@ export async function loadRecords(query) {
   return records;
 }
 
-// Type, tone, condition, and the text for several records of one commit.
+const named = (records, textOf) => firstOf([...new Set(records.map(({ data }) => textOf(data)))], 3);
+const inPhase = phase => (_, { copy }) => copy?.phase === phase;
+
+// The configs of a new topic are a part of its creation.
+const isConfigChange = (data, { created }) => !mirrorKey(data).length && !runKey(data).length
+  && !(RESOURCES[data.resourceType] === 'Topic' && created.has(data.resourceName));
+
+// Type, tone, condition, and the text for several records of one commit: the words after their number, or a function.
 const EVENTS = [
   ['BrokerRegistrationChangeRecord', 'good', data => data.fenced === -1],
   ['BrokerRegistrationChangeRecord', 'bad', data => data.fenced !== -1 && stateOf(data)],
@@ -62,15 +105,22 @@ const EVENTS = [
   ['PartitionChangeRecord', 'warn', data => data.leader >= 0, 'partitions have a new leader'],
   ['TopicRecord', '', Boolean, 'topics were created'],
   ['RemoveTopicRecord', '', Boolean, 'topics were deleted'],
-  ['ConfigRecord', '', data => !/^kraftsharp\.(balance\.run\||mirror\.state\.)/.test(data.name), 'configs changed'],
+  ['ConfigRecord', '', data => mirrorKey(data)[0] === 'definition'],
+  ['ConfigRecord', '', inPhase('Copying'), 'topics are read-only copies'],
+  ['ConfigRecord', 'bad', inPhase('Stopped'), 'topics are no longer copied'],
+  ['ConfigRecord', 'good', inPhase('Writable'), 'copied topics are writable'],
+  ['ConfigRecord', '', isConfigChange,
+    records => `${named(records, resourceOf)}: ${named(records, data => data.name)} changed`],
 ];
 
 export async function loadEvents() {
   const records = await loadRecords(`limit=2000&type=${EVENTS.map(([type]) => type)}`);
-  return [...Map.groupBy(records, record => record.timestamp_ms)].flatMap(([ms, commit]) =>
-    EVENTS.flatMap(([type, tone, matches, summary]) => {
-      const found = commit.filter(record => record.type === type && matches(record.data));
-      return (summary && found.length > 1 ? [`${found.length} ${summary}`] : found.map(sentence))
-        .map(text => ({ ms, tone, text }));
-    }));
+  return [...Map.groupBy(records, record => record.timestamp_ms)].flatMap(([ms, commit]) => {
+    const created = new Set(commit.filter(({ type }) => type === 'TopicRecord').map(({ data }) => data.name));
+    return EVENTS.flatMap(([type, tone, matches, summary]) => {
+      const found = commit.filter(record => record.type === type && matches(record.data, { ...record, created }));
+      const together = () => typeof summary === 'string' ? `${found.length} ${summary}` : summary(found);
+      return (summary && found.length > 1 ? [together()] : found.map(sentence)).map(text => ({ ms, tone, text }));
+    });
+  });
 }

@@ -63,7 +63,7 @@ const start = (title, about, brokers) => ({
   style: 'large',
   danger: !!brokers.drain,
   fields: [field('rate', 'Bytes per second for each broker',
-    { unit: 'leader.replication.throttled.rate', optional: true, placeholder: 'The default, or 20 MB' })],
+    { unit: 'leader.replication.throttled.rate', optional: true, placeholder: 'The default, or 20 MiB' })],
   /** @param {{ rate?: string }} values */
   request: ({ rate }) => ['POST', '/v1/balance', { ...brokers, throttle_bytes: rate && integer('The rate', rate) }],
   /** @param {{ rate?: string }} values */

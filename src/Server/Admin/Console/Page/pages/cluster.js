@@ -51,17 +51,16 @@ export function clusterPage(view) {
   ];
 }
 
-function summary({ partitions, brokers, nodes, health, controller, time_ms }) {
+function summary({ partitions, brokers, nodes, health, controller }) {
   const [, tone, sentence] = HEALTH[health.status], all = partitions.partitions;
   const share = (name, missing, total) =>
     [name, h(missing ? 'span.bad' : 'span', exact(total - missing)), `of ${exact(total)}`];
   const counted = (name, missing) => health.outage ? [name, soft('Unknown')] : share(name, missing, all);
   const down = health.outage ? [] : brokers.filter(broker => broker.down_since_ms);
-  const since = ms => dateTime(ms).slice(dateTime(ms).slice(0, 10) === dateTime(time_ms).slice(0, 10) ? 11 : 0, 16);
   const isSaid = ({ code, examples }) => ['fenced-brokers', 'unreachable-nodes'].includes(code)
     && examples.every(id => down.some(broker => `${broker.id}` === id));
   return [
-    h('div', down.map(({ id, down_since_ms: ms }) => note('bad', h('b', `Broker ${id} is down since ${since(ms)}.`),
+    h('div', down.map(({ id, down_since_ms: ms }) => note('bad', h('b', `Broker ${id} is down since ${dateTime(ms)}.`),
       ` It ${health.unreachable?.find(lost => lost.node === id)?.cause}. Start it, or repair the network.`))),
     h('p.lead', dot(tone), health.outage
       ? [h('b', 'There is no active controller.'),
@@ -84,7 +83,8 @@ export function brokerTable(now, brokers) {
       : row.disks ? pill('Online', 'good') : pill('No figures', 'warn');
   return table('Brokers', [
     ['Broker', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Broker ${row.id}`)],
-    ['State', row => [state(row), ' ', row.id === now.controller && pill('Controller')]],
+    ['State', row => [state(row), ' ', row.is_cordoned && [pill('Retired', 'warn'), ' '],
+      row.id === now.controller && pill('Controller')]],
     ['Address', row => row.host && `${row.host}:${row.port}`, 'wrap.wide'],
     rows.some(row => row.rack) && ['Rack', row => row.rack, 'extra'],
     [now.health.outage ? 'Last known leaders' : 'Leaders',

@@ -2,13 +2,17 @@
 import { allows, call, get, url } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { duration, exact, firstOf, plural, sum } from '../lib/format.js';
+import { chart, historySection, timeAxis } from '../ui/charts.js';
 import { actionButton } from '../ui/dialogs.js';
 import { field } from '../ui/forms.js';
-import { LIST_QUERY, pagedTable } from '../ui/lists.js';
-import { facts, hint, link, note, pill, toolbar, topicLink } from '../ui/widgets.js';
+import { LIST_QUERY, incomplete, pagedTable } from '../ui/lists.js';
+import { empty, facts, hint, link, note, pill, section, table, toolbar, topicLink } from '../ui/widgets.js';
+import { groupState } from './groups.js';
 
 /** @typedef {import('../ui/view.js').View} View */
-/** @typedef {{ topic: string, state: string, lag: number, lost: number, reason: ?string, lag_age_ms: number }} Topic */
+/** @typedef {{ topic: string, state: string, lag: number, lost: number, reason: ?string, lag_age_ms: number,
+ *   silent_ms: ?number }} Topic */
+/** @typedef {{ id: string, state: string, topics: string[], lag: ?number }} Group */
 /** @typedef {{ mirror: string, source: string, source_cluster_id: string, pattern: ?string, acls: boolean,
  *   topics: Topic[], warnings: string[] }} Mirror */
 /** @typedef {{ topic: string, partition: number, first_offset: number }} Aborted */
@@ -129,8 +133,41 @@ const TOPIC_COLUMNS = [
   ['Topic', row => topicLink(row.topic), 'wrap'], ['State', row => pill(row.state, TONES[row.state])],
   ['Lag in offsets', row => exact(row.lag < 0 ? null : row.lag), 'num'],
   ['Behind for', row => duration(row.lag !== 0 && row.lag_age_ms > 0 ? row.lag_age_ms : null), 'num.wide'],
-  ['Lost', row => exact(row.lost), 'num'], ['Reason', row => row.reason, 'wrap.grow'],
+  ['Lost', row => exact(row.lost), 'num'], ['Reason', row => row.reason, 'wrap.grow.wide'],
 ];
+
+/** A phone has no room for their column. @param {Topic[]} topics */
+const reasons = topics => [...Map.groupBy(topics, row => row.reason)].map(([reason, same]) =>
+  note('warn', h('b', firstOf(same.map(row => row.topic), 3)), `: ${reason}`));
+
+/** @type {Columns<Group>} */
+const GROUP_COLUMNS = [
+  ['Group', row => link(url`#/groups/${row.id}`, row.id), 'grow'], ['State', groupState],
+  ['Topics', row => firstOf(row.topics, 3), 'wrap.wide'], ['Lag', row => exact(row.lag), 'num'],
+];
+
+/** @param {{ total: number, items: Group[] }} page */
+const groups = page => [
+  incomplete(page),
+  page.total ? table('Groups', GROUP_COLUMNS, page.items) : empty('No group has offsets in these topics here.'),
+  page.total > page.items.length && h('p.caption', `The ${page.items.length} of ${page.total} with the most lag.`),
+];
+
+/** The topic that has waited longest counts. @param {Mirror} mirror */
+function lastContact({ topics }) {
+  const ms = topics.reduce((most, topic) => Math.max(most, topic.silent_ms ?? -1), -1);
+  if (ms < 0) return '–';
+  return h(topics.some(topic => topic.state === 'unreachable') ? 'b.bad' : 'span', `${duration(ms)} ago`);
+}
+
+/** @param {{ series: Record<string, (number | null)[]> }} history */
+function charts(history) {
+  const { lag, lag_age_ms: ages, unknown_lags: unknown } = history.series, axis = timeAxis([history]);
+  return [incomplete(history), !lag ? empty('No history yet.') : h('div.charts',
+    // Without the source the lag is unknown, and a line at 0 would look healthy.
+    chart('Lag in offsets', exact, axis, [{ tone: 'c0', series: [lag.map((value, i) => unknown[i] ? null : value)] }]),
+    chart('Behind for', duration, axis, [{ tone: 'c0', series: [ages] }]))];
+}
 
 /** @param {View} view */
 const listPage = view => [
@@ -147,11 +184,15 @@ const mirrorPage = (view, name) => [
   toolbar(view.filter('Filter topics'), allows('ALTER') && actions(name)),
   view.panel(() => get(url`/v1/mirrors/${name}`, view.signal), (/** @type {Mirror} */ mirror) => [
     facts(['Source', `${mirror.source}, cluster ${mirror.source_cluster_id}`], ['Topics', mirror.pattern ?? 'All'],
-      ['ACLs', mirror.acls ? 'Copied' : 'Not copied']),
+      ['ACLs', mirror.acls ? 'Copied' : 'Not copied'], ['Last contact', lastContact(mirror)]),
     mirror.warnings.map(warning => note('warn', warning)),
+    h('div.narrow', reasons(mirror.topics.filter(row => row.reason && view.matches(row.topic)))),
     pagedTable(view, 'Topics', TOPIC_COLUMNS, mirror.topics.filter(row => view.matches(row.topic)),
       'No topic of the source matches.', (/** @type {Topic} */ row) => row.topic),
   ], RELOAD),
+  section('Groups', hint('After a switch, the consumers of these groups continue at the copied offsets.'),
+    view.panel(() => get(url`/v1/lists/groups?mirror=${name}&sort=lag&limit=20`, view.signal), groups, RELOAD)),
+  historySection(view, url`/v1/mirrors/${name}/history`, charts),
 ];
 
 /** @param {View} view @param {string} [name] */

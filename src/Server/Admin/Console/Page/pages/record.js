@@ -36,7 +36,7 @@ function details(view, topic, record, close) {
   const headerValue = value => !value ? soft('null')
     : value.format === 'base64' ? [pill('hex'), ' ', hex(storedBytes(value))] : h('code', value.text);
   return h('div',
-    h('div.row', !view.isInternal && changeButton('Produce again', () => {
+    h('div.row', !view.isReadOnly && changeButton('Produce again', () => {
       close();
       produce(topic, record);
     }, 'small'), reason && changeButton('Replay', () => openReplay(topic, record), 'small'),

@@ -78,7 +78,8 @@ export function recordsTab(view, topic) {
       h('div.row', hasLetters && changeButton('Replay dead letters', () => openReplay(topic), 'small'), steps()));
     fill(messages, warnings(feed));
     fill(rows, records.length ? recordTable(view, records, open, hasLetters && topic)
-      : progress?.type === 'end' && empty(before || after ? 'No more records in this direction.'
+      : progress?.type === 'end' && !progress.errors.length && empty(
+        before || after ? 'No more records in this direction.'
         : q || activeFilters(view).length ? ['No record matches.', caseHint()]
           : 'This topic has no records, or only uncommitted ones.'));
     fill(footer, records.length > 20 && steps());
@@ -141,7 +142,8 @@ function statusText({ records, progress, isSearching, isSampled }, live) {
 
 const warnings = ({ error, progress }) => [
   error && note('bad', error.message),
-  progress?.waiting.length > 0 && note('warn', `Waiting for the leader of partition ${firstOf(progress.waiting, 10)}.`),
+  progress?.waiting.length > 0 && note('warn',
+    `Waiting for partition ${firstOf(progress.waiting, 10)}. `, progress.waiting_cause),
   progress?.errors.length > 0 && note('warn', 'The results are incomplete. ',
     firstOf(progress.errors.map(({ partition, message }) => `Partition ${partition}: ${message}`), 3)),
 ];
@@ -162,11 +164,11 @@ function recordTable(view, records, open, deadLetterTopic) {
   // A plain click reaches the row. With a modifier key, the browser opens the link.
   const onclick = event => event.ctrlKey || event.metaKey ? event.stopPropagation() : event.preventDefault();
   return table('Records', [
-    ['Local time', record =>
+    ['Time', record =>
       h('a', { href: view.address({ record: idOf(record), live: null }), onclick }, timestamp(record.timestamp_ms))],
     ['Partition', record => record.partition, 'num.partition'], ['Offset', record => record.offset, 'num.offset'],
     ['Key', record => preview(record.key, needle), 'mono.clip'],
-    deadLetterTopic && ['Reason', record => deadLetterReason(deadLetterTopic, record), 'clip.reason'],
+    deadLetterTopic && ['Reason', record => deadLetterReason(deadLetterTopic, record), 'wrap.reason'],
     ['Value', record => preview(record.value, needle), 'mono.clip.value'],
     ['Bytes', record => record.value?.size, 'num.soft.extra'],
   ], records, { key: idOf, onclick: open });

@@ -4,7 +4,7 @@ import { get, getAll, session, url } from '../lib/api.js';
 import { dateTime, exact } from '../lib/format.js';
 import { actionButton, openAction } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
-import { button, empty, heading, hint, note, pill, soft, toolbar } from '../ui/widgets.js';
+import { button, empty, hint, note, pill, soft, toolbar } from '../ui/widgets.js';
 import * as actions from '../actions/security.js';
 
 /** `textOf` returns the text of a row that the filter searches. */
@@ -73,4 +73,4 @@ const quotas = view => [
 ];
 
 export const securityPage = (view, tab) =>
-  [heading('Security'), view.tabs('#/security', tab, { Users: users, ACLs: acls, Tokens: tokens, Quotas: quotas })];
+  view.tabs('#/security', tab, { Users: users, ACLs: acls, Tokens: tokens, Quotas: quotas });

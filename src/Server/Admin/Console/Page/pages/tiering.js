@@ -1,15 +1,19 @@
 // The tiered storage of a topic: its sizes, and the switch.
 import { h } from '../lib/dom.js';
 import { call, get, url } from '../lib/api.js';
-import { bytes } from '../lib/format.js';
+import { bytes, duration } from '../lib/format.js';
+import { live } from '../lib/live.js';
 import { changeButton, openAction, openDialog } from '../ui/dialogs.js';
 import { field } from '../ui/forms.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
-import { button, figures, hint, nodeTag, note, pill, section, soft, toolbar } from '../ui/widgets.js';
+import { button, facts, figures, hint, nodeTag, note, pill, section, soft, toolbar } from '../ui/widgets.js';
+import { healthReasons } from '../actions/cluster.js';
 
 /** @typedef {'local_bytes' | 'remote_bytes' | 'upload_lag_bytes'} Size */
 /** @typedef {Record<Size, number | null> & { partition: number, leader: number | null, error: string | null }} Row */
-/** @typedef {{ is_available: boolean, is_tiered: boolean, is_copying: boolean, partitions: Row[] }} Tiering */
+/** @typedef {{ is_available: boolean, is_tiered: boolean, is_copying: boolean, partitions: Row[],
+ *   is_failing: boolean, store: ?string, limits: ?Limits }} Tiering */
+/** @typedef {Record<`${'local_retention' | 'segment' | 'copy_lag'}_${'ms' | 'bytes'}`, number>} Limits */
 /** @typedef {Record<string, string | null | undefined>} Configs A null resets a config, and undefined keeps it. */
 /** @typedef {{ sentences: string[] } | null} Loss */
 
@@ -85,11 +89,43 @@ function switchOff(topic) {
     toolbar(button('Delete the remote records', choose(deleteRemote(topic)), 'danger'), soft(DELETE)));
 }
 
+/** The health has the findings of all brokers, also of one that only reads. @returns {{ code: string }[]} */
+const storeFaults = () => (/** @type {any} */ (live).overview?.health.reasons ?? [])
+  .filter((/** @type {{ code: string }} */ { code }) => /^remote-(store|object)-/.test(code));
+
+/** @param {number} ms @param {number} size */
+const limit = (ms, size) => [ms >= 0 && duration(ms), size >= 0 && bytes(size)].filter(Boolean).join(' or ');
+
+/** @param {Tiering} tiering */
+function whyNothingIsRemote({ partitions, limits }) {
+  if (partitions.every(row => row.local_bytes === 0)) return 'The topic has no records.';
+  if (partitions.some(row => row.upload_lag_bytes)) {
+    return `Closed segments wait for the next round of uploads, or for the end of an open transaction${
+      limits?.copy_lag_ms && limits.copy_lag_bytes ? ', and for remote.copy.lag.ms or remote.copy.lag.bytes' : ''}.`;
+  }
+  return ['Only closed segments are copied, and the first ones are still open.', limits && ` A segment closes after ${
+    limit(limits.segment_ms, limits.segment_bytes)}, or when it passes the local retention.`];
+}
+
+/** @param {Tiering} tiering */
+function state(tiering) {
+  const { store, limits, partitions } = tiering, reasons = storeFaults();
+  const isWaiting = tiering.is_copying && partitions.every(row => row.remote_bytes === 0);
+  return [
+    facts(store && ['Store', store],
+      limits && ['Local retention', limit(limits.local_retention_ms, limits.local_retention_bytes) || 'No limit']),
+    h('div', healthReasons({ reasons }), reasons.length === 0 && (tiering.is_failing
+      ? note('bad', partitions.find(row => row.error)?.error ?? 'The remote store fails.')
+      : isWaiting && note('', 'Nothing is in the store yet. ', whyNothingIsRemote(tiering)))),
+  ];
+}
+
 /** @param {string} topic @param {Tiering} tiering */
-function controls(topic, { is_tiered: isTiered, is_copying: isCopying }) {
+function controls(topic, { is_tiered: isTiered, is_copying: isCopying, is_failing: isFailing }) {
+  const on = isFailing || storeFaults().length ? pill('On, but the store has a fault', 'bad') : pill('On', 'good');
   const toggle = changeButton(isCopying ? 'Switch off' : 'Switch on',
     () => isCopying ? switchOff(topic) : openAction(switchOn(topic)), isCopying ? '' : 'primary');
-  if (isCopying) return toolbar(h('b', 'Tiering'), pill('On', 'good'), toggle);
+  if (isCopying) return toolbar(h('b', 'Tiering'), on, toggle);
   if (!isTiered) return toolbar(h('b', 'Tiering'), pill('Off'), toggle);
   return toolbar(h('b', 'Tiering'), pill('Read-only', 'warn'), toggle,
     changeButton('Delete the remote records', () => openAction(deleteRemote(topic)), 'danger'), soft(KEEP));
@@ -99,9 +135,7 @@ function controls(topic, { is_tiered: isTiered, is_copying: isCopying }) {
 function sizes(view, rows) {
   const isComplete = rows.every(row => row.remote_bytes !== null);
   const total = (/** @type {Size} */ size) => isComplete ? rows.reduce((sum, row) => sum + Number(row[size]), 0) : null;
-  const error = rows.find(row => row.error)?.error;
   return [
-    h('div', error && note('warn', error)),
     h('div.strip', figures(...SIZES.map(([title, size]) => [title, bytes(total(size))]))),
     section('By partition', pagedTable(view, 'Tiered partitions', [
       ['Partition', (/** @type {Row} */ row) => row.partition],
@@ -116,7 +150,7 @@ export const tieringTab = (view, topic) => [
   hint('Tiering moves old segments to a remote store. The upload lag is the closed segments that are not copied yet.'),
   view.panel(() => get(url`/v1/topics/${topic}/tiering`, view.signal), (/** @type {Tiering} */ tiering) =>
     tiering.is_available
-      ? [controls(topic, tiering), tiering.is_tiered && sizes(view, tiering.partitions)]
+      ? [controls(topic, tiering), state(tiering), tiering.is_tiered && sizes(view, tiering.partitions)]
       : note('', 'The brokers have no remote store. Set ', h('code', 'remote.log.storage.system.enable=true'), ' and ',
         h('code', 'kraftsharp.remote.storage.url'), ' on each, and restart them.'),
   /** @type {any} */ ({ every: 2000, watch: LIST_QUERY })),

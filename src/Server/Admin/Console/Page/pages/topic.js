@@ -14,7 +14,7 @@ import { groupList } from './groups.js';
 import { recordLog } from './metadata.js';
 import { partitionDetail, partitionsTab } from './partition.js';
 import { recordsTab } from './records.js';
-import { topicState } from './topics.js';
+import { copyState, topicState } from './topics.js';
 
 // Keeps the figures on screen while another tab of the same topic loads.
 let lastPage = null;
@@ -29,7 +29,9 @@ function summary(page) {
     ['Rate', rate(topic.records_in), byteRate(topic.bytes_in)],
     ['Lag', exact(topic.lag), plural(topic.groups, 'group')],
     ['Partitions', exact(topic.partitions)],
-    ['Replicas', topic.replication_factor, topicState(topic) || pill('In sync', 'good')]), incomplete(page)];
+    ['Replicas', topic.replication_factor, topicState(topic) || pill('In sync', 'good')]), incomplete(page),
+  topic.read_only && note('', h('p', topic.read_only, ' ',
+    topic.mirror && allows('DESCRIBE') && link(url`#/mirrors/${topic.mirror}`, 'Open the mirror')))];
 }
 
 async function loadStory(topic) {
@@ -40,14 +42,15 @@ async function loadStory(topic) {
 
 // A record from outside, or another partition, would corrupt an internal topic.
 const buttons = (name, topic) => [
-  topic?.is_internal ? pill('Internal') : [changeButton('Produce', () => produce(name), 'primary'),
+  topic?.is_internal ? pill('Internal') : copyState(topic) || [
+    changeButton('Produce', () => produce(name), 'primary'),
     actionButton('Add partitions', growTopic(name)), actionButton('Empty', emptyTopic(name))],
   actionButton('Delete', deleteTopic(name, topic?.warning)),
 ];
 
 function head(view, name) {
   const row = h('div.row'), render = page => {
-    view.isInternal = page.items[0]?.is_internal;
+    view.isReadOnly = page.items[0]?.is_internal || !!page.items[0]?.read_only;
     fill(row, buttons(name, page.items[0]));
     return summary(page);
   };

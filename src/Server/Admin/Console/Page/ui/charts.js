@@ -1,7 +1,7 @@
 // Line charts of the history that the brokers keep.
 import { fill, h } from '../lib/dom.js';
 import { get } from '../lib/api.js';
-import { clock } from '../lib/format.js';
+import { byteRate, bytes, clock, dateTime, zone } from '../lib/format.js';
 import { incomplete } from './lists.js';
 import { dot, empty, hint, section } from './widgets.js';
 
@@ -30,7 +30,8 @@ export function timeAxis(histories) {
 }
 
 /** Rounds up to a number whose half is round too. */
-function ceiling(value) {
+function ceiling(value, isBytes) {
+  if (isBytes && value > 1000) return 1024 * ceiling(Math.max(1, value / 1024), true);
   const unit = 10 ** Math.floor(Math.log10(value || 1));
   return [1, 2, 3, 4, 6, 8, 10].find(factor => factor * unit >= value) * unit;
 }
@@ -38,12 +39,13 @@ function ceiling(value) {
 /** A line is { name, tone, series }. Of several series, such as p50 and p99, all but the last are dashed. */
 export function chart(title, format, axis, lines, events = []) {
   const all = lines.flatMap(line => line.series), { first, last } = axis;
-  const peak = Math.max(0, ...all.map(values => Math.max(...values.map(Number)))), top = ceiling(peak);
+  const peak = Math.max(0, ...all.map(values => Math.max(...values.map(Number))));
+  const top = ceiling(peak, format === bytes || format === byteRate);
   const x = i => ((i - first) / (last - first) * 100).toFixed(2), timeOf = i => axis.start_ms + i * axis.step_ms;
   const path = values => values.map((value, i) => value === null ? ''
     : `${(values[i - 1] ?? null) === null ? 'M' : 'L'}${x(i)} ${(100 - Number(value) / top * 100).toFixed(1)}h0`);
   // The newest interval is incomplete, and can be empty.
-  const legend = i => [h('span', i === undefined ? 'Now' : `At ${clock(timeOf(i))}`),
+  const legend = i => [h('span', i === undefined ? 'Now' : `At ${dateTime(timeOf(i))}`),
     lines.map(line => h('span', line.name && [dot(line.tone), line.name, ' '], h('b', line.series
       .map(values => format(i === undefined ? values[last] ?? values[last - 1] : values[i])).join(' / '))))];
   const hover = ({ currentTarget: svg, clientX, type }) => {
@@ -55,13 +57,14 @@ export function chart(title, format, axis, lines, events = []) {
   return h('figure.chart', h('figcaption', title),
     h('div.y', [top, top / 2, 0].map(value => h('span', format(value)))),
     h('svg', { viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img', onpointermove: hover,
-      onpointerleave: hover, 'aria-label': `${title} since ${clock(timeOf(first))}, peak ${format(peak)}` },
+      onpointerleave: hover, 'aria-label': `${title} since ${dateTime(timeOf(first))}, peak ${format(peak)}` },
     h('path.grid', { d: 'M0 0h100M0 50h100M0 100h100' }),
     events.filter(event => event.tone === 'bad' && event.ms >= timeOf(first)).map(event => h('path.event',
       { d: `M${x(Math.min(last, (event.ms - axis.start_ms) / axis.step_ms))} 0v100` }, h('title', event.text))),
     lines.map(({ tone, series }) => series.map((values, i) =>
       h(`path.${tone}.${i < series.length - 1 ? 'dashed' : ''}`, { d: path(values).join('') }))),
     h('path.cursor')),
-    h('div.x', [first, (first + last) / 2, last].map(i => h('span', clock(timeOf(i)).slice(0, 5)))),
+    h('div.x', [first, (first + last) / 2, last].map(i => h('span', clock(timeOf(i)).slice(0, 5),
+      i === last && ` ${zone(timeOf(i))}`))),
     h('div.legend', legend()));
 }

@@ -1,7 +1,7 @@
 // A field is { name, label, value, type, choices, optional, placeholder, when, half }.
 // `unit` is the config key whose units it takes. `custom` is { element, read } in place of an input.
 import { h } from '../lib/dom.js';
-import { timestamp } from '../lib/format.js';
+import { dateTime, timestamp } from '../lib/format.js';
 import { resolveUnit, showWords } from './units.js';
 import { options } from './widgets.js';
 
@@ -22,6 +22,11 @@ export function pair(line) {
   return [line.slice(0, at).trim(), line.slice(at + 1)];
 }
 
+// The browser's field has no zone, so the time that it means is shown below it.
+const showTime = ({ target }) => {
+  target.nextSibling.textContent = target.value && `= ${dateTime(new Date(target.value).getTime())}`;
+};
+
 function control({ name, label, value, type, choices, optional, placeholder, rows, unit, autocomplete = 'off' }) {
   const common = { name, value, placeholder, autocomplete, 'aria-label': label, spellcheck: 'false' };
   if (unit) common.oninput = ({ target }) => showWords(target.nextSibling, unit, target.value);
@@ -30,7 +35,8 @@ function control({ name, label, value, type, choices, optional, placeholder, row
   common.required = !optional;
   if (rows) return h('textarea', { ...common, rows });
   return h('input', type === 'time'
-    ? { ...common, type: 'datetime-local', step: 'any', value: value && timestamp(Number(value)).replace('.000', '') }
+    ? { ...common, type: 'datetime-local', step: 'any', oninput: showTime,
+      value: value && timestamp(Number(value)).slice(0, 23).replace('.000', '') }
     : { ...common, type: type === 'password' && type });
 }
 
@@ -56,11 +62,12 @@ export function fieldSet(fields) {
   const wrap = ({ label, type, half, unit, custom }, i) => {
     if (custom) return h('div.field', label, inputs[i]);
     return type === 'checkbox' ? h(`label.check.${half ? 'half' : ''}`, inputs[i], label)
-      : h(half ? 'label.half' : 'label', label, inputs[i], unit && h('output.words'));
+      : h(half ? 'label.half' : 'label', label, inputs[i], (unit || type === 'time') && h('output.words'));
   };
   const element = h('div.fields', { oninput }, fields.map(wrap));
   oninput();
-  inputs.forEach((input, i) => fields[i].unit && input.value && input.dispatchEvent(new Event('input')));
+  inputs.forEach(input => input.nextElementSibling?.matches('.words') && input.value
+    && input.dispatchEvent(new Event('input')));
   async function resolve() {
     const values = collect(valueOf);
     for (const { name, unit } of fields) {

@@ -35,6 +35,9 @@ jobs:
           - name: migrate
             command: scripts/check.sh migrate
             packages: openjdk-17-jre-headless maven
+          - name: stack
+            command: scripts/check.sh stack
+            packages: openjdk-17-jdk-headless maven postgresql prometheus
           - name: install
             command: scripts/check.sh install
             packages: gcc libc6-dev zlib1g-dev iproute2 jq skopeo kubernetes-client lintian systemd xz-utils
@@ -91,6 +94,11 @@ jobs:
         with:
           name: chaos
           path: artifacts/chaos
+      - uses: actions/upload-artifact@v4
+        if: failure() && matrix.name == 'stack'
+        with:
+          name: stack
+          path: artifacts/stack
       - uses: actions/upload-artifact@v4
         if: failure() && matrix.name == 'platforms'
         with:

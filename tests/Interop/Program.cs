@@ -5,6 +5,7 @@ using KRaftSharp.Tests.Interop.Groups;
 using KRaftSharp.Tests.Interop.Migration;
 using KRaftSharp.Tests.Interop.Native;
 using KRaftSharp.Tests.Interop.Service;
+using KRaftSharp.Tests.Interop.Stack;
 using KRaftSharp.Tests.Interop.Tiering;
 using Xunit.Sdk;
 
@@ -33,6 +34,11 @@ internal static class Program
         if (arguments is ["service"])
         {
             return await ReportAsync(ShopRun.RunAsync());
+        }
+
+        if (arguments is ["stack", .. var choice])
+        {
+            return await ReportAsync(StackRun.RunAsync(choice));
         }
 
         if (arguments is ["tiered", var plugin, var storeUrl, var portBase])

@@ -15,6 +15,9 @@ public sealed partial class DocsTests
     [
         "AddSource", "PropertyGroup", "SendOffsetsToTransaction", "application.server", "server.properties",
         "config.providers.env.class", "listener.name.brokers.ssl.client.auth", "listener.name.quorum.ssl.client.auth",
+        "InvalidPidMappingException", "application.id", "producer.override.bootstrap.servers",
+        "schema.history.internal.kafka.bootstrap.servers", "signal.kafka.bootstrap.servers",
+        "source.cluster.bootstrap.servers", "target.cluster.bootstrap.servers",
         "AddKafka", "FlushFileBuffers", "WaitFor", "WithDataVolume", "WithKafkaUI",
     ];
 

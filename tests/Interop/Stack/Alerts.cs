@@ -1,0 +1,49 @@
+using System.Text.Json;
+using KRaftSharp.Tests.Interop.Cluster;
+
+namespace KRaftSharp.Tests.Interop.Stack;
+
+/// <summary>Asks Prometheus which shipped alerts fire if the metrics stay as they are. Some rules wait for longer
+/// than the whole check takes.</summary>
+internal static class Alerts
+{
+    private const int Minutes = 20;
+
+    private static readonly string Rules = Repository.PathOf("docs", "alerts.yml");
+
+    // A full disk of the machine says nothing about the applications.
+    private const string Firing = "ALERTS{alertstate='firing',alertname!='KafkaDiskFilling'}";
+
+    /// <summary>Returns promtool's report, or null if no alert fires.</summary>
+    public static async Task<string?> FindAsync(StackNodes cluster, string backupMetrics)
+    {
+        using HttpClient http = new();
+        string rules = await File.ReadAllTextAsync(Rules);
+        string[] pages = await Task.WhenAll(Enumerable.Range(1, LocalNodes.Count)
+            .Select(node => http.GetStringAsync(new Uri($"http://{cluster.AdminAddressOf(node)}/metrics")))
+            .Append(File.ReadAllTextAsync(backupMetrics)));
+        var series =
+            from page in pages.Index()
+            from line in page.Item.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            let name = line.Split('{', ' ')[0]
+            where name != "#" && rules.Contains(name, StringComparison.Ordinal)
+            let end = line.LastIndexOf(' ')
+            select new
+            {
+                series = $"{name}{{job='stack',instance='{page.Index}',{line[name.Length..end].Trim('{', '}')}}}",
+
+                // From 0, so that a counter has risen.
+                values = "0" + string.Concat(Enumerable.Repeat(line[end..], Minutes)),
+            };
+        Assert.NotEmpty(series);
+        await File.WriteAllTextAsync(cluster.PathOf("alerts-test.yml"), $$"""
+            rule_files: [{{JsonSerializer.Serialize(Rules)}}]
+            tests:
+              - interval: 1m
+                input_series: {{JsonSerializer.Serialize(series)}}
+                promql_expr_test: [{expr: "{{Firing}}", eval_time: {{Minutes}}m, exp_samples: []}]
+            """);
+        return (await Record.ExceptionAsync(
+            () => Shell.RunAsync("promtool", ["test", "rules", cluster.PathOf("alerts-test.yml")])))?.Message;
+    }
+}

@@ -62,7 +62,7 @@ internal static class ReplayStart
         return connection;
     }
 
-    private static async Task<JsonNode> CallAsync(ReplayConnection connection, IApiMessage request, short version)
+    public static async Task<JsonNode> CallAsync(ReplayConnection connection, IApiMessage request, short version)
     {
         await connection.SendAsync(FrameOf(request, version));
         return ReplayFrames.Decode(FrameOf(request, version), (await connection.ReceiveAsync())!)!;

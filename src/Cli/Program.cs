@@ -1,8 +1,11 @@
 using KRaftSharp.Cli;
 using KRaftSharp.Cli.KafkaCommands;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client.Configuration;
+using KRaftSharp.CloudStores;
 
 WindowsConsole.Prepare();
+IamLogin.Signer = static region => new MskTokens(new(), region).SignAsync;
 ToolConfiguration invocation = ToolConfiguration.OfProcess();
 if (KafkaTools.Resolve(ProgramName.Read(), args) is { } kafka)
 {

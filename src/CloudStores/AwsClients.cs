@@ -37,11 +37,14 @@ internal static class AwsClients
         return new AmazonSecurityTokenServiceClient(credentials, config);
     }
 
+    public static string? RegionOfEnvironment() =>
+        FallbackRegionFactory.GetRegionEndpoint(includeInstanceMetadata: false)?.SystemName
+        ?? Variables.Get("AWS_DEFAULT_REGION");
+
     private static void Locate(ClientConfig config, string? endpoint, string? region)
     {
         endpoint ??= config.ServiceURL;
-        region ??= FallbackRegionFactory.GetRegionEndpoint(includeInstanceMetadata: false)?.SystemName
-            ?? Variables.Get("AWS_DEFAULT_REGION");
+        region ??= RegionOfEnvironment();
         if (string.IsNullOrEmpty(endpoint))
         {
             config.RegionEndpoint = region is null

@@ -41,8 +41,9 @@ internal static class ClientProperties
         foreach (IgnoredClientKey key in IgnoredClientKeys.Common.Concat(own)
             .Where(one => one.Reason != IgnoredClientKeys.NoTokenEndpoint || unread.Contains(one.Key)))
         {
-            // The behaviour of Kafka's own OAuth handler is built in.
-            if (reader.Text(key.Key)?.EndsWith(".OAuthBearerLoginCallbackHandler", StringComparison.Ordinal) == false)
+            // The behaviour of Kafka's own OAuth handler, and of AWS's handlers, is built in.
+            if (reader.Text(key.Key)?.EndsWith(".OAuthBearerLoginCallbackHandler", StringComparison.Ordinal) == false
+                && !(options.Sasl is { IsIam: true } && IamLogin.IsHandler(reader.Text(key.Key))))
             {
                 Check(reader, key);
                 ClientLogMessages.KeyIgnored(logger, key.Key, key.Reason);

@@ -23,6 +23,13 @@ internal static partial class SaslProperties
             return null;
         }
 
+        if (name.Equals(IamLogin.Mechanism, StringComparison.OrdinalIgnoreCase)
+            || (name.Equals(MechanismNames.OAuthBearer, StringComparison.OrdinalIgnoreCase)
+                && IamLogin.IsHandler(reader.Text("sasl.login.callback.handler.class"))))
+        {
+            return IamLogin.Read(reader, ReadEntry(text, mayUseFile: true));
+        }
+
         SaslMechanism mechanism = SaslClients.Find(name.ToUpperInvariant()) ?? throw new KafkaConfigException(
             "sasl.mechanism", name, "String must be one of: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI");
         JaasEntry entry = ReadEntry(text, mayUseFile: user is null);

@@ -28,6 +28,9 @@ public sealed record SaslOptions
     /// <summary>Returns the error for which the built-in <see cref="TokenProvider"/> is retrying, or null.</summary>
     internal Func<string?>? TokenError { get; init; }
 
+    /// <summary>True if the tokens are signed with the AWS identity of this process.</summary>
+    internal bool IsIam { get; init; }
+
     /// <summary>Returns a text without the password.</summary>
     public override string ToString() => $"{Mechanism} {UserName}";
 

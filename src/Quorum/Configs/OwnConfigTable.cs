@@ -65,6 +65,8 @@ internal static class OwnConfigTable
             "The compatibility level of subjects for which the registry stores none."),
         new(OwnConfigs.RegistryRuleSets, ConfigType.Boolean, "false", null,
             "Keeps the rule sets of new schemas. By default they are dropped, as in Confluent's community edition."),
+        new(OwnConfigs.MirrorIam, ConfigType.Boolean, "false", null,
+            "Lets mirrors log in to Amazon MSK with the AWS identity of this node."),
         new(OwnConfigs.MetricsAliases, ConfigType.List, "",
             new ConfigValidator.UniqueList(true, false, "strimzi-reporter", "confluent"),
             "Further names for the metrics: those of Strimzi's metrics reporter, or of Confluent's dashboards."),

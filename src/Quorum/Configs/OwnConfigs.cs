@@ -35,6 +35,7 @@ public static class OwnConfigs
     public const string RegistryOptionalListeners = "schema.registry.optional.listeners";
     public const string RegistryLevel = "schema.registry.compatibility.level";
     public const string RegistryRuleSets = "schema.registry.rule.sets.enable";
+    public const string MirrorIam = "kraftsharp.mirror.iam.enable";
 
     public static ConfigTable All { get; } = new(OwnConfigTable.Keys);
 }

@@ -1,7 +1,9 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Client;
+using KRaftSharp.Client.Configuration;
 using KRaftSharp.Protocol.Properties;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Mirroring.Commands;
 using KRaftSharp.Server.Mirroring.Source;
@@ -16,11 +18,20 @@ internal sealed class MirrorLogins(NodeConfig config, Func<IConfigSources> newSo
 
     /// <exception cref="ArgumentException">The login is invalid.</exception>
     /// <exception cref="InvalidDataException">The login is malformed.</exception>
-    public SourceOptions Read(string servers, byte[] login) =>
-        new(servers, MirrorJson.Decode(login, MirrorJson.Default.SourceLogin), config.Providers, newSources())
+    public SourceOptions Read(string servers, byte[] login)
+    {
+        SourceLogin decoded = MirrorJson.Decode(login, MirrorJson.Default.SourceLogin);
+        SourceOptions options = new(servers, decoded, config.Providers, newSources()) { Runtime = Runtime };
+        if (options.Client.Sasl is { IsIam: true } && !config.GetBool(OwnConfigs.MirrorIam))
         {
-            Runtime = Runtime,
-        };
+            // The caller chooses the address, and a server can use the token that it receives.
+            options.Dispose();
+            throw new KafkaConfigException(
+                $"An IAM login uses the brokers' own AWS identity. Start each with {OwnConfigs.MirrorIam}=true");
+        }
+
+        return options;
+    }
 
     /// <summary>Returns the connections for the node's partition leaders.</summary>
     /// <param name="wrap">Adds the faults of a test cluster.</param>

@@ -1,6 +1,8 @@
 using System.Globalization;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Configuration;
+using KRaftSharp.CloudStores;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Copying;
@@ -22,8 +24,9 @@ public sealed class HostedSourceTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
+        Dictionary<string, string> iam = new() { ["kraftsharp.mirror.iam.enable"] = "true" };
         _hosted = await KafkaTestCluster.StartAsync();
-        _ours = await KafkaTestCluster.StartAsync();
+        _ours = await KafkaTestCluster.StartAsync(new TestClusterOptions { Properties = iam });
         _tool = new(_ours);
         await _hosted.CreateTopicAsync("orders");
         await _hosted.ProduceAsync("orders", "k", "1");
@@ -32,6 +35,36 @@ public sealed class HostedSourceTests : IAsyncLifetime, IDisposable
     public Task DisposeAsync() => Task.WhenAll(_ours.DisposeAsync().AsTask(), _hosted.DisposeAsync().AsTask());
 
     public void Dispose() => _tool.Dispose();
+
+    [Fact]
+    public async Task IamLogin_InBothSpellings_PassesOnlyWithTheRightKey()
+    {
+        const string Sasl = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=";
+        const string Aws = "callback.handler.class=software.amazon.msk.auth.iam.IAM";
+        using MskStandIn msk = new(_hosted.BootstrapServers);
+        (string secret, string? named) = ("wrong", null);
+        IamLogin.Signer = region => new MskTokens(
+            new() { KeyId = "id", Secret = secret, SessionToken = MskStandIn.Session },
+            (named = region) ?? MskStandIn.Region).SignAsync;
+        string own = _tool.Write($"{Sasl}AWS_MSK_IAM\nsasl.client.{Aws}ClientCallbackHandler");
+        string bearer = _tool.Write($"{Sasl}OAUTHBEARER\nsasl.login.{Aws}OAuthBearerLoginCallbackHandler");
+        string role = _tool.Write($"{Sasl}AWS_MSK_IAM\nsasl.jaas.config=M required awsRoleArn=r;");
+        string create = $"create msk --source {msk.Address} --source-config";
+        AdminOptions.FromProperties(
+            PropertyFile.Parse($"{Sasl}AWS_MSK_IAM\nbootstrap.servers=b-1.a.c2.kafka.us-east-2.amazonaws.com:9098"));
+        Assert.Equal("us-east-2", named);
+        await _tool.RefusesAsync($"{create} {own}", "SASL_AUTHENTICATION_FAILED");
+        await _tool.RefusesAsync($"{create} {role}", "AWS_PROFILE");
+        Assert.Contains("kraftsharp.mirror.iam.enable", await RunAsync(_hosted, $"mirror {create} {own}", 1));
+        secret = MskStandIn.Secret;
+
+        await _tool.DoAsync($"{create} {own}");
+        ToolRun saved = await ToolCluster.RunAsync(
+            ["backup", "create", Folder, "--command-config", bearer], $"{msk.Address}", "", null);
+
+        await _tool.HasAsync("msk", "orders", 1);
+        Assert.True(saved.Code == 0 && !saved.Error.Contains("handler"), saved.Error);
+    }
 
     [Fact]
     public async Task Groups_ThatAreNoLongerListed_AreReadByNameAndTogether()

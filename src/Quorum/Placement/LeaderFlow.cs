@@ -46,11 +46,18 @@ internal static class LeaderFlow
     private static void Connect(Seat seat, Dictionary<int, Node> nodes)
     {
         nodes[seat.Leader].Count++;
-        foreach (int from in seat.Candidates)
+        Offer(new Place(seat, seat.Candidates.ConvertAll(id => nodes[id])), nodes[seat.Leader]);
+    }
+
+    /// <summary>Makes a node the leader, with edges to the other candidates. They stay next to each other.</summary>
+    private static void Offer(Place place, Node leader)
+    {
+        place.Seat.Leader = leader.Broker;
+        foreach (Node to in place.Nodes)
         {
-            foreach (int to in seat.Candidates.Where(to => to != from))
+            if (to != leader)
             {
-                nodes[from].Edges.Add(new Edge(nodes[to], seat));
+                leader.Edges.Add(new Edge(to, place, place.CostAt(to) - place.CostAt(leader)));
             }
         }
     }
@@ -112,7 +119,8 @@ internal static class LeaderFlow
             from.IsOpen = false;
             foreach (Edge edge in from.Edges)
             {
-                if (from.Distance + CostOf(from, edge) is not { } distance || distance >= edge.To.Distance)
+                long distance = from.Distance + CostOf(from, edge);
+                if (distance >= edge.To.Distance)
                 {
                     continue;
                 }
@@ -144,9 +152,15 @@ internal static class LeaderFlow
                 continue;
             }
 
-            if (edge.Seat is { } seat)
+            if (edge.Place is { } place)
             {
-                seat.Leader = edge.To.Broker;
+                while (at.NextEdge > 0 && ReferenceEquals(at.Edges[at.NextEdge - 1].Place, place))
+                {
+                    at.NextEdge--;
+                }
+
+                at.Edges.RemoveRange(at.NextEdge, place.Nodes.Count - 1);
+                Offer(place, edge.To);
             }
             else if (at.IsShare)
             {
@@ -163,14 +177,12 @@ internal static class LeaderFlow
         return false;
     }
 
-    /// <summary>Returns null if the edge has no leader to pass on. Each further leader of a share costs more.</summary>
-    private static long? CostOf(Node from, Edge edge) => edge.Seat switch
+    // Each further leader of a share costs more.
+    private static long CostOf(Node from, Edge edge) => 1 + edge switch
     {
-        null => 1 + (TopicCost * (from.IsShare ? from.Count : 1 - edge.To.Count)),
-        var seat when seat.Leader != from.Broker => null,
-        var seat when seat.Current == from.Broker => 1 + ChangeCost,
-        var seat when seat.Current == edge.To.Broker => 1 - ChangeCost,
-        _ => 1,
+        { Place: not null } => edge.Cost,
+        _ when from.IsShare => TopicCost * from.Count,
+        _ => TopicCost * (1 - edge.To.Count),
     };
 
     /// <summary>The preferred leader of one partition.</summary>
@@ -181,8 +193,14 @@ internal static class LeaderFlow
         public int Leader { get; set; } = Candidates[0];
     }
 
-    /// <param name="Seat">Null between a broker and one of its shares.</param>
-    private readonly record struct Edge(Node To, Seat? Seat);
+    /// <summary>A seat with the nodes of its candidates.</summary>
+    private sealed record Place(Seat Seat, List<Node> Nodes)
+    {
+        public long CostAt(Node node) => node.Broker == Seat.Current ? 0 : ChangeCost;
+    }
+
+    /// <param name="Place">Null between a broker and one of its shares.</param>
+    private readonly record struct Edge(Node To, Place? Place, long Cost = 0);
 
     private sealed class Node(int broker)
     {

@@ -70,6 +70,8 @@ internal static class OwnConfigTable
         new(OwnConfigs.MetricsAliases, ConfigType.List, "",
             new ConfigValidator.UniqueList(true, false, "strimzi-reporter", "confluent"),
             "Further names for the metrics: those of Strimzi's metrics reporter, or of Confluent's dashboards."),
+        new(OwnConfigs.MetricsPartitions, ConfigType.Boolean, "true", null,
+            "Reports series for each partition. Those of groups and of dead-letter topics always stay."),
         new(OwnConfigs.TelemetryReceivers, ConfigType.List, "",
             new ConfigValidator.UniqueList(true, false, "metrics", "log"),
             "Receivers of client metrics (KIP-714): metrics exposes them on the metrics endpoint, log writes one "

@@ -28,6 +28,7 @@ public static class OwnConfigs
     public const string RemoteStorageUrl = "kraftsharp.remote.storage.url";
     public const string ScanInterval = "kraftsharp.log.scan.interval.ms";
     public const string ScanRate = "kraftsharp.log.scan.max.bytes.per.second";
+    public const string MetricsPartitions = "kraftsharp.metrics.partitions.enable";
     public const string MetricsAliases = "kraftsharp.metrics.aliases";
     public const string TelemetryReceivers = "kraftsharp.client.telemetry.receivers";
     public const string OtlpEndpoint = "kraftsharp.otlp.endpoint";

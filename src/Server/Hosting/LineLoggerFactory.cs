@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Replication.Partitions;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
@@ -9,6 +11,7 @@ namespace KRaftSharp.Server.Hosting;
 public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeProvider time) : ILoggerFactory
 {
     private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<int, LineBurst> _bursts = new();
     private long _lostLines;
 
     public ILogger CreateLogger(string categoryName) => new LineLogger(this, categoryName, levels.For(categoryName));
@@ -19,7 +22,14 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
     public void Dispose()
     {
         // Each line has been flushed, and the caller owns the writer.
+        foreach (LineBurst burst in _bursts.Values)
+        {
+            burst.End();
+        }
     }
+
+    private LineBurst BurstOf(EventId id, string category) => _bursts.GetOrAdd(
+        id.Id, _ => new LineBurst(time, summary => Write(LogLevel.Information, category, summary, null)));
 
     private void Write(LogLevel level, string category, string message, Exception? error)
     {
@@ -65,7 +75,8 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
             LogLevel logLevel, EventId eventId, TState state, Exception? exception,
             Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel))
+            bool isCounted = ReplicationLogMessages.IsRoutine(eventId) && !IsEnabled(LogLevel.Debug);
+            if (IsEnabled(logLevel) && (!isCounted || factory.BurstOf(eventId, category).Admits(state, formatter)))
             {
                 factory.Write(logLevel, category, formatter(state, exception), exception);
             }

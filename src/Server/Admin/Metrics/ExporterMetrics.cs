@@ -39,9 +39,11 @@ internal sealed class ExporterMetrics(KafkaNode node) : IMetricsSource
             sink.Sample(BrokerInfo, 1, "address", $"{host}:{listener.Port}", "id", $"{id}");
         }
 
+        Predicate<string> hasSeries = PartitionSeries.Of(node);
         List<Row> rows =
         [
             .. from topic in image.Topics.InNameOrder
+               where hasSeries(topic.Name)
                from entry in topic.Partitions
                where entry.Value.HasLeader ? entry.Value.Leader == id : reportsCluster
                select new Row(

@@ -60,8 +60,10 @@ internal sealed class PartitionMetrics : IMetricsSource, IMetadataSubscriber
         IReadOnlyList<Partition> all = replicas.Partitions;
         List<Partition> led = [.. all.Where(partition => partition.View.IsLeader)];
         WriteOffline(sink, replicas, all);
-        WriteIsr(sink, all, led);
-        WriteLogs(sink, all);
+        Predicate<string> hasSeries = PartitionSeries.Of(_node);
+        List<Partition> shown = [.. all.Where(partition => hasSeries(partition.TopicPartition.Topic))];
+        WriteIsr(sink, shown, led);
+        WriteLogs(sink, shown);
         sink.Gauge("kafka_server_kafkaserver_brokerstate", "1 starting, 2 recovering, 3 running, 6 and 7 stopping.",
             _node.BrokerState ?? 0);
         sink.Gauge("kafka_server_fetchsessioncache_numincrementalfetchsessions", "Fetch sessions.",

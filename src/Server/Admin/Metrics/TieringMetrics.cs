@@ -126,9 +126,10 @@ internal sealed class TieringMetrics(KafkaNode node, StoreMonitor? monitor) : IM
         void Gauge(string name, Func<PartitionTier, PartitionLog, double> value)
         {
             sink.Metric(OfManager + name, "gauge", "The size in percent of its limit; 0 without a limit.");
+            Predicate<string> hasSeries = PartitionSeries.Of(node);
             foreach (PartitionTier tier in led)
             {
-                if (node.Replicas!.Get(tier.Partition) is { } partition)
+                if (hasSeries(tier.Partition.Topic) && node.Replicas!.Get(tier.Partition) is { } partition)
                 {
                     sink.Sample(
                         OfManager + name, value(tier, partition.Log), "topic", tier.Partition.Topic, "partition",

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -50,6 +51,27 @@ public sealed class LogLevelsTests
         Assert.Null(LogLevels.Parse("debug"));
         Assert.Null(LogLevels.Parse("OFF"));
         Assert.Null(LogLevels.Parse(null));
+    }
+
+    [Theory]
+    [InlineData(LogLevel.Information, LineBurst.MaxLines + 1)]
+    [InlineData(LogLevel.Debug, 300)]
+    public void RoutineLines_ForVeryManyPartitions_AreSummarized(LogLevel level, int routine)
+    {
+        (LogLevels levels, StringWriter output, ManualTime time) = (new(), new(), new(0));
+        using LineLoggerFactory factory = new(output, levels, time);
+        ILogger logger = factory.CreateLogger("a");
+        levels.Set("a", level);
+        for (int i = 0; i < 300; i++)
+        {
+            ReplicationLogMessages.BecameLeader(logger, new("t", i), 1, 0, 0);
+            ReplicationLogMessages.Truncated(logger, new("t", i), 2, 1, 0);
+        }
+
+        time.Advance((int)LineBurst.Period.TotalMilliseconds);
+
+        Assert.Equal(300 + routine, output.ToString().Count(letter => letter == '\n'));
+        Assert.Equal(routine < 300, output.ToString().Contains("Left out 100 lines"));
     }
 
     [Fact]

@@ -71,7 +71,7 @@ internal static class IgnoredKeys
         ]),
         ("this property of connections between nodes is not configurable",
         [
-            "num.replica.fetchers", "replica.socket.receive.buffer.bytes", "controller.socket.timeout.ms",
+            "replica.socket.receive.buffer.bytes", "controller.socket.timeout.ms",
         ]),
     ];
 

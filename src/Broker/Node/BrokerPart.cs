@@ -74,6 +74,8 @@ internal sealed class BrokerPart
             SpaceOf = path => (environment.Storage as GuardedStorage)?.Find(path),
             IsCordoned = _directories.IsCordoned,
             Offload = environment.Offload,
+            Cores = environment.Cores,
+            FetcherCount = NodeOptionsFactory.FetcherCount(core.Config),
             Tier = Tiering?.Followers,
             MoveBytesPerSecond = _directories.MoveBytesPerSecond,
             OnStorageError = _directories.HandleError,

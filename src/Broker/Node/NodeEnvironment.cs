@@ -35,6 +35,9 @@ public sealed record NodeEnvironment(
     /// <summary>The memory that the process may use. Null where a run must not depend on the machine.</summary>
     internal long? HeapLimitBytes { get; init; }
 
+    /// <summary>The cores that the process may use. One where a run must not depend on the machine.</summary>
+    internal int Cores { get; init; } = 1;
+
     /// <summary>A random value for keyed hashes. Unlike <see cref="Random"/>, clients cannot predict it.</summary>
     internal Uuid HashSecret { get; init; }
 

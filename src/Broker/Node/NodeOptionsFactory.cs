@@ -104,6 +104,15 @@ internal static class NodeOptionsFactory
         ThrottleWindows = Windows(config, "replication.quota"),
     };
 
+    public static Func<MetadataImage, int> FetcherCount(NodeConfig config)
+    {
+        EffectiveConfigs configs = new(config.Properties, config.NodeId);
+        return image =>
+            int.TryParse(configs.BrokerValue(image.Configs, "num.replica.fetchers"), out int count) && count > 0
+                ? count
+                : 1;
+    }
+
     /// <summary>Reads PREFIX.window.num and PREFIX.window.size.seconds.</summary>
     public static QuotaWindows Windows(NodeConfig config, string prefix) => QuotaWindows.OfSeconds(
         config.GetInt(prefix + ".window.num"), config.GetInt(prefix + ".window.size.seconds"));

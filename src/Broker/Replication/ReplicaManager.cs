@@ -68,6 +68,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Logger = settings.Logger,
             IsrChanges = _isrChanges,
             Fetchers = _fetchers,
+            Flushes = new FlushSlots(settings.Cores),
             IsClosed = topicId => _image.Mirrors.Closed(topicId) is not null,
             LogStarts = new LogStartSaver(settings.Logs, settings.OnStorageError),
             SpaceOf = settings.SpaceOf,
@@ -267,6 +268,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 
         _brokers.Cluster = image.Cluster;
         _throttles.Update(delta, image);
+        _fetchers.Resize(_managerServices.FetcherCount(image));
         _assigner.SetVersion(image.Features.MetadataVersion);
         try
         {

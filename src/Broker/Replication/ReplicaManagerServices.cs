@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -43,6 +44,12 @@ public sealed record ReplicaManagerServices
 
     /// <summary>Returns the current replica.alter.log.dirs.io.max.bytes.per.second.</summary>
     public Func<double> MoveBytesPerSecond { get; init; } = static () => double.MaxValue;
+
+    /// <summary>Returns num.replica.fetchers in an image.</summary>
+    public Func<MetadataImage, int> FetcherCount { get; init; } = static _ => 1;
+
+    /// <summary>The cores that the process may use.</summary>
+    public int Cores { get; init; } = 1;
 
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }

@@ -4,7 +4,7 @@ namespace KRaftSharp.Protocol.Compression;
 /// <remarks>Thread-safe and lock-free. A context that is returned to a full pool is freed.</remarks>
 internal sealed class ZstdContexts(Func<nint> create, Action<nint> free)
 {
-    private const int Kept = 8;
+    private static readonly int Kept = Math.Max(8, 2 * Environment.ProcessorCount);
 
     private readonly nint[] _slots = new nint[Kept];
 
@@ -12,7 +12,7 @@ internal sealed class ZstdContexts(Func<nint> create, Action<nint> free)
     {
         for (int i = 0; i < Kept; i++)
         {
-            nint context = Interlocked.Exchange(ref _slots[i], 0);
+            nint context = _slots[i] == 0 ? 0 : Interlocked.Exchange(ref _slots[i], 0);
             if (context != 0)
             {
                 return context;
@@ -27,7 +27,7 @@ internal sealed class ZstdContexts(Func<nint> create, Action<nint> free)
     {
         for (int i = 0; i < Kept; i++)
         {
-            if (Interlocked.CompareExchange(ref _slots[i], context, 0) == 0)
+            if (_slots[i] == 0 && Interlocked.CompareExchange(ref _slots[i], context, 0) == 0)
             {
                 return;
             }

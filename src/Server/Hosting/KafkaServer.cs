@@ -75,6 +75,7 @@ public sealed class KafkaServer : IAsyncDisposable
             PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
             GcPauseMs = new GcPauses().NextMs,
             HeapLimitBytes = BytePool.HeapLimitBytes,
+            Cores = Environment.ProcessorCount,
             HashSecret = NewSecret(),
             CheckStores = Security.Renewal.Check,
             NewConfigSources = static () => new LimitedSources(),

@@ -26,7 +26,7 @@ public static class ServerRun
         NodeConfig config, LogLevel level, bool usesBothLoopbacks = false, StoreFactory? stores = null)
     {
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
-        RaiseMinThreads(MinThreads);
+        RaiseMinThreads(Math.Max(MinThreads, 2 * Environment.ProcessorCount));
         using ThreadWatch threads = new();
         TextWriter output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Utf8));
         LogLevels levels = new(level);

@@ -8,7 +8,7 @@ namespace KRaftSharp.Broker.Network.Scheduling;
 internal sealed class NodeScheduler(
     TimeProvider time, Action<Action> start, int sharedThreads, int heavyThreads, PauseBudget? pauses = null)
 {
-    private const int MaxLaneThreads = 4;
+    private const int MaxHeavyThreads = 4;
     private const long HeapBytesPerHeavyThread = 1024 * 1024 * 1024;
 
     private readonly FairQueue _logins = new(time, start, LoginThreads);
@@ -30,8 +30,9 @@ internal sealed class NodeScheduler(
     /// <summary>Creates a scheduler for the cores and the heap of this process.</summary>
     public static NodeScheduler Create(TimeProvider time, Func<int> countElements)
     {
-        int threads = Math.Clamp(Environment.ProcessorCount / 2, 1, MaxLaneThreads);
-        int heavyThreads = (int)Math.Clamp(BytePool.HeapLimitBytes / HeapBytesPerHeavyThread, 1, threads);
+        int threads = Math.Max(1, Environment.ProcessorCount / 2);
+        int heavyThreads = (int)Math.Clamp(
+            BytePool.HeapLimitBytes / HeapBytesPerHeavyThread, 1, Math.Min(threads, MaxHeavyThreads));
         PauseBudget pauses = new(time, GC.GetTotalPauseDuration);
         return new NodeScheduler(time, RunInPool, threads, heavyThreads, pauses) { CountElements = countElements };
     }

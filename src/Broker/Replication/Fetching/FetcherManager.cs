@@ -1,15 +1,19 @@
+using System.Runtime.InteropServices;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Keeps one <see cref="ReplicaFetcher"/> for each broker that this node follows.</summary>
+/// <summary>Keeps up to num.replica.fetchers fetchers for each broker that this node follows.</summary>
 internal sealed class FetcherManager : IFollowedPartitions, IDisposable
 {
     private readonly FetcherServices _services;
     private readonly Strand _strand;
-    private readonly SortedDictionary<int, ReplicaFetcher> _fetchers = [];
-    private readonly Dictionary<Partition, int> _leaders = [];
+    private readonly SortedDictionary<(int Leader, int Index), ReplicaFetcher> _fetchers = [];
+    private readonly Dictionary<Partition, (int Leader, int Index)> _places = [];
+    private int _count = 1;
     private bool _isClosed;
 
     public FetcherManager(FetcherServices services)
@@ -25,16 +29,17 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
             return;
         }
 
-        if (_leaders.TryGetValue(partition, out int former) && former != leaderId)
+        (int, int) place = (leaderId, IndexOf(partition.TopicPartition, _count));
+        if (_places.TryGetValue(partition, out (int, int) former) && former != place)
         {
             _fetchers[former].Remove(partition);
         }
 
-        _leaders[partition] = leaderId;
-        if (!_fetchers.TryGetValue(leaderId, out ReplicaFetcher? fetcher))
+        _places[partition] = place;
+        if (!_fetchers.TryGetValue(place, out ReplicaFetcher? fetcher))
         {
             fetcher = new ReplicaFetcher(leaderId, _services);
-            _fetchers.Add(leaderId, fetcher);
+            _fetchers.Add(place, fetcher);
         }
 
         fetcher.Add(partition, leaderEpoch);
@@ -42,22 +47,22 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
 
     public void Unfollow(Partition partition) => _strand.Post(() =>
     {
-        if (_leaders.Remove(partition, out int leaderId))
+        if (_places.Remove(partition, out (int, int) place))
         {
-            _fetchers[leaderId].Remove(partition);
+            _fetchers[place].Remove(partition);
         }
     });
 
-    /// <summary>Replaces the fetcher of a leader, because it waits for a replica whose disk hangs.</summary>
-    /// <remarks>Each partition joins the new fetcher from its own strand, so those that hang stay out.</remarks>
-    public void Replace(int leaderId) => _strand.Post(() =>
+    /// <summary>Replaces the fetchers of a leader, because one waits for a replica whose disk hangs.</summary>
+    public void Replace(int leaderId) => _strand.Post(() => Renew(place => place.Leader == leaderId));
+
+    /// <summary>Applies the current num.replica.fetchers, which can change while the node runs (KIP-226).</summary>
+    public void Resize(int count) => _strand.Post(() =>
     {
-        if (_fetchers.Remove(leaderId, out ReplicaFetcher? held))
+        if (count != _count)
         {
-            held.Dispose();
-            List<Partition> followed = [.. _leaders.Keys.Where(partition => _leaders[partition] == leaderId)];
-            followed.ForEach(partition => _leaders.Remove(partition));
-            followed.ForEach(static partition => partition.RefreshFetching());
+            _count = count;
+            Renew(static _ => true);
         }
     });
 
@@ -79,6 +84,29 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
         }
 
         _fetchers.Clear();
-        _leaders.Clear();
+        _places.Clear();
     });
+
+    // Kafka adds the partition to the hash. With three brokers and three fetchers, one fetcher then gets all partitions
+    // of a topic that a broker leads. Steps of the golden ratio spread such strides.
+    internal static int IndexOf(TopicPartition partition, int count)
+    {
+        uint topic = Crc32C.Compute(MemoryMarshal.AsBytes(partition.Topic.AsSpan()));
+        uint turn = unchecked(topic + ((uint)partition.Partition * 0x9E3779B9));
+        return (int)((turn * (long)count) >> 32);
+    }
+
+    /// <remarks>Each partition joins its new fetcher from its own strand, so those that hang stay out.</remarks>
+    private void Renew(Func<(int Leader, int Index), bool> isReplaced)
+    {
+        foreach ((int, int) place in _fetchers.Keys.Where(isReplaced).ToArray())
+        {
+            _fetchers[place].Dispose();
+            _fetchers.Remove(place);
+        }
+
+        List<Partition> followed = [.. _places.Keys.Where(partition => isReplaced(_places[partition]))];
+        followed.ForEach(partition => _places.Remove(partition));
+        followed.ForEach(static partition => partition.RefreshFetching());
+    }
 }

@@ -6,7 +6,7 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Fetches all partitions that this node follows from one leader. One request is in flight at a time; the next
+/// <summary>Fetches its share of the followed partitions from one leader. One request is in flight at a time; the next
 /// is sent as soon as the previous response is appended.</summary>
 internal sealed class ReplicaFetcher : IDisposable
 {

@@ -5,9 +5,9 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 /// <summary>Limits the concurrent flushes for flush.messages in each log directory. Thread-safe.</summary>
 /// <remarks>Concurrent flushes share the file system's journal commit, but each blocks a pool thread. The other threads
 /// stay free for requests, timers and the metadata log. A disk that hangs takes no slot of another.</remarks>
-internal sealed class FlushSlots
+internal sealed class FlushSlots(int cores)
 {
-    public const int Count = 8;
+    public const int MinCount = 8;
 
     private readonly Strand _strand = new();
     private readonly Dictionary<string, Slots> _directories = new(StringComparer.Ordinal);
@@ -21,7 +21,7 @@ internal sealed class FlushSlots
     {
         if (!_directories.TryGetValue(directory, out Slots? slots))
         {
-            _directories.Add(directory, slots = new Slots());
+            _directories.Add(directory, slots = new Slots(Math.Max(MinCount, cores)));
         }
 
         slots.Waiting.Enqueue(granted);
@@ -37,7 +37,7 @@ internal sealed class FlushSlots
 
     public void Close() => _isClosed = true;
 
-    private sealed class Slots
+    private sealed class Slots(int count)
     {
         public Queue<Action> Waiting { get; } = new();
 
@@ -45,7 +45,7 @@ internal sealed class FlushSlots
 
         public void Grant()
         {
-            if (Used < Count && Waiting.TryDequeue(out Action? granted))
+            if (Used < count && Waiting.TryDequeue(out Action? granted))
             {
                 Used++;
                 granted();

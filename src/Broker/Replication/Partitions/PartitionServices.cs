@@ -52,7 +52,7 @@ internal sealed class PartitionServices
     /// <summary>The traffic of every topic that has had a partition here. Any thread.</summary>
     public IEnumerable<TopicTraffic> Traffic => _traffic.Values;
 
-    public FlushSlots Flushes { get; } = new();
+    public required FlushSlots Flushes { get; init; }
 
     public LeaderLease Lease { get; } = new();
 

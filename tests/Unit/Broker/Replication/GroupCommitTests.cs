@@ -37,7 +37,7 @@ public sealed class GroupCommitTests
     {
         Start(1, replicas: 1, partitions: 20);
         var produces = Enumerable.Range(0, 20).Select(i => _cluster.Connect().Produce(partition: i)).ToList();
-        Assert.Equal(2 * FlushSlots.Count, _flushes.Count); // for each of the two log directories
+        Assert.Equal(2 * FlushSlots.MinCount, _flushes.Count); // for each of the two log directories
 
         produces.ForEach(_ => EndFlush());
         Assert.All(produces, produce => Assert.Equal(ErrorCode.None, produce.Result().ErrorCode));

@@ -7,8 +7,6 @@ internal static class PluginAddress
 {
     public const string BackendKey = "storage.backend.class";
 
-    private const string ProviderKey = "storage.aws.credentials.provider.class";
-
     // A part is in memory as a whole.
     private const int MaxPartBytes = 256 << 20;
 
@@ -65,13 +63,7 @@ internal static class PluginAddress
                 : throw keys.Error(KeyFile, "and the keys in this config are two logins; set only one");
         }
 
-        // The usual search includes the logins of these classes. With another, it would find the wrong login.
-        return file is not null || keys.Peek(ProviderKey)?.Split('.')[^1].Replace("CredentialsProvider", "")
-            is null or "Default" or "EnvironmentVariable" or "WebIdentityTokenFile" or "Profile" or "Container"
-            or "InstanceProfile"
-            ? new StoreLogin { KeyFile = file }
-            : throw keys.Error(
-                ProviderKey, "names a Java class, which cannot be loaded; use keys, a profile or a role instead");
+        return new StoreLogin { KeyFile = file };
     }
 
     private static StoreAddress CompleteAzure(StoreAddress address, PluginKeys keys)

@@ -22,11 +22,8 @@ internal sealed class PluginKeys(IReadOnlyDictionary<string, string> properties)
     public string? Text(string key)
     {
         _read.Add(Prefix + key);
-        return Peek(key);
+        return properties.GetValueOrDefault(Prefix + key) is { Length: > 0 } value ? value : null;
     }
-
-    /// <summary>Returns a value like <see cref="Text"/>, and leaves its key unread.</summary>
-    public string? Peek(string key) => properties.GetValueOrDefault(Prefix + key) is { Length: > 0 } text ? text : null;
 
     public string Required(string key) => Text(key) ?? throw Error(key, "must be set");
 

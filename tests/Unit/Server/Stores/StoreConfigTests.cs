@@ -99,7 +99,6 @@ public sealed class StoreConfigTests
     [InlineData($"{Url}=s3://b?path-style=true .storage.s3.path.style.access.enabled=false", "differs from the URL")]
     [InlineData($"{S3} .storage.aws.session.token=hunter2", "rsm.config.storage.aws.access.key.id must be set")]
     [InlineData($"{S3} .storage.aws.credentials.file=/f .storage.aws.access.key.id=i", "two logins")]
-    [InlineData($"{S3} .storage.aws.credentials.provider.class=com.example.Vault", "cannot be loaded")]
     public void From_WrongKeys_AreRefusedByNameWithoutSecrets(string keys, string cause)
     {
         string message = Assert.Throws<NodeConfigException>(() => Read(keys)).Message;
@@ -112,7 +111,7 @@ public sealed class StoreConfigTests
     [InlineData(".compression.enabled=true")]
     [InlineData(".fetch.chunk.cache.size=hunter2")]
     [InlineData(".storage.azure.account.key=hunter2")]
-    [InlineData(".storage.aws.credentials.provider.class=hunter2.DefaultCredentialsProvider")]
+    [InlineData(".storage.aws.credentials.provider.class=hunter2")]
     [InlineData(".encryption.key.pair.id=hunter2")]
     [InlineData("remote.log.storage.manager.class.name=com.example.Tier")]
     [InlineData("remote.log.storage.manager.class.path=/opt/*")]

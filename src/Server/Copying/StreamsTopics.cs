@@ -4,14 +4,19 @@ namespace KRaftSharp.Server.Copying;
 /// that misses those records has lost nothing.</summary>
 internal static class StreamsTopics
 {
-    // The second is for foreign-key joins.
-    private static readonly string[] Endings = ["-repartition", "-topic"];
+    // Many topics of users end with "-topic" too, so those of foreign-key joins are known by these parts.
+    private static readonly string[] JoinParts = ["-subscription-registration-", "-subscription-response-"];
 
     /// <summary>Returns the ids of the groups that can own a topic, by its name GROUP-OPERATOR-ENDING.</summary>
     public static IEnumerable<string> OwnersOf(string topic) =>
-        from ending in Endings
+        from ending in EndingsFor(topic)
         where topic.EndsWith(ending, StringComparison.Ordinal)
         from length in Enumerable.Range(0, topic.Length - ending.Length)
         where length > 0 && topic[length] == '-'
         select topic[..length];
+
+    private static string[] EndingsFor(string topic) =>
+        JoinParts.Any(part => topic.Contains(part, StringComparison.OrdinalIgnoreCase))
+            ? ["-repartition", "-topic"]
+            : ["-repartition"];
 }

@@ -46,6 +46,8 @@ public sealed class UnattendedBackupTests
     [InlineData("my-shop-join-subscription-response-topic", 101, true)]
     [InlineData("my-shop-customer-repartition", 99, false)]
     [InlineData("my-shops-customer-repartition", 100, false)]
+    [InlineData("my-shop-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic", 100, true)]
+    [InlineData("my-shop-orders-topic", 100, false)]
     [InlineData("my-shop-topic", 100, false)]
     [InlineData("my-shop-orders", 100, false)]
     public void MissedOffsets_AreNoLossOnlyIfTheirApplicationHasPurgedThem(string topic, long offset, bool isPurged) =>

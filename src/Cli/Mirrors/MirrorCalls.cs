@@ -32,8 +32,6 @@ internal sealed class MirrorCalls(ToolContext context) : IAsyncDisposable
         (ErrorCode.ResourceNotFound, _) => "'kraftsharp mirror status' lists the mirrors",
         (ErrorCode.DuplicateResource, _) => $"'kraftsharp mirror alter {command.Name}' changes it",
         (ErrorCode.BrokerNotAvailable, _) => "repeat the command; 'kraftsharp cluster health' shows what is down",
-        (ErrorCode.PolicyViolation, MirrorAction.Create) when command.Topics is not null =>
-            "correct --topics. For topics that will be created later, add --accept-loss",
         (_, MirrorAction.Create) or (not ErrorCode.PolicyViolation, MirrorAction.Alter) =>
             "this cluster's brokers connect to --source, with the login in --source-config",
         _ => $"'kraftsharp mirror status {command.Name}' shows the state of each topic",

@@ -51,10 +51,9 @@ internal static class MirrorCommands
         };
         Option<bool> acls = new("--acls") { Description = "Copy ACLs too, except those of the cluster resource" };
         Option<bool> dryRun = DryRunOption();
-        Option<bool> loss = new("--accept-loss") { Description = "Allow parts of --topics that match no topic yet" };
         Command command = new("create", "Log in to a source, and start to copy its topics and group offsets")
         {
-            name, source, file, topics, acls, dryRun, loss,
+            name, source, file, topics, acls, dryRun,
         };
         return command.Run(options, async (context, cancellation) =>
         {
@@ -65,7 +64,6 @@ internal static class MirrorCommands
                 Topics = context.Value(topics),
                 CopiesAcls = context.Value(acls),
                 IsDryRun = context.Value(dryRun),
-                AcceptsLoss = context.Value(loss),
             };
             return await new MirrorChangeRun(context).RunAsync(create, Sentence, cancellation);
 

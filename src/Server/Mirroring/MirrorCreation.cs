@@ -60,15 +60,6 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         }
 
         CopyPlan plan = Plan();
-        bool isRefused = !command.AcceptsLoss && plan.Items.Any(item => item.Kind == PlanKinds.Pattern);
-        if (isRefused && !command.IsDryRun)
-        {
-            // The tool of release 0.2 takes each result with a plan for a new mirror.
-            IEnumerable<string> parts = plan.Items.Where(one => one.Kind == PlanKinds.Pattern).Select(one => one.Name);
-            throw new MirrorException(
-                ErrorCode.PolicyViolation, $"No mirror was created: no topic matches '{string.Join(',', parts)}'");
-        }
-
         if (!command.IsDryRun)
         {
             await node.Mirrors.Store.CreateAsync(mirror, login);
@@ -81,6 +72,9 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
             plan = Plan();
         }
 
+        // A mirror may be created before its topics. Its promotion refuses a part that still matches nothing.
+        bool isRefused = command is { Action: MirrorAction.Alter, AcceptsLoss: false }
+            && plan.Items.Any(item => item.Kind == PlanKinds.Pattern);
         MirrorResult result = isRefused ? new(ErrorCode.PolicyViolation, MirrorGaps.UnmatchedChoice) : new();
         return result with
         {

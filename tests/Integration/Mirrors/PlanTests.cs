@@ -56,8 +56,7 @@ public sealed class PlanTests(BackupClusters clusters) : IClassFixture<BackupClu
         using MirrorTool tool = new(clusters.Target);
         await clusters.Source.CreateTopicAsync("right");
         string create = $"create typo --source {clusters.Source.BootstrapServers} --topics right,jbos";
-        await RefusesAsync(create);
-        await tool.DoAsync($"{create} --accept-loss");
+        Assert.Contains("lost: pattern jbos", (await tool.DoAsync(create)).Error);
         await tool.ShowsAsync("typo", "right", "mirroring");
 
         await RefusesAsync("alter typo --topics jbos|right");

@@ -44,7 +44,7 @@ internal sealed partial class MirrorJson : JsonSerializerContext
 /// <param name="Files">The content of each file that the properties name, by its path.</param>
 internal sealed record CreateMirrorBody(
     string Name, string Source, string? SourceConfig = null, Dictionary<string, byte[]>? Files = null,
-    string? Topics = null, bool Acls = false, bool AcceptLoss = false);
+    string? Topics = null, bool Acls = false);
 
 /// <summary>The body of the route that changes a mirror. A null member stays as it is.</summary>
 internal sealed record AlterMirrorBody(

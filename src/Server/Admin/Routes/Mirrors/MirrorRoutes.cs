@@ -93,7 +93,6 @@ internal sealed class MirrorRoutes(AdminServices services)
             Login = LoginOf(body.SourceConfig, body.Files),
             Topics = body.Topics,
             CopiesAcls = body.Acls,
-            AcceptsLoss = body.AcceptLoss,
         });
     }
 

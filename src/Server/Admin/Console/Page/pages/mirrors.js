@@ -57,7 +57,7 @@ const create = {
     field('name', 'Name', { half: true }),
     field('source', 'Brokers of the source', { half: true, placeholder: 'host:9092' }),
     field('source_config', 'Client properties, with certificates as PEM text', { rows: 5, optional: true }),
-    TOPICS, field('acls', 'Copy ACLs too', { type: 'checkbox' }), ACCEPT_LOSS,
+    TOPICS, field('acls', 'Copy ACLs too', { type: 'checkbox' }),
   ],
   // The login must never go to an address that is half typed.
   checkButton: 'Show the plan',

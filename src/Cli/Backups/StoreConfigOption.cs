@@ -26,7 +26,8 @@ internal sealed class StoreConfigOption
 
         try
         {
-            PluginKeys keys = new(PropertyText.Parse(TextFile.Decode(File.ReadAllBytes(file.FullName))));
+            string text = TextFile.Decode(File.ReadAllBytes(file.FullName));
+            PluginKeys keys = new(PropertyText.Parse(PropertyWarnings.Check(file.ToString(), text, context.Warn)));
             return PluginLayout.Of(keys, new DiskStorage());
         }
         catch (Exception error) when (

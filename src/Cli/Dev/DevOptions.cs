@@ -76,7 +76,9 @@ internal sealed class DevOptions
 
     public UpOptions ReadUp(ParseResult arguments)
     {
-        string? lines = _config.Text(arguments) is { } file ? TextFile.Read(file) : null;
+        string? lines = _config.Text(arguments) is { } file
+            ? PropertyWarnings.Read(file, arguments.InvocationConfiguration.Error.WriteLine)
+            : null;
         _ = PropertyFile.Parse(lines ?? ""); // Text that cannot be read must not get into the nodes' configs.
         PlanOptions given = new(
             _nodes.Number(arguments), _portBase.Number(arguments), _controllerBase.Number(arguments),

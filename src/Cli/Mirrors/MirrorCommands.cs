@@ -116,7 +116,7 @@ internal static class MirrorCommands
     {
         try
         {
-            return SourceLogin.Read(PropertyFile.Parse(TextFile.Read(path)), context.Warn);
+            return SourceLogin.Read(PropertyFile.Parse(PropertyWarnings.Read(path, context.Warn)), context.Warn);
         }
         catch (ConfigProviderException error)
         {

@@ -148,7 +148,7 @@ internal sealed class ClusterOptions
         string? path = arguments.GetValue(_config)?.FullName
             ?? (profile is null ? Variable(ConfigVariable) : profile.CommandConfig);
         Dictionary<string, string> properties = path is not null
-            ? new(PropertyFile.Parse(PropertyWarnings.Check(path, TextFile.Read(path), warn)), StringComparer.Ordinal)
+            ? new(PropertyFile.Parse(PropertyWarnings.Read(path, warn)), StringComparer.Ordinal)
             : [];
         if (profile is not null)
         {

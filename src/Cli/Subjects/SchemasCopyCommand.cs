@@ -59,8 +59,9 @@ internal sealed class SchemasCopyCommand
         ToolContext context, Action<string, string> skip, CancellationToken cancellation)
     {
         // The login of this cluster must not go to the source.
-        Dictionary<string, string> properties =
-            context.Value(_config) is { } file ? new(PropertyFile.Parse(TextFile.Read(file.FullName))) : [];
+        Dictionary<string, string> properties = context.Value(_config) is { } file
+            ? new(PropertyFile.Parse(PropertyWarnings.Read(file.FullName, context.Warn)))
+            : [];
         properties.TryAdd(ClientConfig.TimeoutKey, context.Config(warns: false)[ClientConfig.TimeoutKey]!);
         properties.TryAdd("bootstrap.servers", context.Servers);
         using SchemaRegistryClient source = RegistryOption.Connect(

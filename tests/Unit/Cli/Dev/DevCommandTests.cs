@@ -128,6 +128,16 @@ public sealed class DevCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Up_CommentAfterAValueOfTheConfig_Warns()
+    {
+        Write("lines", "a=1\nb=2 # note\n");
+
+        (_, string output) = await RunAsync($"up --nodes 0 --config {Path.Combine(_folder, "lines")}");
+
+        Assert.Contains("lines, line 2: the # and", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Down_NoCluster_NamesTheFolder() =>
         Assert.Equal((0, $"no cluster in {_folder}\n"), await RunAsync("down"));
 

@@ -26,6 +26,7 @@ public static class OwnConfigs
     public const string DiskReserve = "kraftsharp.disk.reserve.bytes";
     public const string DiskStallTimeout = "kraftsharp.disk.stall.timeout.ms";
     public const string RemoteStorageUrl = "kraftsharp.remote.storage.url";
+    public const string BackupUrls = "kraftsharp.admin.backup.urls";
     public const string ScanInterval = "kraftsharp.log.scan.interval.ms";
     public const string ScanRate = "kraftsharp.log.scan.max.bytes.per.second";
     public const string MetricsPartitions = "kraftsharp.metrics.partitions.enable";

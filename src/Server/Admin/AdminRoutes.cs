@@ -51,6 +51,7 @@ internal static class AdminRoutes
             .. new BalanceRoutes(services).Routes,
             .. new DeadLetterRoutes(services).Routes,
             .. new MirrorRoutes(services).Routes,
+            .. new BackupRoutes(services).Routes,
             .. new ThrottleRoutes(services).Routes,
             .. new ReplicaRoutes(services).Routes,
             .. new AclRoutes(services).Routes,

@@ -44,6 +44,8 @@ internal sealed class AdminPart(
     /// <summary>Null without tiered storage.</summary>
     public StoreMonitor? Store { get; init; }
 
+    public required StoreFactory Stores { get; init; }
+
     /// <summary>The bound URLs. Empty if no endpoint is configured.</summary>
     public IReadOnlyList<string> Addresses => _server?.Addresses ?? [];
 
@@ -63,6 +65,7 @@ internal sealed class AdminPart(
             Budget = budget,
             Registry = _registry,
             Store = Store,
+            Stores = Stores,
             Mirrors = _mirrors,
             Balancer = _balancer,
         });

@@ -102,6 +102,7 @@ public sealed class KafkaServer : IAsyncDisposable
         _admin = new AdminPart(admin, Node, transport, _monitor, loggers, _listeners, Logins)
         {
             Store = _store?.MonitorFor(Node),
+            Stores = services.Stores,
         };
 
         ITransport NewTransport(IPeerSecurity? security) => services.Transport(

@@ -99,6 +99,8 @@ internal sealed class AdminServices : IDisposable
     /// <summary>Null without tiered storage.</summary>
     public StoreMonitor? Store { get; init; }
 
+    public required StoreFactory Stores { get; init; }
+
     public required MirrorService Mirrors { get; init; }
 
     public required NodeBalancer Balancer { get; init; }

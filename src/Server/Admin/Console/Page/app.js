@@ -29,6 +29,8 @@ const PAGES = new Map(Object.entries({
   schemas: ['Schemas', 'M6 2H4v4L2 8l2 2v4h2M10 2h2v4l2 2-2 2v4h-2', schemasPage, subjectPage],
   transactions: ['Transactions', 'M2 5h12l-3-3M14 11H2l3 3', transactionsPage],
   mirrors: ['Mirrors', 'M8 1v14M5 4v8l-4-4zM11 4v8l4-4z', mirrorsPage],
+  backups: ['Backups', 'M2 3h12v3H2zM3 6v7h10V6M6.5 9h3',
+    view => [heading('Backups'), view.lazy(async () => (await import('./pages/backups.js')).backupsPage(view))]],
   security: ['Security', 'M3 7h10v7H3zM5 7V5a3 3 0 016 0v2', (view, ...rest) => [heading('Security'),
     view.lazy(async () => (await import('./pages/security.js')).securityPage(view, ...rest))]],
   balance: ['Balance', 'M3 14V6M8 14V3M13 14V8M1 14h14',
@@ -63,7 +65,7 @@ function show() {
   view = new View(location.hash);
   if (redirect(view)) return location.replace(redirect(view));
   const offered = [...PAGES].filter(([name]) =>
-    isLoggedIn() && (allows('DESCRIBE') || !['cluster', 'balance', 'mirrors', 'metadata'].includes(name)));
+    isLoggedIn() && (allows('DESCRIBE') || !['cluster', 'balance', 'mirrors', 'backups', 'metadata'].includes(name)));
   const [current = offered[0]?.[0], ...rest] = segments(view.path);
   const [, , page = notFound, itemPage = page] = PAGES.get(current) ?? [];
   $('main').replaceChildren(h('div', isLoggedIn() ? (rest.length ? itemPage : page)(view, ...rest) : loginPage(start)));

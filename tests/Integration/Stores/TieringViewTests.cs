@@ -93,7 +93,7 @@ public sealed class TieringViewTests : IAsyncLifetime
 
         string lost = _cluster.RemoteStore.Entries.First(IsLog).Key;
         _cluster.RemoteStore[lost] = null;
-        await ToolAsync($"consume {Topic} --from-beginning --timeout-ms 500");
+        Assert.Equal(1, (await ToolAsync($"consume {Topic} --from-beginning --until-end --timeout-ms 5000")).Code);
         await ShowsAsync("remote-object-unreadable", lost);
     }
 

@@ -52,6 +52,8 @@ internal sealed class GroupShard : ICoordinatorState
 
     public OffsetStore Offsets { get; } = new();
 
+    public ExpirySchedule Expiry { get; } = new();
+
     public ClassicJoins Joins { get; }
 
     public ClassicRequests Requests { get; }
@@ -83,6 +85,7 @@ internal sealed class GroupShard : ICoordinatorState
     {
         ClassicGroup group = new(groupId, _services.WallClockMs);
         _groups.Add(groupId, group);
+        Expiry.Wake(groupId);
         return group;
     }
 
@@ -251,6 +254,8 @@ internal sealed class GroupShard : ICoordinatorState
     private void ReplayOffset(
         long logOffset, OffsetCommitKey key, OffsetCommitValue? value, ProducerStamp? producer)
     {
+        Expiry.Wake(key.Group);
+
         // Only members can commit for a group that has members, and a leader epoch comes from a fetched record.
         bool isOfConsumer = value?.LeaderEpoch >= 0 || producer is not null || Find(key.Group) is { IsEmpty: false };
         CommittedOffset? committed = value is null
@@ -270,6 +275,7 @@ internal sealed class GroupShard : ICoordinatorState
 
     private void ReplayGroup(string groupId, GroupMetadataValue? value)
     {
+        Expiry.Wake(groupId);
         if (value is not null)
         {
             _groups[groupId] = ClassicGroup.From(groupId, value);
@@ -286,6 +292,7 @@ internal sealed class GroupShard : ICoordinatorState
         Action<T, ICoordinatorRecord, ICoordinatorRecord?> replay)
         where T : Group
     {
+        Expiry.Wake(groupId);
         if (_groups.GetValueOrDefault(groupId) is not T group)
         {
             if (value is null)

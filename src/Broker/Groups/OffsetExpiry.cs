@@ -16,8 +16,20 @@ internal static class OffsetExpiry
     {
         long now = services.Time.ExpiryClockMs();
         List<CoordinatorRecord> records = [];
-        foreach (Group group in shard.Groups.TakeWhile(_ => records.Count < MaxRecords))
+        foreach (string id in shard.Expiry.Due(now).TakeWhile(_ => records.Count < MaxRecords))
         {
+            if (shard.Find(id) is not { MayExpire: true } group)
+            {
+                shard.Expiry.Remove(id);
+                continue;
+            }
+
+            if (group.IsEmpty && !shard.Offsets.HasPending(id) && shard.Offsets.Of(id) is { Count: > 0 } offsets)
+            {
+                shard.Expiry.Set(id, offsets.Min(
+                    one => EarliestExpiry(group, one.Key, one.Value, services.Options.OffsetsRetentionMs)));
+            }
+
             bool isAllGone = true;
             int before = records.Count;
             foreach ((TopicPartition partition, CommittedOffset offset) in shard.Offsets.Of(group.Id))
@@ -38,14 +50,22 @@ internal static class OffsetExpiry
                 BrokerLogMessages.OffsetsExpired(services.Logger, group.Id, expired);
             }
 
-            if (isAllGone && group is { IsEmpty: true, MayExpire: true } && !shard.Offsets.HasPending(group.Id)
-                && records.Count < MaxRecords)
+            if (isAllGone && group.IsEmpty && !shard.Offsets.HasPending(group.Id) && records.Count < MaxRecords)
             {
                 records.AddRange(group.Tombstones());
             }
         }
 
         return records;
+    }
+
+    /// <summary>Holds also if members join the empty group, after which the time of the commit counts.</summary>
+    private static long EarliestExpiry(Group group, TopicPartition partition, CommittedOffset offset, long retentionMs)
+    {
+        long from = group.RetentionBase(partition.Topic, offset.TimestampMs) ?? offset.TimestampMs;
+        return offset.ExpireTimestampMs >= 0
+            ? offset.ExpireTimestampMs
+            : Math.Min(from, offset.TimestampMs) + retentionMs;
     }
 
     private static bool IsExpired(

@@ -15,6 +15,10 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
     private readonly Dictionary<SharePartitionKey, Entry> _known = [];
     private long _lastTombstone;
 
+    // The timers' findings hold until the next record, so an idle shard visits no state.
+    private bool? _isAllCold;
+    private long? _neededOffset;
+
     public IReadOnlyCollection<SharePartitionKey> Keys => _known.Keys;
 
     public PersistedState? Find(SharePartitionKey key) => _known.GetValueOrDefault(key)?.State;
@@ -132,6 +136,7 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
 
     public void Replay(long offset, ICoordinatorRecord key, ICoordinatorRecord? value, ProducerStamp? producer)
     {
+        (_isAllCold, _neededOffset) = (null, null);
         switch (key)
         {
             case ShareSnapshotKey snapshot:
@@ -223,7 +228,8 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
     {
         timers.Set(ColdTimer, services.ColdSnapshotIntervalMs, SnapshotCold);
         long now = services.NowMs;
-        if (_known.Values.All(entry => entry.State.CreateTimestampMs != entry.State.WriteTimestampMs))
+        _isAllCold ??= _known.Values.All(entry => entry.State.CreateTimestampMs != entry.State.WriteTimestampMs);
+        if (_isAllCold.Value)
         {
             return CoordinatorDecision.Nothing;
         }
@@ -241,7 +247,8 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
     private CoordinatorDecision Prune()
     {
         timers.Set(PruneTimer, services.PruneIntervalMs, Prune);
-        long needed = _known.Count > 0 ? _known.Values.Min(entry => entry.SnapshotOffset) : _lastTombstone;
+        long needed = _neededOffset ??=
+            _known.Count > 0 ? _known.Values.Min(entry => entry.SnapshotOffset) : _lastTombstone;
         return needed > 0
             ? new CoordinatorDecision([]) { Committed = () => services.Prune(partition, needed) }
             : CoordinatorDecision.Nothing;

@@ -20,6 +20,9 @@ internal sealed class ProducerEntry(long producerId)
 
     public long LastTimestampMs { get; set; } = RecordBatchLayout.NoTimestamp;
 
+    /// <summary>The timestamp under which its table has queued it for the expiry.</summary>
+    public long QueuedMs { get; set; } = long.MaxValue;
+
     /// <summary>-1 when no transaction is open.</summary>
     public long CurrentTxnFirstOffset { get; set; } = -1;
 

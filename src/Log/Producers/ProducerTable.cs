@@ -8,6 +8,10 @@ internal sealed class ProducerTable(Func<long> expirationMs)
 {
     private readonly Dictionary<long, ProducerEntry> _entries = [];
 
+    /// <summary>The producers by a time that is not after their last timestamp. So a usual append moves none, and the
+    /// expiry visits only the first ones.</summary>
+    private readonly SortedSet<(long QueuedMs, long ProducerId)> _byAge = [];
+
     /// <summary>Unstable transactions by first offset: open, or with a marker not yet below the high
     /// watermark.</summary>
     private readonly SortedDictionary<long, OpenTransaction> _transactions = [];
@@ -143,12 +147,15 @@ internal sealed class ProducerTable(Func<long> expirationMs)
 
         if (batch.IsControl)
         {
-            return EndTransaction(batch, whole, entry, bumpsEpoch);
+            EndedTransaction? ended = EndTransaction(batch, whole, entry, bumpsEpoch);
+            QueueIfOlder(entry);
+            return ended;
         }
 
         entry.SetEpoch(batch.Epoch);
         entry.Add(new ProducerBatch(
             batch.LastSequence, batch.LastOffset, batch.LastOffsetDelta, batch.MaxTimestampMs));
+        QueueIfOlder(entry);
         if (batch.IsTransactional && entry.CurrentTxnFirstOffset < 0)
         {
             entry.CurrentTxnFirstOffset = batch.BaseOffset;
@@ -180,11 +187,17 @@ internal sealed class ProducerTable(Func<long> expirationMs)
 
     public void RemoveExpired(long nowMs)
     {
-        foreach (ProducerEntry entry in _entries.Values)
+        long limitMs = nowMs - expirationMs();
+        foreach (var due in _byAge.TakeWhile(one => one.QueuedMs <= limitMs).ToArray())
         {
-            if (IsExpired(entry, nowMs))
+            _byAge.Remove(due);
+            if (_entries.TryGetValue(due.ProducerId, out ProducerEntry? entry) && !IsExpired(entry, nowMs))
             {
-                _entries.Remove(entry.ProducerId);
+                Queue(entry);
+            }
+            else
+            {
+                _entries.Remove(due.ProducerId);
             }
         }
 
@@ -227,6 +240,7 @@ internal sealed class ProducerTable(Func<long> expirationMs)
     public void Reset(long endOffset)
     {
         _entries.Clear();
+        _byAge.Clear();
         _transactions.Clear();
         _lastUpdateOffset = -1;
         EndOffset = endOffset;
@@ -245,6 +259,7 @@ internal sealed class ProducerTable(Func<long> expirationMs)
             }
 
             _entries[entry.ProducerId] = entry;
+            Queue(entry);
             if (entry.CurrentTxnFirstOffset >= 0)
             {
                 _transactions[entry.CurrentTxnFirstOffset] =
@@ -272,6 +287,22 @@ internal sealed class ProducerTable(Func<long> expirationMs)
 
     private static ProducerCheckResult Reject(ErrorCode error, string message) =>
         new(error, message, null);
+
+    /// <summary>Clients choose the timestamps, so they can go back.</summary>
+    private void QueueIfOlder(ProducerEntry entry)
+    {
+        if (entry.LastTimestampMs < entry.QueuedMs)
+        {
+            _byAge.Remove((entry.QueuedMs, entry.ProducerId));
+            Queue(entry);
+        }
+    }
+
+    private void Queue(ProducerEntry entry)
+    {
+        entry.QueuedMs = entry.LastTimestampMs;
+        _byAge.Add((entry.QueuedMs, entry.ProducerId));
+    }
 
     private bool IsExpired(ProducerEntry entry, long nowMs) =>
         entry.CurrentTxnFirstOffset < 0 && nowMs - entry.LastTimestampMs >= expirationMs();

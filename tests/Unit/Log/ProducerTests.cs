@@ -161,6 +161,26 @@ public sealed class ProducerTests : IDisposable
         Assert.Equal(0, log.Producers.Count);
     }
 
+    [Theory]
+    [InlineData(1000)]
+    [InlineData(-1000)]
+    public void Producer_WritesAgain_ExpiresByItsLastTimestamp(int stepMs)
+    {
+        using PartitionLog log = _fixture.Open();
+        long startMs = _fixture.Clock.NowMs;
+        var early = _fixture.Idempotent(5, 0, stepMs > 0 ? 0 : 1);
+        _fixture.Clock.Advance(Math.Abs(stepMs));
+        var late = _fixture.Idempotent(5, 0, stepMs > 0 ? 1 : 0);
+        log.AppendAsLeader(stepMs > 0 ? early : late, 0);
+        log.AppendAsLeader(stepMs > 0 ? late : early, 0);
+        long dueMs = startMs + Math.Max(stepMs, 0) + 86_400_000;
+
+        log.RemoveExpiredProducers(dueMs - 1);
+        Assert.Equal(1, log.Producers.Count);
+        log.RemoveExpiredProducers(dueMs);
+        Assert.Equal(0, log.Producers.Count);
+    }
+
     private void AppendSeven(PartitionLog log)
     {
         for (int i = 0; i < 7; i++)

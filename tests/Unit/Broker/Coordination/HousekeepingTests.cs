@@ -71,6 +71,20 @@ public sealed class HousekeepingTests
     }
 
     [Fact]
+    public void Group_LosesItsOffsetsWhileItWaitsForTheirExpiry_GoesInTheNextRound()
+    {
+        Commit(1);
+        _cluster.Advance(11_000);
+        Assert.Single(Now<ListGroupsResponse>(new ListGroupsRequest(), _ofGroups).Groups);
+
+        _cluster.Call<DeleteTopicsResponse>(
+            new DeleteTopicsRequest { Topics = [new() { Name = Orders.Name }], TimeoutMs = TimeoutMs });
+        _cluster.Advance(11_000);
+
+        Assert.Empty(Now<ListGroupsResponse>(new ListGroupsRequest(), _ofGroups).Groups);
+    }
+
+    [Fact]
     public void Timer_WriteFails_WarnsOnce()
     {
         Begin("open");

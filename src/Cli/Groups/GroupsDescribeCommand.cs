@@ -1,5 +1,4 @@
 using System.CommandLine;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
@@ -25,7 +24,7 @@ internal static class GroupsDescribeCommand
             await using KafkaAdmin admin = context.Admin();
             string[] wanted = context.Value(ids) is { Length: > 0 } given
                 ? given
-                : [.. (await admin.Groups.ListAsync(cancellation: cancellation)).Select(group => group.Id)];
+                : [.. (await admin.Groups.ListAvailableAsync(cancellation: cancellation)).Select(group => group.Id)];
             IReadOnlyDictionary<string, Outcome<GroupDescription>> found = await admin.Groups.DescribeAsync(
                 wanted, cancellation);
             GroupProgress progress = context.Outage.Current is null && found.Values.Any(result => result.IsOk)
@@ -54,7 +53,7 @@ internal static class GroupsDescribeCommand
             context.Screen.Show(pages);
             if (context.Value(ids) is not { Length: > 0 })
             {
-                await context.CheckCoordinatorsAsync(admin, TopicNames.ConsumerOffsets, cancellation);
+                context.ReportGap(await admin.Groups.CheckCoordinatorsAsync(cancellation));
             }
 
             return 0;
@@ -101,7 +100,7 @@ internal static class GroupsDescribeCommand
 
     private static async Task<ToolException> UnknownAsync(KafkaAdmin admin, string id, CancellationToken cancellation)
     {
-        IReadOnlyList<GroupListing> all = await admin.Groups.ListAsync(cancellation: cancellation);
+        IReadOnlyList<GroupListing> all = await admin.Groups.ListAvailableAsync(cancellation: cancellation);
         return new ToolException(
             $"group '{id}' does not exist",
             Hints.Suggest(id, all.Select(group => group.Id)) ?? "'kraftsharp groups list' shows the existing groups",

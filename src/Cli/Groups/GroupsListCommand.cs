@@ -1,5 +1,4 @@
 using System.CommandLine;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 
@@ -18,7 +17,7 @@ internal static class GroupsListCommand
         Command command = new("list", "List groups with their members and lag") { states, types, endpoints.Urls };
         return command.Run(options, async (context, admin, cancellation) =>
         {
-            IReadOnlyList<GroupListing> groups = await admin.Groups.ListAsync(
+            IReadOnlyList<GroupListing> groups = await admin.Groups.ListAvailableAsync(
                 context.Value(states), context.Value(types), cancellation);
             await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
 
@@ -29,7 +28,7 @@ internal static class GroupsListCommand
             GroupProgress progress =
                 measured.Count > 0 ? await GroupProgress.ReadAsync(context, endpoints, [], cancellation) : new();
             context.Screen.Show(ReportOf(groups, await counting, await summing, progress));
-            await context.CheckCoordinatorsAsync(admin, TopicNames.ConsumerOffsets, cancellation);
+            context.ReportGap(await admin.Groups.CheckCoordinatorsAsync(cancellation));
         });
     }
 

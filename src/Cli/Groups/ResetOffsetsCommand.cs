@@ -35,7 +35,7 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
     {
         string group = context.Required(_group);
         await using KafkaAdmin admin = context.Admin();
-        bool isShare = (await admin.Groups.ListAsync(cancellation: cancellation)).Any(
+        bool isShare = (await admin.Groups.ListAvailableAsync(cancellation: cancellation)).Any(
             one => one.Id == group && one.Type == GroupType.Share);
         Dictionary<TopicPartition, long> current = (await GroupLags.OffsetsAsync(admin, group, isShare, cancellation))
             .Where(pair => pair.Value.Offset >= 0).ToDictionary(pair => pair.Key, pair => pair.Value.Offset);

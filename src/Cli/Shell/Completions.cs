@@ -15,10 +15,10 @@ internal static class Completions
         Of(options, async admin => (await admin.Topics.ListAsync()).Select(topic => topic.Name));
 
     public static Func<CompletionContext, IEnumerable<CompletionItem>> Groups(ClusterOptions options) =>
-        Of(options, async admin => (await admin.Groups.ListAsync()).Select(group => group.Id));
+        Of(options, async admin => (await admin.Groups.ListAvailableAsync()).Select(group => group.Id));
 
     public static Func<CompletionContext, IEnumerable<CompletionItem>> Transactions(ClusterOptions options) =>
-        Of(options, async admin => (await admin.Transactions.ListAsync()).Select(one => one.TransactionalId));
+        Of(options, async admin => (await admin.Transactions.ListAvailableAsync()).Select(one => one.TransactionalId));
 
     public static Func<CompletionContext, IEnumerable<CompletionItem>> Profiles(ClusterOptions options) =>
         Of(_ => ProfileFile.Read(options.ProfilesPath).Profiles.Select(profile => profile.Name));

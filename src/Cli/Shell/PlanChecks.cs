@@ -36,7 +36,7 @@ internal sealed class PlanChecks(KafkaAdmin admin, CancellationToken cancellatio
     /// </summary>
     public async Task RequireEmptyGroupAsync(string id)
     {
-        if ((await admin.Groups.ListAsync(cancellation: cancellation)).FirstOrDefault(one => one.Id == id)
+        if ((await admin.Groups.ListAvailableAsync(cancellation: cancellation)).FirstOrDefault(one => one.Id == id)
             is not { } group)
         {
             return;

@@ -4,7 +4,6 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Security;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli;
 
@@ -118,11 +117,11 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     }
 
     /// <summary>Reports a list of groups or transactions that lacks a coordinator's part.</summary>
-    public async Task CheckCoordinatorsAsync(KafkaAdmin admin, string topic, CancellationToken cancellation)
+    public void ReportGap(Outcome coordinators)
     {
-        if (await Coordinators.CheckAsync(admin, topic, cancellation) is { IsOk: false } gap)
+        if (!coordinators.IsOk)
         {
-            Skip("a part of the list", gap);
+            Skip("a part of the list", coordinators);
         }
     }
 

@@ -1,8 +1,6 @@
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Transactions;
 
@@ -32,7 +30,7 @@ internal static class OpenTransactions
         var described = await admin.Transactions.DescribeAsync(listed.Select(one => one.TransactionalId), cancellation);
 
         // A transaction that cannot be read would look hanging, and its abort would break a commit.
-        (await Coordinators.CheckAsync(admin, TopicNames.TransactionState, cancellation)).ThrowIfFailed();
+        (await admin.Transactions.CheckCoordinatorsAsync(cancellation)).ThrowIfFailed();
         var tracked = (
             from result in described.Values
             where result.Error != ErrorCode.TransactionalIdNotFound

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 
@@ -26,13 +25,13 @@ internal static class TransactionsListCommand
             {
                 Empty = "there are no transactional ids",
             };
-            foreach (TransactionListing one in await admin.Transactions.ListAsync(filter, cancellation))
+            foreach (TransactionListing one in await admin.Transactions.ListAvailableAsync(filter, cancellation))
             {
                 report.Add(one.TransactionalId, TransactionStates.Of(one.State), one.ProducerId, one.CoordinatorId);
             }
 
             context.Screen.Show(report);
-            await context.CheckCoordinatorsAsync(admin, TopicNames.TransactionState, cancellation);
+            context.ReportGap(await admin.Transactions.CheckCoordinatorsAsync(cancellation));
             return 0;
         });
     }

@@ -1,7 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 using GroupOffsets = System.Collections.Generic.Dictionary<
     KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
@@ -21,7 +20,7 @@ internal static class GroupReads
         KafkaAdmin admin, IEnumerable<string> known, Func<string, bool> selects, bool isStable,
         CancellationToken cancellation)
     {
-        var list = await Refusals.CatchAsync(Coordinators.ListAllGroupsAsync(admin, cancellation));
+        var list = await Refusals.CatchAsync(admin.Groups.ListAsync(cancellation: cancellation));
         ILookup<bool, GroupListing> byShare = (list.IsOk ? list.Value : [])
             .UnionBy(known.Select(GroupRequests.Unlisted), group => group.Id)
             .ToLookup(group => group.Type == GroupType.Share);

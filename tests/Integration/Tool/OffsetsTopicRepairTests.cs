@@ -1,7 +1,9 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol;
 using KRaftSharp.Testing;
+using KRaftSharp.Tests.Integration.KafkaCommands;
 
 namespace KRaftSharp.Tests.Integration.Tool;
 
@@ -47,6 +49,7 @@ public sealed class OffsetsTopicRepairTests
             await RunAsync("groups list") is { Code: 1 } run && run.Error.Contains($"{Offsets}-0 has no leader"));
         await Wait.UntilAsync(async () => (await RunAsync("transactions find-hanging orders --older-than 0s"))
             .Error.Contains("__transaction_state-0 has no leader"));
+        await AssertListsFailAsync(cluster, admin);
         await only.StartAsync();
         await open.AbortTransactionAsync();
         Assert.Single(await admin.Groups.ListOffsetsAsync("billing"));
@@ -69,5 +72,22 @@ public sealed class OffsetsTopicRepairTests
         Assert.Equal(1, (await admin.Groups.ListOffsetsAsync("billing"))[orders].Offset);
 
         Task<ToolRun> RunAsync(string line) => ToolCluster.RunLineAsync(line, cluster.BootstrapServers);
+    }
+
+    private static async Task AssertListsFailAsync(KafkaTestCluster cluster, KafkaAdmin admin)
+    {
+        foreach (var list in (Func<Task>[])[() => admin.Groups.ListAsync(), () => admin.Transactions.ListAsync()])
+        {
+            await Wait.UntilAsync(async () =>
+                await Record.ExceptionAsync(list) is KafkaException { Code: ErrorCode.CoordinatorNotAvailable });
+        }
+
+        foreach (string tool in (string[])["kafka-groups", "kafka-consumer-groups", "kafka-transactions"])
+        {
+            string action = tool == "kafka-transactions" ? "list" : "--list";
+            await Wait.UntilAsync(async () =>
+                await CommandCluster.RunAsync($"{tool} --bootstrap-server {cluster.BootstrapServers} {action}")
+                    is { Code: 1 } run && run.Error.Contains("-0 has no leader"));
+        }
     }
 }

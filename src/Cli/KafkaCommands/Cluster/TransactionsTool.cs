@@ -77,19 +77,23 @@ internal sealed class TransactionsTool : KafkaCommand
     private async Task TerminateAsync() =>
         (await Admin.Transactions.FenceAsync([Args["transactionalId"]!])).Values.Single().ThrowIfFailed();
 
-    private async Task ListAsync() =>
-        Print(new TextTable<TransactionListing>(await Admin.Transactions.ListAsync(new TransactionFilter
+    private async Task ListAsync()
+    {
+        Print(new TextTable<TransactionListing>(await Admin.Transactions.ListAvailableAsync(new TransactionFilter
         {
             LongerThan = Args.Number<long>("duration-filter") is >= 0 and long ms ? TimeSpan.FromMilliseconds(ms)
                 : null,
             IdPattern = Args["transactional-id-pattern"],
         })).Add("TransactionalId", one => one.TransactionalId).Add("Coordinator", one => one.CoordinatorId)
             .Add("ProducerId", one => one.ProducerId).Add("TransactionState", one => one.State).Tabbed);
+        ReportGap(await Admin.Transactions.CheckCoordinatorsAsync());
+    }
 
     private async Task DescribeAsync(string id)
     {
         TransactionDescription found = (await Admin.Transactions.DescribeAsync([id]))[id].Value;
-        var listed = await Admin.Transactions.ListAsync(new TransactionFilter { ProducerIds = [found.ProducerId] });
+        var listed =
+            await Admin.Transactions.ListAvailableAsync(new TransactionFilter { ProducerIds = [found.ProducerId] });
         Print(new TextTable<TransactionDescription>([found])
             .Add("CoordinatorId", _ => listed is [var first, ..] ? first.CoordinatorId : null)
             .Add("TransactionalId", _ => id).Add("ProducerId", one => one.ProducerId)

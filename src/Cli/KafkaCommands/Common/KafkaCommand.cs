@@ -134,6 +134,29 @@ internal abstract class KafkaCommand
 
     protected void Warn(string line) => Io.Error.WriteLine(line);
 
+    /// <summary>Names the part that a list lacks, and makes the command end with 1. Kafka's tools omit it silently.
+    /// </summary>
+    protected void ReportGap(Outcome coordinators)
+    {
+        if (!coordinators.IsOk)
+        {
+            Warn($"Error: The list is incomplete: {coordinators.Text}");
+            ExitCode = 1;
+        }
+    }
+
+    /// <param name="needed">The groups that the command looks for; empty for all.</param>
+    protected async Task<IReadOnlyList<GroupListing>> ListGroupsAsync(params string[] needed)
+    {
+        IReadOnlyList<GroupListing> groups = await Admin.Groups.ListAvailableAsync();
+        if (needed.Length == 0 || needed.Except(groups.Select(group => group.Id)).Any())
+        {
+            ReportGap(await Admin.Groups.CheckCoordinatorsAsync());
+        }
+
+        return groups;
+    }
+
     /// <summary>Prints a client's warnings, so that a command that waits for a broker shows the cause.</summary>
     protected T Logging<T>(T options)
         where T : ClientOptions => options with

@@ -137,7 +137,7 @@ internal sealed class ConfigsTool : KafkaCommand
         }
 
         bool showsAll = Args.Has("all");
-        if (entity.Name is { Length: > 0 } && !showsAll && !(await NamesAsync(type)).Contains(entity.Name))
+        if (entity.Name is { Length: > 0 } && !showsAll && !(await NamesAsync(type, entity.Name)).Contains(entity.Name))
         {
             Print($"The {entity.Singular} '{entity.Name}' doesn't exist and doesn't have dynamic config.");
             return;
@@ -163,13 +163,13 @@ internal sealed class ConfigsTool : KafkaCommand
         }
     }
 
-    private async Task<IEnumerable<string>> NamesAsync(ConfigResourceType type) => type switch
+    private async Task<IEnumerable<string>> NamesAsync(ConfigResourceType type, params string[] needed) => type switch
     {
         ConfigResourceType.Topic => (await Admin.Topics.ListAsync(includeInternal: true)).Select(topic => topic.Name),
         ConfigResourceType.Broker or ConfigResourceType.BrokerLogger =>
             (await Admin.Cluster.DescribeAsync()).Brokers.Select(broker => $"{broker.Id}").Append(""),
         ConfigResourceType.Group =>
-            (await Admin.Groups.ListAsync()).Select(group => group.Id).Union(await ConfiguredNamesAsync(type)),
+            (await ListGroupsAsync(needed)).Select(group => group.Id).Union(await ConfiguredNamesAsync(type)),
         _ => await ConfiguredNamesAsync(type),
     };
 

@@ -93,7 +93,7 @@ internal abstract class GroupCommand(string kind) : KafkaCommand
     protected void PrintTable<T>(TextTable<T> table) => Print(table.Spaced.Prepend(""));
 
     protected async Task<IEnumerable<GroupListing>> OwnGroupsAsync() =>
-        (_listed ??= await Admin.Groups.ListAsync()).Where(IsOwn);
+        (_listed ??= await ListGroupsAsync([.. Args.All("group")])).Where(IsOwn);
 
     protected async Task<string[]> SelectedAsync() => Args.Has("all-groups")
         ? [.. (await OwnGroupsAsync()).Select(group => group.Id)]
@@ -113,7 +113,7 @@ internal abstract class GroupCommand(string kind) : KafkaCommand
     /// <summary>Returns the first columns of <c>--describe --state</c>.</summary>
     protected async Task<TextTable<GroupDescription>> StateTableAsync(GroupDescription group)
     {
-        _listed ??= await Admin.Groups.ListAsync();
+        _listed ??= await Admin.Groups.ListAvailableAsync();
         int? id = _listed.FirstOrDefault(one => one.Id == group.Id)?.CoordinatorId;
         BrokerNode? node = (await Admin.Cluster.DescribeAsync()).Brokers.FirstOrDefault(broker => broker.Id == id);
         return new TextTable<GroupDescription>([group]).Add("GROUP", one => one.Id)

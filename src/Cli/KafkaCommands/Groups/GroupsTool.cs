@@ -30,7 +30,7 @@ internal sealed class GroupsTool : KafkaCommand
         Check(type != GroupType.Unknown, "--group-type must be a valid group type.");
         Args.Exclusive("consumer", "share", "streams", "group-type");
         Args.Exclusive("consumer", "share", "streams", "protocol");
-        Print(new TextTable<GroupListing>((await Admin.Groups.ListAsync()).Where(group =>
+        Print(new TextTable<GroupListing>((await ListGroupsAsync()).Where(group =>
                 group.Type == (type ?? group.Type) && group.Protocol == (Args["protocol"] ?? group.Protocol)
                 && (!Args.Has("consumer") || group.Protocol is "consumer" or "")))
             .Add("GROUP", one => one.Id).Add("TYPE", one => one.Type).Add("PROTOCOL", one => one.Protocol).Spaced);

@@ -20,8 +20,21 @@ public sealed class GroupAdmin
     /// <summary>Lists the groups of all brokers, sorted by id.</summary>
     /// <param name="states">The states to include (KIP-518); null for all.</param>
     /// <param name="types">The types to include (KIP-848); null for all.</param>
-    /// <exception cref="KafkaException">A request to a broker failed, so the list would be incomplete.</exception>
+    /// <exception cref="KafkaException">The list would be incomplete: a request to a broker failed, or some groups
+    /// have no coordinator.</exception>
     public async Task<IReadOnlyList<GroupListing>> ListAsync(
+        IEnumerable<string>? states = null, IEnumerable<GroupType>? types = null,
+        CancellationToken cancellation = default)
+    {
+        (await CheckCoordinatorsAsync(cancellation)).ThrowIfFailed();
+        return await ListAvailableAsync(states, types, cancellation);
+    }
+
+    internal Task<Outcome> CheckCoordinatorsAsync(CancellationToken cancellation = default) =>
+        Coordinators.CheckAsync(_calls, Coordinators.GroupsTopic, cancellation);
+
+    /// <summary>Lists only the groups that have a coordinator now.</summary>
+    internal async Task<IReadOnlyList<GroupListing>> ListAvailableAsync(
         IEnumerable<string>? states = null, IEnumerable<GroupType>? types = null,
         CancellationToken cancellation = default)
     {
@@ -46,7 +59,7 @@ public sealed class GroupAdmin
     public async Task<IReadOnlyDictionary<string, Outcome<GroupDescription>>> DescribeAsync(
         IEnumerable<string> ids, CancellationToken cancellation = default)
     {
-        Dictionary<string, GroupType> types = (await ListAsync(cancellation: cancellation)).ToDictionary(
+        Dictionary<string, GroupType> types = (await ListAvailableAsync(cancellation: cancellation)).ToDictionary(
             group => group.Id, group => group.Type, StringComparer.Ordinal);
         IReadOnlyDictionary<string, Outcome<GroupDescription>>[] parts = await Task.WhenAll(
             ids.Distinct(StringComparer.Ordinal).GroupBy(id => types.GetValueOrDefault(id, GroupType.Classic)).Select(

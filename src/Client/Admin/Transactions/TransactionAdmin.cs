@@ -15,9 +15,20 @@ public sealed class TransactionAdmin
     internal TransactionAdmin(AdminCalls calls) => _calls = calls;
 
     /// <summary>Lists the transactional ids of all coordinators, sorted by id.</summary>
-    /// <exception cref="KafkaException">A request to a broker failed, or a broker does not support a
-    /// filter.</exception>
+    /// <exception cref="KafkaException">A request to a broker failed, some ids have no coordinator, or a broker does
+    /// not support a filter.</exception>
     public async Task<IReadOnlyList<TransactionListing>> ListAsync(
+        TransactionFilter? filter = null, CancellationToken cancellation = default)
+    {
+        (await CheckCoordinatorsAsync(cancellation)).ThrowIfFailed();
+        return await ListAvailableAsync(filter, cancellation);
+    }
+
+    internal Task<Outcome> CheckCoordinatorsAsync(CancellationToken cancellation = default) =>
+        Coordinators.CheckAsync(_calls, Coordinators.TransactionsTopic, cancellation);
+
+    /// <summary>Lists only the ids that have a coordinator now.</summary>
+    internal async Task<IReadOnlyList<TransactionListing>> ListAvailableAsync(
         TransactionFilter? filter = null, CancellationToken cancellation = default)
     {
         TransactionFilter wanted = filter ?? new TransactionFilter();

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller;
@@ -7,7 +8,6 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 

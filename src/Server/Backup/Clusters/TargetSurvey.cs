@@ -63,7 +63,7 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
         (await Admin.Configs.DescribeAsync(ConfigResource.Broker((await BrokersAsync())[0]), cancellation))
         .Where(entry => entry.Value is not null).ToDictionary(entry => entry.Name, entry => entry.Value!);
 
-    private Task<IReadOnlyList<GroupListing>> GroupsAsync() => Coordinators.ListAllGroupsAsync(Admin, cancellation);
+    private Task<IReadOnlyList<GroupListing>> GroupsAsync() => Admin.Groups.ListAsync(cancellation: cancellation);
 
     private async Task<AclBinding[]> AclsAsync() =>
         Array.ConvertAll(await ClusterRights.ReadAclsAsync(Admin, cancellation), acl => acl.ToBinding());

@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -74,6 +75,12 @@ internal sealed class LocalCluster(KafkaNode node)
     {
         ListGroupsResponse[] responses = await CallAllAsync<ListGroupsResponse>(new ListGroupsRequest());
         Array.ForEach(responses, response => Check("list the groups", new Outcome(response.ErrorCode, null)));
+        if (node.Image.Topics.TryGet(TopicNames.ConsumerOffsets, out var offsets))
+        {
+            Check("list the groups", Coordinators.Check(
+                offsets.Name, offsets.Partitions.Where(one => !one.Value.HasLeader).Select(one => one.Key)));
+        }
+
         return [.. responses.SelectMany(response => GroupRequests.Listings(response, brokerId: -1))];
     }
 

@@ -1,0 +1,32 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Client.Admin.Calls;
+
+/// <summary>Tells whether the brokers' lists of groups or transactions are complete together.</summary>
+/// <remarks>As in Kafka, each broker lists what it coordinates, and none reports a partition without a leader.
+/// </remarks>
+internal static class Coordinators
+{
+    public const string GroupsTopic = "__consumer_offsets";
+    public const string TransactionsTopic = "__transaction_state";
+
+    /// <summary>Succeeds also for a user who may not describe the topic, and so cannot know.</summary>
+    /// <remarks>It asks for all topics, because a broker would log the name of a forbidden one as a denial.</remarks>
+    public static Task<Outcome> CheckAsync(AdminCalls calls, string topic, CancellationToken cancellation) =>
+        calls.AnyAsync<MetadataResponse, Outcome>(
+            new MetadataRequest { Topics = null, AllowAutoTopicCreation = false },
+            response => Outcome.Of(response.ErrorCode, null, Check(
+                topic,
+                response.Topics.Where(one => one.Name == topic).SelectMany(one => one.Partitions)
+                    .Where(one => one.LeaderId < 0).Select(one => one.PartitionIndex))),
+            cancellation);
+
+    public static Outcome Check(string topic, IEnumerable<int> leaderless)
+    {
+        string items = topic == GroupsTopic ? "the offsets of some groups" : "some transactions";
+        return leaderless.Order().ToArray() is [var first, ..]
+            ? new Outcome(ErrorCode.CoordinatorNotAvailable, $"{items} cannot be read: {topic}-{first} has no leader")
+            : Outcome.Ok;
+    }
+}

@@ -111,7 +111,7 @@ public sealed class BootstrapTests
             new Dictionary<string, string> { ["bootstrap.servers"] = servers, ["max.block.ms"] = "600000" }));
         await using KafkaAdmin admin = KafkaAdmin.Create(new() { BootstrapServers = servers, ApiTimeout = Hour });
         Task calls = Task.WhenAll(producer.SendAsync(Order).AsTask(), admin.Topics.ListAsync());
-        SecondLine log = new();
+        FirstLine log = new();
         using Worker worker = new(
             KafkaConsumer.Create(new() { BootstrapServers = servers, OffsetReset = OffsetReset.Earliest }), log);
         await worker.StartAsync(CancellationToken.None);
@@ -177,11 +177,9 @@ public sealed class BootstrapTests
         }
     }
 
-    private sealed class SecondLine()
+    private sealed class FirstLine()
         : TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously), ILogger
     {
-        private int _lines;
-
         public bool IsEnabled(LogLevel logLevel) => true;
 
         public IDisposable? BeginScope<TState>(TState state)
@@ -189,7 +187,6 @@ public sealed class BootstrapTests
 
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-            Func<TState, Exception?, string> formatter) =>
-            _ = ++_lines == 2 && TrySetResult(formatter(state, exception));
+            Func<TState, Exception?, string> formatter) => TrySetResult(formatter(state, exception));
     }
 }

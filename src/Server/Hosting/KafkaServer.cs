@@ -52,12 +52,7 @@ public sealed class KafkaServer : IAsyncDisposable
         Security = new NodeSecurity(
             config, () => Node!.Authorizer.LoginImage, Environment.GetEnvironmentVariable("KAFKA_OPTS"), time, _logger);
         StoreConfig? store = StoreConfig.From(config, needsStore: services.DefaultStore is null);
-        foreach (string warning in ConfigWarnings.Of(config).Concat(Security.Warnings())
-            .Concat(store?.Warnings ?? StoreConfig.UnusedOn(config)))
-        {
-            HostingLogMessages.ConfigWarning(_logger, warning);
-        }
-
+        LogWarnings(config, store);
         AdminOptions admin = AdminOptions.From(config);
         ITransport transport = NewTransport(Security.ToBrokers);
         _monitor = new StartMonitor(config, NewTransport(Security.ToControllers), _logger)
@@ -252,5 +247,14 @@ public sealed class KafkaServer : IAsyncDisposable
     {
         byte[] secret = Guid.NewGuid().ToByteArray(); // as secure as RandomNumberGenerator, which would load OpenSSL
         return new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long)));
+    }
+
+    private void LogWarnings(NodeConfig config, StoreConfig? store)
+    {
+        foreach (string warning in ConfigWarnings.Of(config).Concat(Security.Warnings())
+            .Concat(store?.Warnings ?? StoreConfig.UnusedOn(config)))
+        {
+            HostingLogMessages.ConfigWarning(_logger, warning);
+        }
     }
 }

@@ -61,7 +61,8 @@ public sealed class PeerHealthTests
 
         string health = "";
         await Wait.UntilAsync(
-            async () => (health = await http.GetStringAsync("/v1/health")).Contains("metadata-disk-full"), () => health);
+            async () => (health = await http.GetStringAsync("/v1/health")).Contains("metadata-disk-full"),
+            () => health);
         Assert.Contains("[\"1:", health);
     }
 

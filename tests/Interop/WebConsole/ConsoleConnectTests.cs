@@ -13,7 +13,9 @@ public sealed class ConsoleConnectTests(ThreeNodes cluster, ConsoleFixture conso
     [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
     public async Task Group_OfConnect_ShowsWorkersAndNoLag()
     {
-        await console.CommitStartAsync("starts-the-coordinators", console.Busy);
+        string longest = "connect".PadRight(249, 'n');
+        await console.CreateAsync(longest, ConsoleFixture.Orders(1));
+        await console.CommitStartAsync("a-reader-beside-the-workers", longest);
         JoinGroupRequest join = new() { GroupId = "workers", ProtocolType = "connect", SessionTimeoutMs = 300_000 };
         join.Protocols.Add(new() { Name = "sessioned" });
         await Wait.UntilAsync(async () => (await Task.WhenAll(cluster.Bootstrap.Split(',').Select(async address =>
@@ -24,6 +26,11 @@ public sealed class ConsoleConnectTests(ThreeNodes cluster, ConsoleFixture conso
 
         await using ConsolePage page = await console.OpenAsync("groups?filter=workers");
         await page.ShowsAsync("Kafka Connect workers");
+        await page.Page.SetViewportSizeAsync(1280, 740);
+        await page.GoAsync("groups");
+        Assert.Empty(await page.CutTablesAsync());
+        await page.Page.SetViewportSizeAsync(1024, 740);
+        Assert.Empty(await page.CutTablesAsync());
         await page.GoAsync("groups/workers");
         await page.ShowsAsync("This group reads no topics");
         await page.ShowsAsync("replay-");

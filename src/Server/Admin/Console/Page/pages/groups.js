@@ -27,7 +27,7 @@ export const groupList = (view, topic) => [
     ['Members', group => exact(group.members), 'num.wide'],
     ['Partitions', group => exact(group.partitions), 'num.extra', 'size'],
     ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', group => exact(group.lag), 'num', 'lag'],
-    ['Progress', progressOf, 'num'],
+    ['Progress', progressOf, 'num.phrase'],
     ['', group => !group.purpose && actionButton('Reset offsets', resetOffsets(group.id, topic)), 'wide'],
   ], page, topic ? 'No group has committed an offset in this topic.'
     : 'No groups yet. Start a consumer with a group.id.'),

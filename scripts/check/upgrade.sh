@@ -6,7 +6,7 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-from=7f759f0 # release 0.1
+from=649770e9 # release 0.2
 rest=()
 while [ $# -gt 0 ]; do
   case $1 in

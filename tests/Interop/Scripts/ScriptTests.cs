@@ -43,7 +43,7 @@ public sealed class ScriptTests : IDisposable
 
     [Fact]
     public async Task Pack_AfterEachChange_GivesANewVersion() => Assert.Matches(
-        @"^0\.2\.1\n0\.2\.1\.\d+\n0\.2\.2\n$", await RunAsync(FakeSdk + """
+        @"^0\.3\.1\n0\.3\.1\.\d+\n0\.3\.2\n$", await RunAsync(FakeSdk + """
             git init -q; commit; scripts/pack.sh >&2
             echo two >src/code; scripts/pack.sh >&2
             commit; scripts/pack.sh >&2

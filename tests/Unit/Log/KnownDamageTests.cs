@@ -40,7 +40,7 @@ public sealed class KnownDamageTests : IDisposable
     public async Task Segment_IsShortenedOrRemoved_FailsReadsUntilItIsPutBack(int? length)
     {
         await _node.FillAsync(highWatermark: 60);
-        byte[] whole = await File.ReadAllBytesAsync(Middle);
+        byte[] whole = _node.Files.Storage.ReadAllBytes(Middle);
         await _node.RestartAsync(
             isClean: true,
             length is { } kept ? () => File.WriteAllBytes(Middle, whole[..kept]) : () => File.Delete(Middle));
@@ -123,7 +123,7 @@ public sealed class KnownDamageTests : IDisposable
         {
             byte[] notes = [.. "0\n2\nHole 20 30 40\nUnreadable 0 10 20\n"u8];
             byte[] sums = [.. "0\n1\n20 1234\n"u8];
-            byte[] listed = await File.ReadAllBytesAsync($"{Folder}/kraftsharp-segments");
+            byte[] listed = _node.Files.Storage.ReadAllBytes($"{Folder}/kraftsharp-segments");
             listed[random.Next(listed.Length)] ^= (byte)(1 << random.Next(8));
             notes[random.Next(notes.Length)] ^= (byte)(1 << random.Next(8));
             sums[random.Next(sums.Length)] ^= (byte)(1 << random.Next(8));

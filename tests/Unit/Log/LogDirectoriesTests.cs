@@ -115,7 +115,8 @@ public sealed class LogDirectoriesTests : IDisposable
         Assert.DoesNotContain("t-0", Directory.GetDirectories(First).Select(Path.GetFileName));
     }
 
-    [Fact]
+    /// <summary>Windows cannot delete a folder with open files.</summary>
+    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
     public async Task Future_CrashJustAfterItsRename_KeepsTheLogStart()
     {
         using (LogManager manager = Open())

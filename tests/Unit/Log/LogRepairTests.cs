@@ -98,7 +98,7 @@ public sealed class LogRepairTests : IDisposable
         await LoseAsync(20);
         Assert.True(await RepairAsync([Source([20, 40])]));
         string path = $"{Folder}/{20:D20}.log";
-        byte[] bytes = await File.ReadAllBytesAsync(path);
+        byte[] bytes = _node.Files.Storage.ReadAllBytes(path);
         bytes[7] ^= 1;
         await _node.RestartAsync(isClean: true, () => File.WriteAllBytes(path, bytes));
 
@@ -138,7 +138,7 @@ public sealed class LogRepairTests : IDisposable
     {
         await _node.FillAsync(highWatermark: 60);
         string path = $"{Folder}/{40:D20}.log";
-        byte[] bytes = await File.ReadAllBytesAsync(path);
+        byte[] bytes = _node.Files.Storage.ReadAllBytes(path);
         bytes[100] ^= 1;
         await _node.RestartAsync(isClean: true, () => File.WriteAllBytes(path, bytes));
         _node.Log.Read(40, 9999, 60, minOneBatch: true).Dispose();
@@ -147,7 +147,8 @@ public sealed class LogRepairTests : IDisposable
         Assert.True(await RepairAsync([], acceptsLoss: true));
 
         await AssertHasAsync(All);
-        Assert.Equal(bytes[(bytes.Length / 2)..], (await File.ReadAllBytesAsync(path))[RecordBatchLayout.HeaderSize..]);
+        byte[] after = _node.Files.Storage.ReadAllBytes(path);
+        Assert.Equal(bytes[(bytes.Length / 2)..], after[RecordBatchLayout.HeaderSize..]);
         Assert.Equal(bytes.Length, Assert.Single(_node.Strays).SizeBytes);
     }
 

@@ -30,8 +30,16 @@ if [ -z "$no_build" ]; then
   [[ ! ${parts[*]} =~ deb ]] || "$root/scripts/publish.sh" deb
 fi
 
-# doc_block PAGE LANGUAGE N: prints the Nth code block of that language.
-doc_block() { awk -v fence="\`\`\`$2" -v n="$3" '/^```/ { on = $0 == fence && ++count == n; next } on' "$root/$1"; }
+# doc_block PAGE LANGUAGE N|TEXT: prints the Nth code block of that language, or the first one that contains the text.
+doc_block() {
+  awk -v fence="\`\`\`$2" -v wanted="$3" '
+    /^```/ {
+      if (on && (wanted ~ /^[0-9]+$/ ? ++count == wanted : index(block, wanted))) { found = 1; exit }
+      on = $0 == fence; block = ""; next
+    }
+    { block = block $0 "\n" }
+    END { if (found) printf "%s", block; else exit 1 }' "$root/$1" || fail "$1 has no $2 block '$3'"
+}
 export -f doc_block
 
 work=$(mktemp -d)

@@ -5,14 +5,14 @@ source "$(dirname "$0")/steps.sh"
 export HOME=$PWD PATH=$PWD/bin:$PATH KRAFTSHARP_DATA=$PWD/cluster no_proxy='*' ID=q1Sh-9_ISia_zwGINzRvyQ
 unset KRAFTSHARP_BOOTSTRAP KRAFTSHARP_COMMAND_CONFIG
 
-# run PAGE N TEXT: the block must succeed and print the text.
+# run PAGE BLOCK TEXT: the block must succeed and print the text.
 run() {
   doc_block "$1" sh "$2" | sed s/HOST/localhost/ >block
   timeout 180 bash -eo pipefail block >block.log 2>&1 && grep -qF -- "$3" block.log || fail "$1, block $2: no '$3'"
   passed "$1, block $2"
 }
 
-# serve PAGE N TEXT: the same for a block whose last command runs until it is stopped.
+# serve PAGE BLOCK TEXT: the same for a block whose last command runs until it is stopped.
 serve() {
   start served bash -ec "$(doc_block "$1" sh "$2" | sed '$s/^/exec /')"
   wait_for served "$3"
@@ -24,7 +24,7 @@ up() {
   wait_for node 'Kafka Server started'
 }
 
-serve docs/configuration.md 1 'serving at 127.0.0.1:7092'
+serve docs/configuration.md data/second 'serving at 127.0.0.1:7092'
 stop served
 
 # One node has the addresses of both the single server and the local cluster.
@@ -40,33 +40,33 @@ offsets.topic.replication.factor=1
 log.dirs=$PWD/node
 END
 up
-run docs/migration-from-kafka.md 2 eader
-serve docs/kafka-commands.md 1 'Created topic orders'
+run docs/migration-from-kafka.md --under-replicated eader
+serve docs/kafka-commands.md kafka-console-consumer 'Created topic orders'
 [ "$(dotnet run --no-build --project shop/App)" = "$(doc_block docs/getting-started.md text 1)" ]
 passed "docs/getting-started.md: the program and the test"
 wait_for served tea
 stop served || [ $? = 143 ]
-eval "$(doc_block docs/kafka-commands.md sh 2)"
+eval "$(doc_block docs/kafka-commands.md sh 'ln -s')"
 [[ $(kafka-topics.sh --bootstrap-server localhost:9092 --list) == *orders* ]]
-run docs/monitoring.md 1 all-producers
-run docs/operations.md 1 DEBUG
-run docs/quorum.md 2 'upgraded to 1'
+run docs/monitoring.md kafka-client-metrics all-producers
+run docs/operations.md broker-logger DEBUG
+run docs/quorum.md kraft.version=1 'upgraded to 1'
 
 echo 'order-42|{"customer":{"id":17},"total":101,"state":"refunded"}' | kcat -b localhost -P -t orders -K '|'
-run docs/search.md 1 refunded
+run docs/search.md --newest-first refunded
 [ "$(grep -c refunded block.log)" = 4 ]
 
 kraftsharp topics create orders.shipping.retry-1 >/dev/null
 echo again | kcat -b localhost -P -t orders.shipping.dlq -H__dlq.errors.{topic=orders,partition=0,offset=0}
-run docs/retries.md 1 orders
+run docs/retries.md --dry-run orders
 
 start old kraftsharp server --data old --override listeners=PLAINTEXT://127.0.0.2:9092,CONTROLLER://127.0.0.2:9093
 wait_for old 'Kafka Server started'
 curl -fsS --noproxy '*' 127.0.0.1:8081/subjects/moved/versions --json '{"schema":"\"string\""}' >/dev/null
-eval "$(doc_block docs/schema-registry.md sh 1 | sed s/OLD/127.0.0.2/)" >block.log 2>&1
+eval "$(doc_block docs/schema-registry.md sh OLD:9092 | sed s/OLD/127.0.0.2/)" >block.log 2>&1
 [[ $(kcat -q -b localhost -C -t _schemas -e) == *moved* ]]
 stop old
-passed "docs/schema-registry.md, block 1"
+passed "docs/schema-registry.md, block OLD:9092"
 
 stop node
 rm -r node/__cluster_metadata-0
@@ -74,7 +74,7 @@ kraftsharp storage recover-quorum -c server.properties --execute >/dev/null
 up
 kraftsharp topics create orders >/dev/null
 stop node
-run docs/storage.md 1 orders-0
+run docs/storage.md 'strays restore' orders-0
 up
 [[ $(kcat -q -b localhost -C -t orders -e) == tea*refunded*again ]]
 stop node
@@ -82,4 +82,4 @@ stop node
 for id in 1 2; do
   sed "s/voters=1@/bootstrap.servers=/; s/id=1/id=$id/; s#/node\$#/voter$id#" server.properties >$id.properties
 done
-run docs/quorum.md 1 voter2
+run docs/quorum.md --standalone voter2

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Testing;
-using Microsoft.CodeAnalysis;
 using NJsonSchema.CodeGeneration.CSharp;
 using NSwag;
 using NSwag.CodeGeneration.CSharp;
@@ -52,7 +51,7 @@ public sealed class GeneratedClientTests
             CSharpGeneratorSettings = { Namespace = "Generated", JsonLibrary = CSharpJsonLibrary.SystemTextJson },
         }).GenerateFile();
 
-        var program = SnippetTests.Compile(Program + client, OutputKind.ConsoleApplication);
+        var program = SnippetTests.Compile(Program + client);
         await Task.Run(() => program.EntryPoint!.Invoke(null, [new[] { url }]));
 
         await AssertReadsMatchAsync(document, http, cluster.ClusterId);

@@ -5,14 +5,25 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace KRaftSharp.Tests.Interop.Docs;
 
-/// <summary>Compiles and runs the complete C# examples of the docs.</summary>
+/// <summary>Compiles all C# examples of the docs as a reader pastes them, and runs some.</summary>
 public sealed class SnippetTests
 {
-    // The implicit usings of a new project, and a Console that keeps the output.
-    private const string Project = """
-        global using System;
-        global using System.Linq;
-        global using System.Threading.Tasks;
+    private const string Continuation = "// With the first example";
+
+    // The implicit usings of dotnet new console, and the further ones of dotnet new web.
+    private const string Usings = """
+        using System; using System.Collections.Generic; using System.IO; using System.Linq; using System.Net.Http;
+        using System.Threading; using System.Threading.Tasks;
+        """;
+
+    private const string WebUsings = """
+        using System.Net.Http.Json; using Microsoft.AspNetCore.Builder; using Microsoft.AspNetCore.Hosting;
+        using Microsoft.AspNetCore.Http; using Microsoft.AspNetCore.Routing; using Microsoft.Extensions.Configuration;
+        using Microsoft.Extensions.DependencyInjection; using Microsoft.Extensions.Hosting;
+        using Microsoft.Extensions.Logging;
+        """;
+
+    private const string RecordingConsole = """
         public static class Console
         {
             public static string Text = "";
@@ -23,9 +34,41 @@ public sealed class SnippetTests
     private static readonly MetadataReference[] References =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-            .Where(path => Path.GetFileName(path).Split('.')[0] is "System" or "KRaftSharp" or "xunit" or "netstandard")
+            .Where(path => Path.GetFileName(path).Split('.')
+                is ["System" or "xunit" or "netstandard" or "Aspire" or "MessagePack", ..]
+                or ["Microsoft", "AspNetCore" or "Extensions", ..] or ["KRaftSharp", not "Tests", ..])
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];
+
+    // Like the SDK, it accepts libraries that were built for an older .NET (CS1701).
+    private static readonly CSharpCompilation Empty = CSharpCompilation.Create("Snippet", [], References, new(
+        OutputKind.ConsoleApplication, nullableContextOptions: NullableContextOptions.Enable,
+        specificDiagnosticOptions: [new("CS1701", ReportDiagnostic.Suppress)]));
+
+    [Fact]
+    public void Examples_OfAllPages_CompileWithoutWarnings()
+    {
+        string[] paths =
+        [
+            .. Directory.GetFiles(Repository.Root, "*.md"),
+            .. Directory.GetFiles(Repository.PathOf("docs"), "*.md", SearchOption.AllDirectories),
+            .. Directory.GetFiles(Repository.PathOf("src"), "*.md", SearchOption.AllDirectories),
+            .. Directory.GetFiles(Repository.PathOf("samples"), "*.md", SearchOption.AllDirectories),
+        ];
+
+        string[] problems =
+        [
+            .. from path in paths
+               let blocks = MarkdownPage.Read(Repository.Root, path).Blocks("csharp", "cs")
+               from block in blocks.Index()
+               let continues = block.Item.StartsWith(Continuation, StringComparison.Ordinal)
+               from problem in ProjectOf(continues ? [blocks[0], block.Item] : [block.Item]).GetDiagnostics()
+               where problem.Severity >= DiagnosticSeverity.Warning
+               select $"{path}, example {block.Index + 1}: {problem}",
+        ];
+
+        Assert.True(problems.Length == 0, string.Join('\n', problems));
+    }
 
     [Theory]
     [InlineData("docs/getting-started.md")]
@@ -36,12 +79,9 @@ public sealed class SnippetTests
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
         string code = page.Blocks("csharp")[0];
         Assert.Contains("127.0.0.1:9092", code, StringComparison.Ordinal);
-        Assembly program = Compile(
-            code.Replace("127.0.0.1:9092", cluster.BootstrapServers), OutputKind.ConsoleApplication);
+        Assembly program = Compile(code.Replace("127.0.0.1:9092", cluster.BootstrapServers));
 
-        await Task.Run(() => program.EntryPoint!.Invoke(null, [null])).WaitAsync(TimeSpan.FromMinutes(2));
-
-        Assert.Equal(page.Blocks("text")[0], program.GetType("Console")!.GetField("Text")!.GetValue(null));
+        Assert.Equal(page.Blocks("text")[0], await RunAsync(program));
     }
 
     [Theory]
@@ -53,37 +93,47 @@ public sealed class SnippetTests
         string code = MarkdownPage.Read(Repository.Root, name).Blocks("csharp").First(it => it.Contains("[Fact]"));
 
         MethodInfo test = Assert.Single(
-            Compile(code, OutputKind.DynamicallyLinkedLibrary).GetTypes().SelectMany(type => type.GetMethods()),
+            Compile(code).GetTypes().SelectMany(type => type.GetMethods()),
             method => method.IsDefined(typeof(FactAttribute)));
 
         await (Task)test.Invoke(Activator.CreateInstance(test.DeclaringType!), null)!;
     }
 
-    [Theory]
-    [InlineData("README.md", "KafkaTestCluster")]
-    [InlineData("docs/client.md", "KafkaAdmin")]
-    public async Task Statements_WithTheirUsings_Run(string name, string type)
+    [Fact]
+    public async Task Readme_AfterAKill_ReadsTheRecord() => Assert.Equal(
+        "tea\n", await RunAsync(Compile(MarkdownPage.Read(Repository.Root, "README.md").Blocks("csharp")[0])));
+
+    [Fact]
+    public async Task AdminExample_AgainstANewNode_Succeeds()
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
-        string code = MarkdownPage.Read(Repository.Root, name).Blocks("csharp").First(it => it.Contains(type));
-        Assembly program = Compile($"""
-            using KRaftSharp.Client.Admin;
-            using KRaftSharp.Testing;
-            using Xunit;
-            const string servers = "{cluster.BootstrapServers}";
-            {code}
-            """, OutputKind.ConsoleApplication);
+        string code = MarkdownPage.Read(Repository.Root, "docs/client.md").Blocks("csharp")
+            .First(it => it.Contains("KafkaAdmin") && it.Contains("127.0.0.1:9092"));
 
-        await Task.Run(() => program.EntryPoint!.Invoke(null, [null])).WaitAsync(TimeSpan.FromMinutes(2));
+        await RunAsync(Compile(code.Replace("127.0.0.1:9092", cluster.BootstrapServers)));
     }
 
-    internal static Assembly Compile(string code, OutputKind kind)
+    internal static Assembly Compile(string code)
     {
-        CSharpCompilation compilation = CSharpCompilation.Create(
-            "Snippet", [CSharpSyntaxTree.ParseText(code), CSharpSyntaxTree.ParseText(Project)], References,
-            new CSharpCompilationOptions(kind, nullableContextOptions: NullableContextOptions.Enable));
         using MemoryStream image = new();
-        Assert.DoesNotContain(compilation.Emit(image).Diagnostics, it => it.Severity == DiagnosticSeverity.Error);
+        Assert.DoesNotContain(
+            ProjectOf([code, RecordingConsole]).Emit(image).Diagnostics, it => it.Severity == DiagnosticSeverity.Error);
         return Assembly.Load(image.ToArray());
+    }
+
+    private static async Task<string> RunAsync(Assembly program)
+    {
+        await Task.Run(() => program.EntryPoint!.Invoke(null, [null])).WaitAsync(TimeSpan.FromMinutes(2));
+        return (string)program.GetType("Console")!.GetField("Text")!.GetValue(null)!;
+    }
+
+    private static CSharpCompilation ProjectOf(string[] files)
+    {
+        SyntaxTree[] trees = Array.ConvertAll(files, code => CSharpSyntaxTree.ParseText(
+            $"{Usings}{(code.Contains("WebApplication.CreateBuilder") ? WebUsings : "")}\n#line 1\n{code}"));
+        OutputKind kind = trees[0].GetCompilationUnitRoot().Members.Any(SyntaxKind.GlobalStatement)
+            ? OutputKind.ConsoleApplication
+            : OutputKind.DynamicallyLinkedLibrary;
+        return Empty.WithOptions(Empty.Options.WithOutputKind(kind)).AddSyntaxTrees(trees);
     }
 }

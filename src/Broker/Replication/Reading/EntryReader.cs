@@ -174,8 +174,8 @@ internal static class EntryReader
     }
 
     /// <summary>True for a follower that copies old records or may have rejected these, for a repair, and for the
-    /// topics that nodes consume by fetching. These readers would reject a damaged batch, but this node would never
-    /// learn of it.</summary>
+    /// topics that nodes consume by fetching. These readers would also reject a wrong leader epoch or a damaged new
+    /// batch, but this node would never learn of it.</summary>
     private static bool NeedsFullCheck(FetchEntry entry, in FetchParameters fetch, PartitionLog log) => fetch.IsFollower
         ? entry.FetchOffset < log.HighWatermark || entry.FetchOffset <= entry.LastReadOffset
         : fetch.ReplicaId == FetchParameters.DebuggingConsumer

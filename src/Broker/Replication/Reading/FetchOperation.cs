@@ -19,7 +19,9 @@ internal sealed class FetchOperation(
     private readonly TaskCompletionSource<FetchResponse> _completion = new();
     private readonly FetchReader _reader = new(plan, fetch, sessions, services);
     private readonly FollowerGate? _followerGate = fetch.IsFollower ? services.FollowerGate(fetch.ReplicaId) : null;
-    private readonly long[] _gateVersions = new long[fetch.IsFollower ? 1 : plan.Entries.Count];
+    private readonly (WaitGate? Gate, long Version)[] _gates =
+        new (WaitGate?, long)[fetch.IsFollower ? 1 : plan.Entries.Count];
+
     private volatile State _state = State.Running;
     private volatile bool _isExpired;
     private bool _mayWait;
@@ -81,15 +83,15 @@ internal sealed class FetchOperation(
 
     private bool TryUnpark() => Interlocked.CompareExchange(ref _state, State.Running, State.Parked) == State.Parked;
 
-    private WaitGate? GateAt(int index) => _followerGate ?? _reader.Entries[index].Partition?.HighWatermarkGate;
-
     private void Run()
     {
         do
         {
-            for (int i = 0; i < _gateVersions.Length; i++)
+            for (int i = 0; i < _gates.Length; i++)
             {
-                _gateVersions[i] = GateAt(i)?.Version ?? 0;
+                // Kept, because the next request may change the session while this one is still being parked.
+                WaitGate? gate = _followerGate ?? plan.Entries[i].Partition?.HighWatermarkGate;
+                _gates[i] = (gate, gate?.Version ?? 0);
             }
 
             if (TryComplete())
@@ -100,9 +102,9 @@ internal sealed class FetchOperation(
             IWaiter waiter = _waiter is null || fetch.IsFollower ? Waiter : RenewWaiter();
             List<WaitGate>? remote = _reader.Remote?.Gates;
             _state = State.Parked;
-            for (int i = 0; i < _gateVersions.Length && !IsDone; i++)
+            for (int i = 0; i < _gates.Length && !IsDone; i++)
             {
-                GateAt(i)?.Park(waiter, _gateVersions[i]);
+                _gates[i].Gate?.Park(waiter, _gates[i].Version);
             }
 
             for (int i = 0; i < remote?.Count && !IsDone; i++)

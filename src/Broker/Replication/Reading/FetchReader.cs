@@ -16,13 +16,6 @@ internal sealed class FetchReader(
     /// <summary>The time after which a throttled replica may be read, if it has to pause only briefly.</summary>
     public long? PauseMs => _pauseMs;
 
-    /// <summary>The partitions in the order of reading. The list of a consumer never changes.</summary>
-    public List<FetchEntry> Entries { get; private set; } = plan.IsIncremental switch
-    {
-        false => UnknownLast(plan.Entries),
-        true => fetch.IsFollower ? plan.Entries : InReadOrder([.. plan.Entries]),
-    };
-
     /// <summary>The owners of the records in the response.</summary>
     public List<IDisposable> Leases { get; } = [];
 
@@ -30,7 +23,10 @@ internal sealed class FetchReader(
     /// need no memory for it.</summary>
     public RemoteParts? Remote => Leases is [RemoteParts parts, ..] ? parts : null;
 
-    // Such a session holds everything that the follower replicates, so idle partitions are skipped without a read.
+    /// <summary>The partitions in the order of reading. A session's idle ones are left out: it can hold thousands.
+    /// </summary>
+    private List<FetchEntry> Entries { get; set; } = plan.IsIncremental ? [] : UnknownLast(plan.Entries);
+
     private bool IsFollowerSession => fetch.IsFollower && plan.IsIncremental;
 
     /// <summary>Returns the response, or null if the fetch has to wait for more records.</summary>
@@ -38,7 +34,7 @@ internal sealed class FetchReader(
     public FetchResponse? TryRead(bool mayWait, bool isExpired)
     {
         Remote?.NextRound();
-        if (IsFollowerSession)
+        if (plan.IsIncremental)
         {
             Entries = InReadOrder(plan.ActiveEntries(fetch.ReplicaId, services).FindAll(static entry => !entry.IsIdle));
         }
@@ -180,7 +176,9 @@ internal sealed class FetchReader(
             }
 
             bytes += results[i].Records.Length;
-            if (IsFollowerSession && !results[i].IsNewFor(entry))
+
+            // The choice of a replica in the consumer's rack can change while the partition does not.
+            if (plan.IsIncremental && fetch.Selector is null && !results[i].IsNewFor(entry))
             {
                 entry.IdleView = view;
             }

@@ -42,7 +42,7 @@ internal sealed class FetchEntry(FetchKey key)
     /// <summary>The offsets of the last response. An incremental response omits a partition while they stay.</summary>
     public (long HighWatermark, long LogStartOffset) Sent { get; set; } = (NotSent, NotSent);
 
-    /// <summary>The view in which the last read for a follower found nothing to send.</summary>
+    /// <summary>The view in which the last read found nothing to send.</summary>
     public ReplicaView? IdleView { get; set; }
 
     /// <summary>True if the partition has not changed since that read.</summary>

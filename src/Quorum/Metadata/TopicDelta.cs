@@ -5,7 +5,8 @@ namespace KRaftSharp.Quorum.Metadata;
 /// <summary>The changes to one new or existing topic.</summary>
 public sealed class TopicDelta(TopicImage? before)
 {
-    private readonly SortedDictionary<int, PartitionChange> _partitions = [];
+    private readonly HashSet<int> _changed = [];
+    private SortedList<int, PartitionChange>? _partitions;
 
     /// <summary>Null for a new topic.</summary>
     public TopicImage? Before => before;
@@ -19,11 +20,14 @@ public sealed class TopicDelta(TopicImage? before)
     public bool IsNew => before is null;
 
     /// <summary>The partitions that changed, in order.</summary>
-    public IReadOnlyDictionary<int, PartitionChange> Partitions => _partitions;
+    /// <remarks>Built on demand: a controller never asks, nor does a node that replays its log at a start.</remarks>
+    public IReadOnlyDictionary<int, PartitionChange> Partitions => _partitions ??= new(_changed.ToDictionary(
+        static index => index,
+        index => new PartitionChange(before?.Partitions.GetValueOrDefault(index), After.Partitions[index])));
 
-    internal void Set(int partition, PartitionRegistration after)
+    internal void NoteChanged(int partition)
     {
-        PartitionRegistration? earlier = before?.Partitions.GetValueOrDefault(partition);
-        _partitions[partition] = new PartitionChange(earlier, after);
+        _changed.Add(partition);
+        _partitions = null;
     }
 }

@@ -72,7 +72,7 @@ public sealed class TopicsDelta
         }
 
         Open(topicId)[partition] = registration;
-        _open!.Value.Delta.Set(partition, registration);
+        _open!.Value.Delta.NoteChanged(partition);
     }
 
     /// <summary>Sets this delta to the difference between the old image and <paramref name="after"/>.</summary>
@@ -99,7 +99,7 @@ public sealed class TopicsDelta
             {
                 if (!registration.Equals(old?.Partitions.GetValueOrDefault(partition)))
                 {
-                    delta.Set(partition, registration);
+                    delta.NoteChanged(partition);
                 }
             }
 

@@ -13,6 +13,8 @@ namespace KRaftSharp.Broker.Replication.Core;
 internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaEligibility eligibility)
 {
     private ReplicaProgress[] _others = []; // sorted by id
+
+    // These arrays are replaced and never changed, so views share them.
     private int[] _replicas = [];
     private int[] _isr = [];
     private int[] _maximalIsr = [];
@@ -107,7 +109,6 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
         bool isNewEpoch = Role != PartitionRole.Follower || assignment.LeaderEpoch > LeaderEpoch;
         Adopt(assignment, PartitionRole.Follower);
-        _others = [];
         return isNewEpoch;
     }
 
@@ -312,11 +313,9 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
             Commit([.. assignment.Isr]);
         }
 
-        _others =
-        [
-            .. _replicas.Where(id => Other(id) is not null || (id != localId && role == PartitionRole.Leader))
-                .Order().Select(id => Other(id) ?? new ReplicaProgress(id)),
-        ];
+        _others = role == PartitionRole.Leader
+            ? [.. _replicas.Where(id => id != localId).Order().Select(id => Other(id) ?? new ReplicaProgress(id))]
+            : [];
     }
 
     private ReplicaProgress? Other(int id)
@@ -352,9 +351,11 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
     private void Commit(int[] isr)
     {
-        Invariant.Require(
-            Array.TrueForAll(isr, id => Array.IndexOf(_replicas, id) >= 0), "every ISR member is a replica",
-            string.Join(' ', isr), string.Join(' ', _replicas));
+        foreach (int id in isr)
+        {
+            Invariant.Require(Array.IndexOf(_replicas, id) >= 0, "every ISR member is a replica", id, PartitionEpoch);
+        }
+
         Pending = null;
         _isr = isr;
         _maximalIsr = isr;

@@ -87,9 +87,9 @@ internal sealed class FollowerStep(
         long end = log.LogEndOffset;
         long cut = TruncationPoint(leaders, log.EndOffsetForEpoch(leaders.Epoch), end, log.HighWatermark);
         log.TruncateTo(cut);
-        ReplicationLogMessages.Truncated(logger, log.TopicPartition, end, cut, leaders.Epoch);
         if (cut < end)
         {
+            ReplicationLogMessages.Truncated(logger, log.TopicPartition, end, cut, leaders.Epoch);
             fetched.Partition.RecordEvent("truncated", truncatedFrom: end);
         }
     }

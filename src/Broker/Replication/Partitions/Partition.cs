@@ -70,14 +70,19 @@ public sealed partial class Partition
     internal void Assign(PartitionAssignment assignment, int minIsr) =>
         _strand.Post(() => OnAssigned(assignment, minIsr));
 
-    internal void Configure(LogOptions options, int minIsr) => _strand.Post(() =>
+    internal void Configure(LogOptions options, int minIsr)
     {
-        Log.UpdateOptions(options);
-        _state.MinIsr = minIsr;
-        FlushIfDue();
-        MarkIfFlushed();
+        _strand.Post(() =>
+        {
+            Log.UpdateOptions(options);
+            _state.MinIsr = minIsr;
+            FlushIfDue();
+            MarkIfFlushed();
+        });
+
+        // A post from the callback would give the strand of each partition a queue.
         CheckReplicas();
-    });
+    }
 
     /// <summary>Stops serving the replica and fails its parked requests.</summary>
     internal void Leave(Action afterwards) => Post(() =>

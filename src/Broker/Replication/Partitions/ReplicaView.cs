@@ -23,8 +23,8 @@ public sealed record ReplicaView(
         state.LeaderEpoch,
         state.PartitionEpoch,
         state.Role == PartitionRole.Leader ? state.EpochStartOffset : 0,
-        [.. state.Replicas],
-        [.. state.Isr])
+        state.Replicas,
+        state.Isr)
     { Followers = [.. state.Followers] };
 
     /// <summary>The live progress of the followers. Off the partition's strand its offsets are only a hint.</summary>

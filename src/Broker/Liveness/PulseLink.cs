@@ -73,9 +73,19 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
     {
         if (_skippedTicks == 0 && (_isEstablished || _inFlight == 0))
         {
-            _inFlight++;
-            channel.Send(request, Pulse.Version, RequestTimeout, result => strand.Post(() => OnResult(result)));
+            SendNow(request);
         }
+    }
+
+    /// <param name="done">Called after the response or a failure.</param>
+    public void SendNow(BeginQuorumEpochRequest request, Action? done = null)
+    {
+        _inFlight++;
+        channel.Send(request, Pulse.Version, RequestTimeout, result => strand.Post(() =>
+        {
+            OnResult(result);
+            done?.Invoke();
+        }));
     }
 
     public void Dispose() => channel.Dispose();

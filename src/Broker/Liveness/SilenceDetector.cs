@@ -25,6 +25,7 @@ internal sealed class SilenceDetector : IDisposable
     private ITimer? _timer;
     private VoterSet? _voters;
     private int[] _running = [];
+    private (Action Done, long DeadlineMs)? _announcement;
     private long _dueMs;
     private bool _isDisposed;
 
@@ -48,6 +49,25 @@ internal sealed class SilenceDetector : IDisposable
             _timer = _services.Time.CreateTimer(
                 _ => _strand.Post(Tick), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             Arm(_timeout.TickMs);
+        }
+    });
+
+    /// <summary>Sends a pulse to each voter now. Calls back when all have responded or failed, at the latest after the
+    /// timeout. Any thread.</summary>
+    public void Announce(Action done) => _strand.Post(() =>
+    {
+        if (_isDisposed)
+        {
+            return;
+        }
+
+        FollowVoters();
+        _announcement = (done, _services.Time.MonotonicMs() + _timeout.CurrentMs);
+        int pending = _links.Count;
+        EndAnnouncementIf(pending == 0);
+        foreach (PulseLink link in _links.Values)
+        {
+            link.SendNow(NewRequest(), () => EndAnnouncementIf(--pending == 0));
         }
     });
 
@@ -80,13 +100,8 @@ internal sealed class SilenceDetector : IDisposable
         _timeout.OnTick(_services.Time.MonotonicMs() - _dueMs, _services.GcPauseMs());
         _table.IsBroker = _services.BrokerEpoch() >= 0;
         _table.Tick();
-        VoterSet voters = _services.Quorum.Voters;
-        if (!ReferenceEquals(voters, _voters))
-        {
-            _voters = voters;
-            Connect(voters.Count == 1 ? [] : [.. voters.All.Where(voter => voter.Id != NodeId)
-                .Select(static voter => voter.Endpoint with { NodeId = voter.Id })]);
-        }
+        VoterSet voters = FollowVoters();
+        EndAnnouncementIf(_services.Time.MonotonicMs() >= _announcement?.DeadlineMs);
 
         // One exchange carries the pulses of two voters. News of a missing node must not wait for it.
         BeginQuorumEpochRequest? request = null;
@@ -98,6 +113,28 @@ internal sealed class SilenceDetector : IDisposable
 
         Report();
         Arm(voters.Count == 1 ? Math.Max(SingleVoterTickMs, _timeout.TickMs) : _timeout.TickMs);
+    }
+
+    private void EndAnnouncementIf(bool isOver)
+    {
+        if (isOver && _announcement is { Done: var done })
+        {
+            _announcement = null;
+            _reports.Post(done);
+        }
+    }
+
+    private VoterSet FollowVoters()
+    {
+        VoterSet voters = _services.Quorum.Voters;
+        if (!ReferenceEquals(voters, _voters))
+        {
+            _voters = voters;
+            Connect(voters.Count == 1 ? [] : [.. voters.All.Where(voter => voter.Id != NodeId)
+                .Select(static voter => voter.Endpoint with { NodeId = voter.Id })]);
+        }
+
+        return voters;
     }
 
     private void Arm(int delayMs)

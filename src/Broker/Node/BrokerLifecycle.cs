@@ -36,6 +36,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     private Phase _phase = Phase.Unregistered;
     private long _epoch = -1;
     private long _metadataOffset = -1;
+    private (long Epoch, bool IsPending) _announcement = (-1, false);
     private long _previousEpoch;
     private long _sentMs;
     private TimeSpan _backoff = Retry;
@@ -95,6 +96,10 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
 
     /// <summary>True while an operator keeps the broker fenced. Any thread.</summary>
     public bool IsOperatorFenced => _isOperatorFenced;
+
+    /// <summary>Tells the voters the new epoch, and calls back. The broker stays fenced until then: they could not
+    /// replace it early if it fell silent.</summary>
+    public Action<Action>? Announce { get; set; }
 
     private bool IsBackingOff => _backoff > Retry;
 
@@ -191,6 +196,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             return;
         }
 
+        AnnounceOnce();
         if (_isInFlight)
         {
             _sendAgain = true;
@@ -210,6 +216,21 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             _sentMs = _time.MonotonicMs();
             _controller.Send(Heartbeat(), BrokerHeartbeatRequest.HighestVersion, _timeout / 2,
                 response => _strand.Post(() => OnHeartbeat(response)));
+        }
+    }
+
+    // Only a broker that has caught up is sure to know the voters.
+    private void AnnounceOnce()
+    {
+        if (Announce is not null && _phase == Phase.CatchingUp && _metadataOffset >= _epoch
+            && _announcement.Epoch != _epoch)
+        {
+            _announcement = (_epoch, IsPending: true);
+            Announce(() => _strand.Post(() =>
+            {
+                _announcement.IsPending = false;
+                SendNext();
+            }));
         }
     }
 
@@ -267,7 +288,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             CurrentMetadataOffset = _metadataOffset,
             WantFence = _phase switch
             {
-                Phase.CatchingUp => _isOperatorFenced || _metadataOffset < _epoch,
+                Phase.CatchingUp => _isOperatorFenced || _metadataOffset < _epoch || _announcement.IsPending,
                 Phase.Running => _isOperatorFenced,
                 _ => false,
             },

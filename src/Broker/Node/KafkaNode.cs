@@ -93,6 +93,7 @@ public sealed class KafkaNode
         {
             _broker = new BrokerPart(
                 _core with { Environment = _core.TrackedEnvironment with { Time = time } }, _storage, mirrors);
+            _broker.Lifecycle.Announce = _silence is null ? null : _silence.Announce;
         }
 
         Mirrors = new MirrorOperations(mirrors, _broker?.Mirrors);

@@ -57,6 +57,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new OwnClientSimulation(),
         new RegistrySimulation(),
         new SilenceSimulation(),
+        new YoungNodeSimulation(),
         new OutageSimulation(),
         new StallSimulation(),
         new SpaceSimulation(),

@@ -9,5 +9,8 @@ public sealed class SilenceTests
     public void Silence_FixedSeeds_BreakNoInvariant() => SimulationAssert.Seeds(new SilenceSimulation(), 1, 12, 50);
 
     [Fact]
+    public void YoungNode_FixedSeeds_BreakNoInvariant() => SimulationAssert.Seeds(new YoungNodeSimulation(), 1, 4, 50);
+
+    [Fact]
     public void Outages_FixedSeeds_BreakNoInvariant() => SimulationAssert.Seeds(new OutageSimulation(), 1, 24, 50);
 }

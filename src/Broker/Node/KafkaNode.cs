@@ -241,8 +241,6 @@ public sealed class KafkaNode
             await _broker.ShutDownAsync(ShutdownTimeout);
         }
 
-        await _core.Loader.PrepareShutdownAsync();
-        await Environment.OtherThread;
         Peers.Close();
         _userChannel.Dispose();
         _silence?.Dispose();

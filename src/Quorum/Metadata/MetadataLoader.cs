@@ -80,22 +80,6 @@ public sealed class MetadataLoader(
         }
     });
 
-    /// <summary>Writes a snapshot if that shortens the next start. The controlled shutdown of each broker changes all
-    /// its partitions, so the log is often many times as large as the image. Any thread.</summary>
-    public Task PrepareShutdownAsync()
-    {
-        TaskCompletionSource done = new();
-        strand.Post(() =>
-        {
-            if (!_transaction.IsOpen && _trigger.IsDueAtShutdown)
-            {
-                WriteSnapshot(_loaded);
-            }
-        });
-        strand.Post(done.SetResult); // also if the snapshot fails
-        return done.Task;
-    }
-
     private void Replay(IReadOnlyList<CommittedBatch> batches)
     {
         MetadataDelta delta = new(_loaded);

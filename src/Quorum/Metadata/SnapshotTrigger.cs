@@ -5,13 +5,8 @@ namespace KRaftSharp.Quorum.Metadata;
 /// <summary>Decides when the log has grown enough, or is old enough, for the next snapshot.</summary>
 internal sealed class SnapshotTrigger(MetadataLoaderOptions options)
 {
-    private const int QuickReplayBytes = 1024 * 1024;
-
     private long _bytes;
     private long? _oldestMs;
-
-    /// <summary>True if the records since the last snapshot would delay the next start.</summary>
-    public bool IsDueAtShutdown => _bytes >= QuickReplayBytes;
 
     public void Add(CommittedBatch batch)
     {

@@ -102,23 +102,6 @@ public sealed class MetadataLoaderTests
         Assert.Equal(3, delta.Apply(written.SnapshotId, 0).Topics.Count);
     }
 
-    [Theory]
-    [InlineData(1024 * 1024, false, 1)]
-    [InlineData(1024 * 1024, true, 0)]
-    [InlineData(1000, false, 0)]
-    public async Task Shutdown_AfterManyRecords_WritesASnapshotOutsideTransactions(int bytes, bool isOpen, int written)
-    {
-        MetadataLoader loader =
-            new(new MetadataLoaderOptions(), _quorum, new Strand(), new ManualTime(), NullLogger.Instance);
-        IMetadataRecord record = isOpen ? new BeginTransactionRecord() : new NoOpRecord();
-        loader.HandleCommit([new CommittedBatch(0, 0, 1, long.MaxValue, [record], bytes)]);
-        Assert.Empty(_quorum.Snapshots);
-
-        await loader.PrepareShutdownAsync();
-
-        Assert.Equal(written, _quorum.Snapshots.Count(snapshot => snapshot.IsFrozen));
-    }
-
     private sealed class FakeSnapshot(LogPoint id, params IMetadataRecord[] records) : ISnapshotReader
     {
         private bool _isRead;

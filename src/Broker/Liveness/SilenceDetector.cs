@@ -62,12 +62,12 @@ internal sealed class SilenceDetector : IDisposable
         }
 
         FollowVoters();
-        _announcement = (done, _services.Time.MonotonicMs() + _timeout.CurrentMs);
+        var own = _announcement = (done, _services.Time.MonotonicMs() + _timeout.CurrentMs);
         int pending = _links.Count;
         EndAnnouncementIf(pending == 0);
         foreach (PulseLink link in _links.Values)
         {
-            link.SendNow(NewRequest(), () => EndAnnouncementIf(--pending == 0));
+            link.SendNow(NewRequest(), () => EndAnnouncementIf(--pending == 0 && _announcement == own));
         }
     });
 

@@ -47,7 +47,7 @@ internal sealed class FetchEntry(FetchKey key)
 
     /// <summary>True if the partition has not changed since that read.</summary>
     public bool IsIdle => Partition is { Log: var log } partition && ReferenceEquals(partition.View, IdleView)
-        && log.LogEndOffset == FetchOffset && (log.HighWatermark, log.LogStartOffset) == Sent;
+        && log.LogEndOffset == FetchOffset && (log.HighWatermark, log.LogStartOffset) == Sent && !log.IsOffline;
 
     /// <summary>True while the entry is among the active entries of its session.</summary>
     public bool IsActive { get; set; }

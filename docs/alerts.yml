@@ -97,7 +97,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The remote store of {{ $labels.instance }} is slow, down, full or refuses the login. Without uploads, a disk is full in {{ $value | humanizeDuration }}. See /v1/health."
+          summary: "The remote store of {{ $labels.instance }} is slow, down, full or refuses the credentials. Without uploads, a disk is full in {{ $value | humanizeDuration }}. See /v1/health."
       - alert: KafkaRemoteStoreFillsDisk
         expr: >-
           kraftsharp_remote_store_disk_full_seconds < 6 * 3600
@@ -150,7 +150,7 @@ groups:
             unless on (namespace, cronjob) kube_cronjob_status_last_successful_time)
         labels: {severity: warning}
         annotations:
-          summary: "The backup {{ $labels.backup }}{{ $labels.cronjob }} has no point from the last two hours. Read the output of kraftsharp backup create."
+          summary: "The backup {{ $labels.backup }}{{ $labels.cronjob }} has no restore point from the last two hours. Read the output of kraftsharp backup create."
       - alert: KafkaBackupLostRecords
         expr: max_over_time(kraftsharp_backup_newest_point_lost_offsets[6h]) > 0
         labels: {severity: warning}

@@ -36,11 +36,12 @@ trap remove_sides EXIT
 cc -O2 -march=native "$root/benchmarks/Least/replicated.c" -o "$data/replicated"
 printf '%s\n' log.cleaner.backoff.ms=500 group.initial.rebalance.delay.ms=0 >"$data/config"
 if [ -n "$against" ]; then
-  # The same load generator, on the other checkout's client.
+  # The same load generator, on the other checkout's client. The runtime would refuse one with a lower version.
   "$against/scripts/kraftsharp" --version >/dev/null
   mkdir "$data/load"
   cp "${benchmarks%/*}"/*.{dll,json} "$data/load"
-  cp "$against"/artifacts/tool/KRaftSharp.{Client,Protocol}.dll "$data/load"
+  dotnet build "$against/src/Client" -c Release -v q -p:RunAnalyzers=false -p:AssemblyVersion=99.0 -o "$data/client" >&2
+  cp "$data"/client/KRaftSharp.{Client,Protocol}.dll "$data/load"
   options+=(--against "$against" --other-load "$data/load/${benchmarks##*/}")
 fi
 echo "$(processor), load $(cut -d' ' -f1 /proc/loadavg)"

@@ -26,7 +26,7 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
         {
             CopyRate[] rates = await bench.CompareAsync();
             await bench.MeasureLargeAsync();
-            bool isFast = Array.TrueForAll(rates, static rate => rate.Ours >= rate.Plain);
+            bool isFast = Array.TrueForAll(rates, static rate => rate.Ours.Median >= rate.Plain.Median);
             return isFast && bench._peakMegabytes < MaxMegabytes && bench._idleBytes == 0 ? 0 : 1;
         });
 
@@ -86,11 +86,11 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
     }
 
     /// <summary>Returns the median rate.</summary>
-    private static double Print(string name, int megabytes, params List<Cost> runs)
+    private static Figure Print(string name, int megabytes, params List<Cost> runs)
     {
-        double rate = megabytes / runs.Select(static run => run.Seconds).Median();
+        Figure rate = Figure.Of(runs.Select(run => megabytes / run.Seconds));
         double peak = runs.Max(static run => run.Megabytes);
-        Console.Error.WriteLine($"{name,-30} {rate,6:0} MB/s  {peak,4:0} MB at most  "
+        Console.Error.WriteLine($"{name,-30} {rate.Median,6:0} MB/s  {peak,4:0} MB at most  "
             + $"({string.Join(", ", runs.Select(static run => $"{run.Seconds:0.00} s"))})");
         return rate;
     }

@@ -19,8 +19,8 @@ internal sealed class ClientComparison(ILookup<string, string> options)
         Console.WriteLine("|---|---|---|---|---|---|---|");
         return MeasureAsync((name, results) => Array.ForEach(results, own => Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"| {name} | {own.Client} | {own.RecordsPerSecond:F0} | {own.CpuMicroseconds:F3} "
-            + $"| {own.Runs.Min(run => run[1]):F3} to {own.Runs.Max(run => run[1]):F3} "
+            $"| {name} | {own.Client} | {own.RecordsPerSecond:F0} | {own.CpuMicroseconds.Median:F3} "
+            + $"| {own.CpuMicroseconds.Least:F3} to {own.CpuMicroseconds.Most:F3} "
             + $"| {own.P50Ms:0.00;;-} | {own.P99Ms:0.00;;-} |"))));
     }
 

@@ -5,11 +5,13 @@ internal sealed record ClientResult(string Client, double[][] Runs)
 {
     public double RecordsPerSecond => Median(0);
 
-    public double CpuMicroseconds => Median(1);
-
     public double P50Ms => Median(2) / 1000;
 
     public double P99Ms => Median(3) / 1000;
+
+    public Figure ThousandsPerSecond => Figure.Of(Runs.Select(run => run[0] / 1000));
+
+    public Figure CpuMicroseconds => Figure.Of(Runs.Select(run => run[1]));
 
     private double Median(int column) => Runs.Select(run => run[column]).Median();
 }

@@ -38,7 +38,8 @@ internal sealed class EndedIds(Side side, Func<Task<double>> idlePercent)
         await side.DownAsync();
         return figures;
 
-        async Task AddAsync(string row) => figures.Add(row, [await CountAsync(), await idlePercent()]);
+        async Task AddAsync(string row) =>
+            figures.Add(row, [Figure.Of(await CountAsync()), Figure.Of(await idlePercent())]);
     }
 
     private static Task PauseAsync(long begun, string failure) => Stopwatch.GetElapsedTime(begun) < Patience

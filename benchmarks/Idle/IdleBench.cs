@@ -31,9 +31,7 @@ internal sealed class IdleBench(ILookup<string, string> options)
 
         if (parts.Contains("start"))
         {
-            BrokerFigures figures = new(sides, turns);
-            await figures.MeasureStartAsync(sides);
-            Console.WriteLine($"\n{figures.Start}");
+            Console.WriteLine($"\n{await StartFigures.MeasureAsync(sides, turns)}");
         }
     }
 
@@ -47,10 +45,10 @@ internal sealed class IdleBench(ILookup<string, string> options)
         }
 
         List<double>[] runs = await SettledPercentsAsync(sides, turns);
-        Figures shares = new("idle", $"{nodes} nodes, % of a core", "median", "least", "most");
+        Figures shares = new("idle", $"{nodes} nodes", "% of a core");
         foreach ((Side side, List<double> percents) in sides.Zip(runs))
         {
-            shares.Add(side.Name, [percents.Median(), percents.Min(), percents.Max()]);
+            shares.Add(side.Name, [Figure.Of(percents)]);
             await side.DownAsync();
         }
 

@@ -30,8 +30,9 @@ internal static class LoadCommand
         ["latency", .. var rest] => new OpenLoopLoad(LoadOptions.Parse(rest)).RunAsync(),
         ["producer", .. var rest] => new ProducerLoad(LoadOptions.Parse(rest)).RunAsync(),
         ["failover", .. var rest] => new OutageLoad(LoadOptions.Parse(rest)).FailoverAsync(),
+        ["silence", .. var rest] => new OutageLoad(LoadOptions.Parse(rest)).SilenceAsync(),
         ["restart", .. var rest] => new OutageLoad(LoadOptions.Parse(rest)).RestartAsync(),
         _ => throw new ArgumentException(
-            "the loads are produce, fetch --topic NAME, latency, producer, failover and restart"),
+            "the loads are produce, fetch --topic NAME, latency, producer, failover, silence and restart"),
     };
 }

@@ -88,13 +88,15 @@ internal sealed class LoadTopic(LoadOptions options)
     }));
 
     /// <summary>Sends one batch to partition 0, until it is acknowledged.</summary>
-    public void ProduceOnce() => Retry(() =>
+    public void ProduceOnce() => Retry(() => ProduceTo(Describe()[0].Address, ProbeTimeoutMs));
+
+    public LoadTopic ProduceTo(BrokerAddress leader, int timeoutMs)
     {
-        using LoadConnection connection = new(Describe()[0].Address, ProbeTimeoutMs);
+        using LoadConnection connection = new(leader, timeoutMs);
         connection.Send(EncodeProduce(0));
         connection.ReceiveAcknowledgement();
         return this;
-    });
+    }
 
     public byte[] EncodeProduce(int partition) => LoadConnection.Encode(new ProduceRequest
     {

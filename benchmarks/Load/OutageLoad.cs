@@ -1,11 +1,12 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using KRaftSharp.Client;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Benchmarks.Load;
 
-/// <summary>Measures the time without service when a node is killed or started.</summary>
+/// <summary>Measures the time without service when a node is killed, frozen or started.</summary>
 internal sealed class OutageLoad(LoadOptions options)
 {
     private readonly LoadMeter _meter = new(options with { Pids = [] });
@@ -15,8 +16,20 @@ internal sealed class OutageLoad(LoadOptions options)
     public Task<JsonObject> FailoverAsync() => RepeatAsync(() =>
     {
         LoadTopic topic = CreateTopic(replicas: 3);
-        Kill("leader", topic.WaitForLeaders()[0].Leader, topic, topic.ProduceOnce);
-        Kill("controller", FindController(topic), topic, () => CreateTopic(replicas: 1));
+        Interrupt("leader", ("kill", "start"), topic.WaitForLeaders()[0].Leader, topic, topic.ProduceOnce);
+        Interrupt("controller", ("kill", "start"), FindController(topic), topic, () => CreateTopic(replicas: 1));
+    });
+
+    /// <summary>Freezes a leader. Like a machine without power, it closes no connections.</summary>
+    public Task<JsonObject> SilenceAsync() => RepeatAsync(() =>
+    {
+        LoadOptions own = NextTopic(replicas: 3);
+        LoadTopic topic = new LoadTopic(own).Create();
+        LoadTopic.Partition partition = topic.WaitForLeaders()[0];
+        string[] others = [.. own.Servers.Where(server => BrokerAddress.Parse(server) != partition.Address)];
+        topic = new LoadTopic(own with { Servers = others });
+        topic.ProduceOnce();
+        Interrupt("leader", ("pause", "resume"), partition.Leader, topic, () => Write(topic, partition));
     });
 
     /// <summary>Times node 1 from the start of its process to the first record of a new topic.</summary>
@@ -32,6 +45,24 @@ internal sealed class OutageLoad(LoadOptions options)
         using Process node = Process.GetProcessById(int.Parse(File.ReadAllText(pidFile), CultureInfo.InvariantCulture));
         _meter.Record("start", served - node.StartTime.ToUniversalTime());
     });
+
+    // Asks a frozen leader only once. Further connections would fill its backlog, and then hang for minutes.
+    private static void Write(LoadTopic topic, LoadTopic.Partition old)
+    {
+        bool wasAsked = false;
+        LoadTopic.Retry(() =>
+        {
+            LoadTopic.Partition now = topic.Describe()[0];
+            if (now.Leader == old.Leader && wasAsked)
+            {
+                Thread.Sleep(20);
+                throw new IOException($"node {old.Leader} does not respond, and still leads");
+            }
+
+            wasAsked = true;
+            return topic.ProduceTo(now.Address, timeoutMs: 800);
+        });
+    }
 
     private static int FindController(LoadTopic topic) => LoadTopic.Retry(() =>
         topic.CallAnyBroker<DescribeQuorumResponse>(new DescribeQuorumRequest
@@ -56,32 +87,34 @@ internal sealed class OutageLoad(LoadOptions options)
     private Task<JsonObject> RepeatAsync(Action round) =>
         _meter.RunAsync([() => Enumerable.Range(0, options.Rounds).ToList().ForEach(_ => round())]);
 
-    /// <summary>Records the longest gap between two successes around the kill, then restores the node.</summary>
-    private void Kill(string series, int node, LoadTopic replicated, Action operation)
+    /// <summary>Records the longest gap between two successes around the fault, then restores the node.</summary>
+    private void Interrupt(
+        string series, (string Begin, string End) verbs, int node, LoadTopic replicated, Action operation)
     {
         operation();
-        Process kill = Control("kill", node);
+        Process fault = Control(verbs.Begin, node);
         TimeSpan longest = TimeSpan.Zero;
         for (bool isDead = false; !isDead;)
         {
             TimeSpan since = _meter.Now;
-            isDead = kill.HasExited;
+            isDead = fault.HasExited;
             Thread.Sleep(2);
             operation();
             longest = TimeSpan.FromTicks(Math.Max(longest.Ticks, (_meter.Now - since).Ticks));
         }
 
-        Finish(kill);
+        Finish(fault);
         _meter.Record(series, longest);
-        Finish(Control("start", node));
+        Finish(Control(verbs.End, node));
         LoadTopic.Retry(() => replicated.Describe()[0].InSync == 3
             ? node
             : throw new IOException($"node {node} is not in sync"));
     }
 
-    private LoadTopic CreateTopic(short replicas) => new LoadTopic(
-        options with { Topic = $"{options.Topic}-{_topics++}", Partitions = 1, Replicas = replicas, Acks = -1 })
-        .Create();
+    private LoadTopic CreateTopic(short replicas) => new LoadTopic(NextTopic(replicas)).Create();
+
+    private LoadOptions NextTopic(short replicas) =>
+        options with { Topic = $"{options.Topic}-{_topics++}", Partitions = 1, Replicas = replicas, Acks = -1 };
 
     private Process Control(string verb, int node) => Process.Start(_control, [verb, $"{node}"]);
 }

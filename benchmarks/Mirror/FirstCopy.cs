@@ -36,7 +36,8 @@ internal sealed class FirstCopy(MirrorPair pair, int mb, int rounds)
         return
         [
             .. runs.GroupBy(run => run.Name).Select(way => new Result(
-                way.Key, way.Select(run => run.MbPerSecond).Median(), way.Select(run => run.CpuSecondsPerGb).Median())),
+                way.Key, Figure.Of(way.Select(run => run.MbPerSecond.Median)),
+                way.Select(run => run.CpuSecondsPerGb).Median())),
         ];
     }
 
@@ -59,7 +60,7 @@ internal sealed class FirstCopy(MirrorPair pair, int mb, int rounds)
     private async Task<Result> MeasureAsync(string name, Func<Task> copy)
     {
         (double seconds, double cpuSeconds) = await pair.MeasureAsync(copy, [Topic], Partitions, Count);
-        return new Result(name, mb / seconds, cpuSeconds * 1000 / mb);
+        return new Result(name, Figure.Of(mb / seconds), cpuSeconds * 1000 / mb);
     }
 
     // With its default queue, kcat would pause for a second whenever that is full.
@@ -76,5 +77,5 @@ internal sealed class FirstCopy(MirrorPair pair, int mb, int rounds)
         }
     }
 
-    internal sealed record Result(string Name, double MbPerSecond, double CpuSecondsPerGb);
+    internal sealed record Result(string Name, Figure MbPerSecond, double CpuSecondsPerGb);
 }

@@ -57,7 +57,7 @@ internal sealed class MirrorBench(ILookup<string, string> options)
         Console.WriteLine("\n| first copy | MB/s | our CPU-seconds for each GB |\n|---|---|---|");
         foreach (FirstCopy.Result way in await copy.CompareAsync(withProducer: true))
         {
-            Console.WriteLine($"| {way.Name} | {way.MbPerSecond:F0} | {way.CpuSecondsPerGb:F2} |");
+            Console.WriteLine($"| {way.Name} | {way.MbPerSecond.Median:F0} | {way.CpuSecondsPerGb:F2} |");
         }
     }
 

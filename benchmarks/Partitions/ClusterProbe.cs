@@ -8,7 +8,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Benchmarks.Partitions;
 
-/// <summary>Times operations on a running cluster from the client side, for scripts/bench.sh scale.</summary>
+/// <summary>Times operations on a running cluster from the client side, for bench.sh scale and report.</summary>
 /// <remarks>A partition counts as available once its leader returns its end offset.</remarks>
 internal sealed class ClusterProbe(KafkaAdmin admin, string servers, int partitions)
 {
@@ -20,6 +20,12 @@ internal sealed class ClusterProbe(KafkaAdmin admin, string servers, int partiti
 
     /// <summary>Runs one step and prints its milliseconds.</summary>
     public static async Task<int> RunAsync(string[] args)
+    {
+        Console.WriteLine((long)(await TimeAsync(args)).TotalMilliseconds);
+        return 0;
+    }
+
+    public static async Task<TimeSpan> TimeAsync(string[] args)
     {
         await using KafkaAdmin admin = KafkaAdmin.Create(new ClientOptions
         {
@@ -39,8 +45,7 @@ internal sealed class ClusterProbe(KafkaAdmin admin, string servers, int partiti
             _ => throw new ArgumentException(
                 "probe SERVERS PARTITIONS create REPLICAS | small | write | single | fail NODE PID | whole"),
         });
-        Console.WriteLine(probe._clock.ElapsedMilliseconds);
-        return 0;
+        return probe._clock.Elapsed;
     }
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);

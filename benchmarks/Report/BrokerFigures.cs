@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.Text.Json.Nodes;
 
 namespace KRaftSharp.Benchmarks.Report;
@@ -8,22 +6,20 @@ namespace KRaftSharp.Benchmarks.Report;
 internal sealed class BrokerFigures(Side[] sides, Turns turns)
 {
     public const string Batches = "write 64 KB batches";
-    public const string SingleRecords = "write single records";
-    public const string Reads = "read";
     public const string LeaderKilled = "A leader is killed";
+    public const string LeaderSilent = "A leader falls silent";
 
-    private const int Rate = 1000;
     private const int MaxMegabytes = 1500;
+
+    // Above it, requests wait for a core so often that the latency describes the machine.
+    private const double MaxBusyShare = 0.6;
 
     private readonly Dictionary<(Side, string), double> _megabytesPerSecond = [];
 
     public Figures Throughput { get; } = new(
         "throughput", "load", "KRaftSharp, MB/s", "Kafka, MB/s", "KRaftSharp, CPU-s/GB", "Kafka, CPU-s/GB");
 
-    public Figures Latency { get; } = new("latency", "cluster", "p50, ms", "p99, ms", "p99.9, ms");
-
-    public Figures Start { get; } = new(
-        "start", "one node", "start until the first record, ms", "resident memory, MB", "private memory, MB");
+    public Figures Latency { get; } = new("latency", "cluster", "records a second", "p50, ms", "p99, ms");
 
     public Figures Idle { get; } = new("idle", "% of a core", "KRaftSharp", "Kafka");
 
@@ -34,86 +30,68 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
     /// <summary>Measures new clusters of the given size, and stops them.</summary>
     public async Task MeasureClustersAsync(int nodes)
     {
+        Dictionary<Side, string> oldTopics = [];
         List<JsonObject> cold = [];
+        await Task.WhenAll(sides.Select(side => side.UpAsync(nodes)));
         foreach (Side side in sides)
         {
-            turns.Say($"{Row(nodes, side.Name)}: start, and a run without warm-up");
-            await side.UpAsync(nodes);
-            cold.Add(await ProduceAsync(side, megabytes: 100 * turns.Seconds, batchBytes: 65536));
+            turns.Say($"{Row(nodes, side.Name)}: a run without warm-up");
+            oldTopics[side] = await side.CreateTopicAsync();
+            cold.Add(await side.WriteAsync(oldTopics[side], 100 * turns.Seconds, 65536));
         }
 
-        await MeasureThroughputAsync(Row(nodes, Batches), side => ProduceForAWhileAsync(side, 65536), 360);
+        await MeasureThroughputAsync(Row(nodes, Batches), side => ProduceForAWhileAsync(side, 65536), 240);
         AddThroughput(Row(nodes, "the same without warm-up"), [.. cold.Select(run => new List<JsonObject> { run })]);
-        await MeasureThroughputAsync(Row(nodes, SingleRecords), side => ProduceForAWhileAsync(side, 1), 240);
-        await MeasureReadsAsync(nodes);
-        await MeasureLatencyAsync(nodes);
+        await MeasureThroughputAsync(
+            Row(nodes, "write 1 MB batches"), side => ProduceForAWhileAsync(side, 1_000_000), 60);
+        await MeasureThroughputAsync(Row(nodes, "write single records"), side => ProduceForAWhileAsync(side, 1), 90);
+
+        // Followers take no part in a read.
+        if (nodes == 1)
+        {
+            await MeasureThroughputAsync(
+                Row(nodes, "read records older than 30 s"), side => ReadForAWhileAsync(side, oldTopics[side]), 90);
+            string row = Row(nodes, "read new records");
+            AddThroughput(row, await turns.MeasureAsync(row, sides, ReadNewAsync));
+        }
+
+        await MeasureLatencyAsync(nodes, rate: nodes == 1 ? 1000 : 200);
         turns.Say(Row(nodes, "idle"));
         List<double>[] idle = await IdleCpu.PercentsAsync(sides, turns.Rounds, TimeSpan.FromSeconds(2 * turns.Seconds));
-        Idle.Add(Row(nodes, "idle"), idle.Select(percents => percents.Median()));
+        Idle.Add(Row(nodes, "idle"), idle.Select(Figure.Of));
         if (nodes > 1)
         {
-            List<JsonObject>[] runs =
-                await turns.MeasureAsync("Failover", sides, side => side.LoadAsync("failover", "--rounds", "1"));
-            Failover.Add(LeaderKilled, Medians(runs, "leader_max_ms"));
-            Failover.Add("The active controller is killed", Medians(runs, "controller_max_ms"));
+            await MeasureFailoverAsync();
         }
 
         await Task.WhenAll(sides.Select(side => side.DownAsync()));
     }
 
-    public async Task MeasureStartAsync(Side[] starters)
+    private static IEnumerable<Figure> FiguresOf(List<JsonObject>[] runs, string figure) =>
+        runs.Select(own => Turns.FigureOf(own, figure));
+
+    private async Task MeasureFailoverAsync()
     {
-        foreach (Side side in starters)
-        {
-            await side.UpAsync(1);
-        }
+        // First, because a kill leaves a node that is not warm.
+        List<JsonObject>[] silences = await RunAsync("silence");
+        List<JsonObject>[] kills = await RunAsync("failover");
+        Failover.Add(LeaderKilled, FiguresOf(kills, "leader_max_ms"));
+        Failover.Add(LeaderSilent, FiguresOf(silences, "leader_max_ms"));
+        Failover.Add("The active controller is killed", FiguresOf(kills, "controller_max_ms"));
 
-        List<JsonObject>[] runs = await turns.MeasureAsync("Start", starters, async side =>
-        {
-            JsonObject run = await side.LoadAsync("restart", "--rounds", "1");
-            await Task.Delay(TimeSpan.FromSeconds(turns.Seconds + 2));
-            using Process node = Process.GetProcessById(side.Pids[0]);
-            run["idle_mb"] = node.WorkingSet64 / 1e6;
-            run["private_mb"] = PrivateBytesOf(node.Id) / 1e6;
-            return run;
-        });
-        foreach ((Side side, List<JsonObject> own) in starters.Zip(runs))
-        {
-            string[] figures = ["start_max_ms", "idle_mb", "private_mb"];
-            Start.Add(side.Name, figures.Select(figure => Turns.Median(own, figure)));
-            await side.DownAsync();
-        }
+        Task<List<JsonObject>[]> RunAsync(string load) =>
+            turns.MeasureAsync(load, sides, side => side.LoadAsync(load, "--rounds", "1"), Turns.FewRounds);
     }
-
-    /// <summary>Returns the resident memory that no file on a disk backs.</summary>
-    /// <remarks><see cref="Process.PrivateMemorySize64"/> also counts pages that were never used. .NET keeps compiled
-    /// code in shared memory, which no other process maps.</remarks>
-    private static long PrivateBytesOf(int pid) => File.ReadLines($"/proc/{pid}/status")
-        .Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
-        .Where(words => words is ["RssAnon:" or "RssShmem:", _, "kB"])
-        .Sum(words => 1024 * long.Parse(words[1], CultureInfo.InvariantCulture));
-
-    private static IEnumerable<double> Medians(List<JsonObject>[] runs, string figure) =>
-        runs.Select(own => Turns.Median(own, figure));
-
-    private static async Task<JsonObject> ProduceAsync(Side side, int megabytes, int batchBytes)
-    {
-        string topic = await side.CreateTopicAsync();
-        JsonObject run = await WriteAsync(side, topic, megabytes, batchBytes);
-        await side.DeleteTopicAsync(topic);
-        return run;
-    }
-
-    private static Task<JsonObject> WriteAsync(Side side, string topic, int megabytes, int batchBytes) =>
-        side.LoadAsync(
-            "produce", "--topic", topic, "--record", "1000", "--batch", $"{batchBytes}", "--mb", $"{megabytes}");
 
     // The size follows the side's last rate, so that a fast and a slow side both get runs of a useful length.
     private async Task<JsonObject> ProduceForAWhileAsync(Side side, int batchBytes)
     {
         (Side, string) key = (side, $"{side.Nodes} {batchBytes}");
         double megabytes = _megabytesPerSecond.GetValueOrDefault(key, batchBytes > 1 ? 20 : 1) * turns.Seconds;
-        JsonObject run = await ProduceAsync(side, (int)Math.Clamp(megabytes, 1, MaxMegabytes / side.Nodes), batchBytes);
+        string topic = await side.CreateTopicAsync();
+        JsonObject run =
+            await side.WriteAsync(topic, (int)Math.Clamp(megabytes, 1, MaxMegabytes / side.Nodes), batchBytes);
+        await side.DeleteTopicAsync(topic);
         _megabytesPerSecond[key] = Turns.Number(run, "mb_s");
         return run;
     }
@@ -125,19 +103,15 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
     }
 
     private void AddThroughput(string row, List<JsonObject>[] runs) =>
-        Throughput.Add(row, [.. Medians(runs, "mb_s"), .. Medians(runs, "cpu_s_per_gb")]);
+        Throughput.Add(row, [.. FiguresOf(runs, "mb_s"), .. FiguresOf(runs, "cpu_s_per_gb")]);
 
-    private async Task MeasureReadsAsync(int nodes)
+    private async Task<JsonObject> ReadNewAsync(Side side)
     {
-        Dictionary<Side, string> topics = [];
-        foreach (Side side in sides)
-        {
-            topics[side] = await side.CreateTopicAsync();
-            await WriteAsync(side, topics[side], 100 * turns.Seconds, 65536);
-        }
-
-        await MeasureThroughputAsync(Row(nodes, Reads), side => ReadForAWhileAsync(side, topics[side]), 120);
-        await Task.WhenAll(sides.Select(side => side.DeleteTopicAsync(topics[side])));
+        string topic = await side.CreateTopicAsync();
+        await side.WriteAsync(topic, 100 * turns.Seconds, 65536);
+        JsonObject run = await ReadForAWhileAsync(side, topic);
+        await side.DeleteTopicAsync(topic);
+        return run;
     }
 
     // One pass over the topic lasts only a few ticks of the CPU clock.
@@ -156,7 +130,7 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
         };
     }
 
-    private async Task MeasureLatencyAsync(int nodes)
+    private async Task MeasureLatencyAsync(int nodes, int rate)
     {
         Dictionary<Side, string> topics = [];
         foreach (Side side in sides)
@@ -165,15 +139,31 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
         }
 
         string load = Row(nodes, "latency");
-        await turns.WarmAsync(load, sides, side => SendAsync(side, turns.Seconds), TimeSpan.FromSeconds(180));
+        await turns.WarmAsync(load, sides, side => SendAsync(side, turns.Seconds), TimeSpan.FromSeconds(60));
         List<JsonObject>[] runs = await turns.MeasureAsync(load, sides, side => SendAsync(side, 2 * turns.Seconds));
-        foreach ((Side side, List<JsonObject> own) in sides.Zip(runs))
+        (Side busiest, Figure busy) = sides.Zip(FiguresOf(runs, "busy")).MaxBy(pair => pair.Second.Median);
+        if (busy.Median > MaxBusyShare)
         {
-            string[] percentiles = ["ack_p50_ms", "ack_p99_ms", "ack_p999_ms"];
-            Latency.Add(Row(nodes, side.Name), percentiles.Select(figure => Turns.Median(own, figure)));
+            Latency.LeaveOut(
+                load, $"{busiest.Name} lacked CPU time: the cores were busy for {100 * busy.Median:F0} % of its runs");
+            return;
         }
 
-        Task<JsonObject> SendAsync(Side side, int seconds) => side.LoadAsync(
-            "latency", "--topic", topics[side], "--rate", $"{Rate}", "--seconds", $"{seconds}", "--warmup", "1");
+        foreach ((Side side, List<JsonObject> own) in sides.Zip(runs))
+        {
+            string[] percentiles = ["ack_p50_ms", "ack_p99_ms"];
+            Latency.Add(
+                Row(nodes, side.Name),
+                [Figure.Of(rate), .. percentiles.Select(figure => Turns.FigureOf(own, figure))]);
+        }
+
+        async Task<JsonObject> SendAsync(Side side, int seconds)
+        {
+            MachineTime machine = new();
+            JsonObject run = await side.LoadAsync(
+                "latency", "--topic", topics[side], "--rate", $"{rate}", "--seconds", $"{seconds}", "--warmup", "1");
+            run["busy"] = machine.BusyShare();
+            return run;
+        }
     }
 }

@@ -32,10 +32,10 @@ internal static class Chart
                 <text x="16" y="{top}"><tspan font-weight="600">{headline.Name}</tspan> ({better} is better)</text>
 
                 """);
-            foreach ((int side, double value) in headline.Values.Index())
+            foreach ((int side, double value) in headline.Medians.Index())
             {
                 int y = top + 8 + (side * 20);
-                double width = Math.Max(2, BarWidth * value / headline.Values.Max());
+                double width = Math.Max(2, BarWidth * value / headline.Medians.Max());
                 svg.Append(CultureInfo.InvariantCulture, $"""
                     <text x="16" y="{y + 12}">{Sides[side].Name}</text>
                     <rect x="{BarLeft}" y="{y}" width="{width:F0}" height="15" rx="2" fill="{Sides[side].Color}"/>
@@ -50,7 +50,9 @@ internal static class Chart
 }
 
 /// <summary>A quantity that the README and the chart repeat: KRaftSharp's value, then Kafka's.</summary>
-internal sealed record Headline(string Name, string Unit, double[] Values, bool IsMoreBetter = false)
+internal sealed record Headline(string Name, string Unit, Figure[] Values, bool IsMoreBetter = false)
 {
-    public string Cell(int side) => $"{Figures.Format(Values[side])} {Unit}";
+    public IEnumerable<double> Medians => Values.Select(value => value.Median);
+
+    public string Cell(int side) => $"{Figure.Format(Values[side].Median)} {Unit}";
 }

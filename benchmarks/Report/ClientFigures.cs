@@ -25,14 +25,14 @@ internal static class ClientFigures
         [
             ("--servers", side.Servers), ("--nodes", "1"), ("--run", "produce"), ("--run", "consume"),
             ("--sizes", "100 1000"), ("--acks", "all"), ("--partitions", "6"), ("--batch", "64"),
-            ("--mb", $"{60 * turns.Seconds}"), ("--rounds", $"{turns.Rounds}"), ("--only", "^(post|read)"),
-            ("--warmup", $"{turns.Seconds * turns.Seconds}"), .. clients.Select(client => ("--client", client)),
+            ("--mb", $"{90 * turns.Seconds}"), ("--rounds", $"{turns.Rounds}"), ("--only", "^(post|read)"),
+            ("--warmup", $"{4 * turns.Seconds}"), .. clients.Select(client => ("--client", client)),
         ];
         await new ClientComparison(options.ToLookup(option => option.Name, option => option.Value))
             .MeasureAsync((workload, results) =>
             {
                 turns.Say($"Clients: {rows[workload]}");
-                rates.Add(rows[workload], results.Select(result => result.RecordsPerSecond / 1000));
+                rates.Add(rows[workload], results.Select(result => result.ThousandsPerSecond));
                 costs.Add(rows[workload], results.Select(result => result.CpuMicroseconds));
             });
         await side.DownAsync();

@@ -15,28 +15,32 @@ internal sealed class Side(string name, string script, string data, int portBase
 
     public string Name => name;
 
+    public string Data => data;
+
+    public bool IsKafka => flags.Contains("--kafka");
+
     public int Nodes { get; private set; }
 
     public string Servers =>
         string.Join(',', Enumerable.Range(1, Nodes).Select(id => $"127.0.0.1:{portBase + (id * PortStep)}"));
 
-    public int[] Pids =>
-    [
-        .. Directory.GetFiles(data, "*.pid")
-            .Select(file => int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture)),
-    ];
+    public int[] Pids => [.. Enumerable.Range(1, Nodes).Select(PidOf)];
 
-    public async Task UpAsync(int nodes)
+    public int PidOf(int node) =>
+        int.Parse(File.ReadAllText(Path.Combine(data, $"{node}.pid")), CultureInfo.InvariantCulture);
+
+    public async Task UpAsync(int nodes, params string[] options)
     {
         Nodes = nodes;
 
         // Each run deletes its topic. With Kafka's delay of a minute, the files would fill the page cache.
         string config = data + ".properties";
-        await File.WriteAllLinesAsync(config, ["log.segment.delete.delay.ms=100", "log.initial.task.delay.ms=1000"]);
+        await File.WriteAllLinesAsync(
+            config, ["log.segment.delete.delay.ms=100", IsKafka ? "log.initial.task.delay.ms=1000" : ""]);
         await RunScriptAsync(
         [
             "up", "--fresh", "--nodes", $"{nodes}", "--config", config, "--port-step", $"{PortStep}",
-            "--port-base", $"{portBase}", "--controller-port-base", $"{portBase + 1}", .. flags,
+            "--port-base", $"{portBase}", "--controller-port-base", $"{portBase + 1}", .. flags, .. options,
         ]);
     }
 
@@ -60,6 +64,19 @@ internal sealed class Side(string name, string script, string data, int portBase
             load, "--servers", Servers, "--replicas", $"{Nodes}", "--pids", string.Join(',', Pids),
             "--control", script, "--pid-file", Path.Combine(data, "1.pid"), .. options,
         ]);
+    }
+
+    public Task<JsonObject> WriteAsync(string topic, int megabytes, int batchBytes) =>
+        LoadAsync("produce", "--topic", topic, "--record", "1000", "--batch", $"{batchBytes}", "--mb", $"{megabytes}");
+
+    /// <summary>Asks our first node for its metrics, which starts its web server.</summary>
+    public async Task ReadMetricsAsync()
+    {
+        if (!IsKafka)
+        {
+            using HttpClient http = new();
+            await http.GetStringAsync(new Uri($"http://127.0.0.1:{portBase + PortStep + 2}/metrics"));
+        }
     }
 
     /// <summary>Creates a topic whose followers fetch already: Kafka's can back off for a second at first.</summary>

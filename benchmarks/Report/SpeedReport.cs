@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using KRaftSharp.Benchmarks.Backup;
 using KRaftSharp.Benchmarks.Mirror;
 using KRaftSharp.Benchmarks.Tiered;
+using KRaftSharp.Benchmarks.Traffic;
 using KRaftSharp.Client;
 
 namespace KRaftSharp.Benchmarks.Report;
@@ -12,8 +13,6 @@ namespace KRaftSharp.Benchmarks.Report;
 /// <param name="options">The options that scripts/bench/report.sh passes.</param>
 internal sealed class SpeedReport(ILookup<string, string> options)
 {
-    private const int CopyRounds = 3;
-
     private readonly string _root = options["--root"].Single();
 
     private string ClusterScript => Path.Combine(_root, "scripts/cluster.sh");
@@ -35,42 +34,62 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         }
     }
 
-    private static Headline[] Headlines(BrokerFigures brokers, Side[] sides)
+    private static Headline[] Headlines(Dictionary<string, Figures> tables, Side[] sides)
     {
-        double[] writes = brokers.Throughput[BrokerFigures.Row(3, BrokerFigures.Batches)];
+        Figure[] writes = tables["throughput"][BrokerFigures.Row(3, BrokerFigures.Batches)];
+        Figure[] traffic = tables["traffic"][BrokerFigures.Row(3, TrafficShape.All[1].Name)];
         return
         [
-            new("Start until the first record", "ms", [.. sides.Select(side => brokers.Start[side.Name][0])]),
-            new("Memory of an idle node", "MB", [.. sides.Select(side => brokers.Start[side.Name][1])]),
-            new("Writes to three replicas, acks=all", "MB/s", writes[..2], IsMoreBetter: true),
-            new("CPU time for each GB of them", "s", writes[2..]),
-            new("A killed leader, until the next write", "ms", brokers.Failover[BrokerFigures.LeaderKilled]),
+            new("Start until the first record", "ms", [.. sides.Select(side => tables["start"][side.Name][0])]),
+            new("Resident memory after use", "MB", [.. sides.Select(side => tables["start"][side.Name][1])]),
+            new("CPU time for each record: TLS, lz4, three replicas, two groups", "µs", traffic[..2]),
+            new("Plain writes to three replicas, acks=all", "MB/s", writes[..2], IsMoreBetter: true),
+            new("A killed leader, until the next write", "ms", tables["failover"][BrokerFigures.LeaderKilled]),
+            new("A silent machine, until the next write", "ms", tables["failover"][BrokerFigures.LeaderSilent]),
         ];
+    }
+
+    private static async Task<Figures[]> MeasureBrokersAsync(Side[] sides, Turns turns)
+    {
+        BrokerFigures brokers = new(sides, turns);
+        await brokers.MeasureClustersAsync(1);
+        await brokers.MeasureClustersAsync(3);
+        return [brokers.Throughput, brokers.Latency, brokers.Idle, brokers.Failover];
     }
 
     private async Task ReportAsync()
     {
         bool isQuick = options.Contains("--quick");
         Turns turns = new(isQuick ? 1 : 5, isQuick);
-        Figures copies = await MeasureCopiesAsync(turns, isQuick);
         Side[] sides = [NewSide("KRaftSharp", "ours", 0), NewSide("Apache Kafka", "kafka", 400, "--kafka")];
-        BrokerFigures brokers = new(sides, turns);
-        await brokers.MeasureStartAsync(options.Contains("--native")
-            ? [sides[0], NewSide("KRaftSharp, native binary", "native", 200, "--native"), sides[1]]
-            : sides);
-        await brokers.MeasureClustersAsync(1);
-        await brokers.MeasureClustersAsync(3);
-        Figures[] clients = await ClientFigures.MeasureAsync(sides[0], options["--client"], turns);
+        Side[] native =
+            options.Contains("--native") ? [NewSide("KRaftSharp, native binary", "native", 200, "--native")] : [];
+        Dictionary<string, Figures> tables = [];
+        foreach (string part in options["--part"])
+        {
+            Figures[] measured = part switch
+            {
+                "traffic" => [await TrafficFigures.MeasureAsync(sides, turns, options["--traffic-load"])],
+                "partitions" => [await PartitionFigures.MeasureAsync(sides, turns, isQuick)],
+                "start" => [await StartFigures.MeasureAsync([sides[0], .. native, sides[1]], turns)],
+                "brokers" => await MeasureBrokersAsync(sides, turns),
+                "copies" => [await MeasureCopiesAsync(turns, isQuick)],
+                "clients" => await ClientFigures.MeasureAsync(sides[0], options["--client"], turns),
+                _ => throw new InvalidDataException($"unknown part {part}"),
+            };
+            foreach (Figures table in measured)
+            {
+                Console.WriteLine(table);
+                tables[table.Name] = table;
+            }
+        }
 
-        Figures[] tables =
-            [brokers.Throughput, brokers.Latency, brokers.Start, brokers.Idle, brokers.Failover, copies, .. clients];
-        (string Name, string Text)[] parts =
-            [("machine", Machine(turns)), .. tables.Select(table => (table.Name, table.ToString()))];
-        Console.Write(string.Join('\n', parts.Select(part => part.Text)));
+        Console.Write(Machine(turns));
         if (options.Contains("--write"))
         {
-            Headline[] headlines = Headlines(brokers, sides);
-            await ReplaceAsync("docs/speed.md", parts);
+            Headline[] headlines = Headlines(tables, sides);
+            await ReplaceAsync(
+                "docs/speed.md", [("machine", Machine(turns)), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
             await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
             await File.WriteAllTextAsync(Path.Combine(_root, "docs/speed.svg"), Chart.Of(headlines));
         }
@@ -81,7 +100,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     private async Task<Figures> MeasureCopiesAsync(Turns turns, bool isQuick)
     {
         string[] tool = [.. options["--tool"]];
-        int rounds = Math.Min(turns.Rounds, CopyRounds);
+        int rounds = Math.Min(turns.Rounds, Turns.FewRounds);
         turns.Say("Tiered storage, a mirror and a backup");
         CopyRate[] rates =
         [

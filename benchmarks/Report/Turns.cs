@@ -7,7 +7,10 @@ namespace KRaftSharp.Benchmarks.Report;
 /// <summary>Runs one measurement on all sides by turns, so that a slow minute of the machine hits them alike.</summary>
 internal sealed class Turns(int rounds, bool isQuick)
 {
-    private const int WindowRuns = 4;
+    /// <summary>The rounds of a measurement whose runs are long.</summary>
+    public const int FewRounds = 3;
+
+    private const int WindowRuns = 3;
     private const double StillFalling = 0.97;
     private const double BusyCompiler = 0.1;
     private const int LevelWindows = 2;
@@ -20,26 +23,27 @@ internal sealed class Turns(int rounds, bool isQuick)
     public int Rounds => rounds;
 
     /// <summary>The length of one run.</summary>
-    public int Seconds => isQuick ? 1 : 3;
+    public int Seconds => isQuick ? 1 : 2;
 
     public TimeSpan Elapsed => _time.Elapsed;
 
-    public static double Median(IEnumerable<JsonObject> runs, string figure) =>
-        runs.Select(run => Number(run, figure)).Median();
+    public static Figure FigureOf(IEnumerable<JsonObject> runs, string figure) =>
+        Figure.Of(runs.Select(run => Number(run, figure)));
 
     // GetValue<double> throws for a figure that was stored as an integer.
     public static double Number(JsonObject run, string figure) =>
         double.Parse(run[figure]!.ToJsonString(), CultureInfo.InvariantCulture);
 
-    public void Say(string progress) => Console.Error.WriteLine($"{Elapsed:mm\\:ss}  {progress}");
+    public void Say(string progress) => Console.Error.WriteLine($"{Elapsed:h\\:mm\\:ss}  {progress}");
 
     /// <summary>Returns the runs of each side, in the order of the sides.</summary>
-    public async Task<List<JsonObject>[]> MeasureAsync(string load, Side[] sides, Func<Side, Task<JsonObject>> run)
+    public async Task<List<JsonObject>[]> MeasureAsync(
+        string load, Side[] sides, Func<Side, Task<JsonObject>> run, int maxRounds = int.MaxValue)
     {
         List<JsonObject>[] runs = [.. sides.Select(_ => new List<JsonObject>())];
-        for (int round = 1; round <= rounds; round++)
+        for (int round = 1; round <= Math.Min(rounds, maxRounds); round++)
         {
-            Say($"{load}: round {round} of {rounds}");
+            Say($"{load}: round {round}");
             foreach ((int index, Side side) in sides.Index())
             {
                 runs[index].Add(await run(side));
@@ -53,7 +57,8 @@ internal sealed class Turns(int rounds, bool isQuick)
     /// <remarks>While a JIT compiler fills a core, the cost is high but level. So the compiler must rest too.</remarks>
     public async Task WarmAsync(string load, Side[] sides, Func<Side, Task<JsonObject>> run, TimeSpan limit)
     {
-        foreach (Side side in sides)
+        // Ours last, so that the first scan for damage is over. It begins a minute after the first start.
+        foreach (Side side in sides.Reverse())
         {
             TimeSpan begun = Elapsed;
             (double lowest, int level) = (double.MaxValue, 0);
@@ -66,7 +71,7 @@ internal sealed class Turns(int rounds, bool isQuick)
                     window.Add(await run(side));
                 }
 
-                (double cost, double share) = (Median(window, "cpu_s_per_gb"), compiler.Share());
+                (double cost, double share) = (FigureOf(window, "cpu_s_per_gb").Median, compiler.Share());
                 Say($"{load}: {side.Name} warms up, {cost:F2} CPU-seconds for each GB, {share:P0} in its compiler");
                 level = cost >= lowest * StillFalling && share < BusyCompiler ? level + 1 : 0;
                 if (level == LevelWindows)

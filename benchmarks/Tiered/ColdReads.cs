@@ -48,7 +48,7 @@ internal sealed class ColdReads(
         return [direct, await reads.CompareAsync($"The same, when each request takes {delayMs} ms", delayMs)];
     }
 
-    private static double ShareOf(CopyRate rate) => rate.Ours / rate.Plain;
+    private static double ShareOf(CopyRate rate) => rate.Ours.Median / rate.Plain.Median;
 
     private static async Task<double> SecondsAsync(Func<Task> run)
     {
@@ -72,18 +72,20 @@ internal sealed class ColdReads(
             double consumed = bytes / 1e6 / await SecondsAsync(ConsumeAsync);
             Process node = cluster.ProcessOf(1);
             double cost = (node.TotalProcessorTime - cpuBefore).TotalSeconds / (bytes / 1e9);
-            rounds.Add(new CopyRate(row, consumed, plain));
+            rounds.Add(new CopyRate(row, Figure.Of(consumed), Figure.Of(plain)));
             await output.WriteLineAsync(
                 $"{delayMs,8}{round,7}{Cells(rounds[^1])}{cost,15:F2}{node.WorkingSet64 >> 20,9}");
         }
 
         CopyRate median = new(
-            row, rounds.Select(static one => one.Ours).Median(), rounds.Select(static one => one.Plain).Median());
+            row, Figure.Of(rounds.Select(static one => one.Ours.Median)),
+            Figure.Of(rounds.Select(static one => one.Plain.Median)));
         await output.WriteLineAsync(
             $"{delayMs,8} median{Cells(median)}{(ShareOf(median) < MinShare ? "  MISSED" : "")}");
         return median;
 
-        static string Cells(CopyRate rate) => $"{rate.Plain,15:F0}{rate.Ours,15:F0}{ShareOf(rate),7:P0}";
+        static string Cells(CopyRate rate) =>
+            $"{rate.Plain.Median,15:F0}{rate.Ours.Median,15:F0}{ShareOf(rate),7:P0}";
     }
 
     private async Task ConsumeAsync()

@@ -10,8 +10,9 @@
 #   produce    --mb 100 --in-flight 5                as fast as possible, with one connection per leader
 #   fetch      --topic NAME                          reads every partition from offset 0 to its end
 #   failover   --control PROGRAM --rounds 3          kills a leader, then the active controller; needs three nodes
+#   silence    --control PROGRAM --rounds 3          freezes a leader; needs three nodes
 #   restart    --control PROGRAM --pid-file FILE     from the start of node 1's process to its first record
-# PROGRAM is called like cluster.sh: with kill, stop or start, and a node id.
+# PROGRAM is called like cluster.sh: with kill, stop, start, pause or resume, and a node id.
 # Other options:
 #   --topic NAME --partitions 6 --replicas 1         the default is a new topic, which is left in the cluster
 #   --record 100 --batch BYTES --acks all            without --batch, each request has one record

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Measures this checkout beside Apache Kafka, by turns, and prints the tables of docs/speed.md.
-#   bench.sh report [--native] [--write] [--quick]
+#   bench.sh report [--native] [--write] [--quick] [PART...]
 #   --native   also measures the start and the memory of the native binary, which is built first
 #   --write    puts the tables into docs/speed.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
-# It takes about 40 minutes, and needs Linux, Java, kcat, curl and an otherwise idle machine.
+#   PART       traffic, partitions, start, brokers, copies or clients. The default is all of them
+# It takes about an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a folder of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the folder for the nodes' data).
 set -euo pipefail
@@ -13,15 +14,20 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=scripts/lib/sides.sh
 source "$root/scripts/lib/sides.sh"
 
-options=()
+options=() parts=()
 for option in "$@"; do
   case $option in
     --native | --write | --quick) options+=("$option" yes) ;;
+    traffic | partitions | start | brokers | copies | clients) parts+=("$option") ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $option (see --help)" ;;
   esac
 done
 [[ $* != *--quick* || $* != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
+[[ ${#parts[@]} = 0 || $* != *--write* ]] || fail "the manual's figures come from one run, so --write takes no parts"
+[ ${#parts[@]} -gt 0 ] || parts=(traffic partitions start brokers copies clients)
+for part in "${parts[@]}"; do options+=(--part "$part"); done
+export KRAFTSHARP_START_TIMEOUT=600
 [ -r /proc/loadavg ] || fail "the benchmarks need Linux"
 command -v kcat >/dev/null || fail "kcat is missing"
 require_kafka
@@ -29,6 +35,9 @@ build_benchmarks
 [[ $* != *--native* ]] || build_native
 build_tool
 for word in "${tool_command[@]}"; do options+=(--tool "$word"); done
+for word in -Xmx1G -Xmn256m -XX:+UseSerialGC -cp "$kafka_jars" "$root/benchmarks/Traffic/Traffic.java"; do
+  options+=(--traffic-load "$word")
+done
 
 kafka_version=$(compgen -G "${kafka_jars%\*}kafka-raft-*.jar" | sed 's/.*kafka-raft-//; s/\.jar$//')
 java_version=$(java -version 2>&1 | sed -n '1s/.*"\(.*\)".*/\1/p')

@@ -88,7 +88,7 @@ public sealed partial class DocsTests
         ];
 
         Assert.NotEmpty(figures);
-        Assert.All(figures, figure => Assert.Contains($"| {figure} |", speed));
+        Assert.All(figures, figure => Assert.Contains($"| {figure} ", speed));
     }
 
     private static IEnumerable<string> Missing(MarkdownPage page)

@@ -29,6 +29,40 @@ public sealed class IncrementalFetchTests
         Assert.Equal(1, _cluster.Connect().Fetch(request).Result().PartitionIndex);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    public void IdlePartition_GetsRecords_WakesTheFetch(int minBytes)
+    {
+        FetchRequest request = NextOfIdleSession();
+        request.MinBytes = minBytes;
+        Pending<FetchResponse> fetch = _cluster.Connect().Fetch(request);
+        Assert.Null(fetch.Response);
+
+        _cluster.Connect().Produce();
+
+        Assert.Equal([1], fetch.Result().Offsets());
+    }
+
+    [Fact]
+    public void IdlePartition_LogStartMoves_IsReported()
+    {
+        FetchRequest request = NextOfIdleSession();
+        _cluster.Call<DeleteRecordsResponse>(
+            new DeleteRecordsRequest { Topics = [new() { Name = Orders.Name, Partitions = [new() { Offset = 1 }] }] });
+
+        Assert.Equal(1, Fetch(request).Responses.Single().Partitions.Single().LogStartOffset);
+    }
+
+    [Fact]
+    public void IdlePartition_LosesItsLeader_IsReported()
+    {
+        FetchRequest request = NextOfIdleSession();
+        _cluster.Fence(1);
+
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, _cluster.Connect().Fetch(request).Result().ErrorCode);
+    }
+
     [Fact]
     public void Session_WrongEpochOrClosed_IsRejected()
     {
@@ -81,6 +115,18 @@ public sealed class IncrementalFetchTests
     }
 
     private FetchResponse Fetch(FetchRequest request) => _cluster.Connect().Fetch(request).Await();
+
+    /// <summary>Returns the next request of a session whose last fetch found nothing after the only record.</summary>
+    private FetchRequest NextOfIdleSession()
+    {
+        _cluster.Connect().Produce();
+        FetchRequest first = InSession(session: 0, epoch: 0, offsets: [1]);
+        first.Topics[0].Partitions[0].CurrentLeaderEpoch = 0;
+        int session = Fetch(first).SessionId;
+        FetchResponse idle = Fetch(InSession(session, epoch: 1));
+        Assert.Equal((ErrorCode.None, 0), (idle.ErrorCode, idle.Responses.Count));
+        return InSession(session, epoch: 2);
+    }
 
     private int OpenSession() => Fetch(InSession(session: 0, epoch: 0, offsets: [0, 0])).SessionId;
 }

@@ -27,6 +27,7 @@ internal sealed class TransactionWorld
     private readonly PlantedFault _fault;
     private readonly LogWorld[] _partitions = new LogWorld[PartitionCount];
     private readonly List<Action> _network = [];
+    private readonly Dictionary<int, MarkerJob> _stalledMarkers = [];
     private readonly List<ModelTransaction> _transactions = [];
     private readonly ModelProducer[] _producers;
     private string? _wrongFence;
@@ -202,6 +203,11 @@ internal sealed class TransactionWorld
             IsVerificationRequired: IsVerified(partition),
             Verification: token));
         transaction.Written += result.IsSuccess && !result.IsDuplicate ? count : 0;
+        if (_stalledMarkers.Remove(partition, out MarkerJob? stalled))
+        {
+            Send(() => Write(partition, MarkerOf(stalled)));
+        }
+
         return result.Error;
     }
 
@@ -248,9 +254,15 @@ internal sealed class TransactionWorld
         TopicPartition partition = left.Order().First();
         LeaderAppend marker = MarkerOf(job);
         ErrorCode error = Write(partition.Partition, marker).Error;
-        if (Rng.Below(10) == 0)
+        switch (Rng.Below(10))
         {
-            Send(() => Write(partition.Partition, MarkerOf(job)));
+            case 0:
+                Send(() => Write(partition.Partition, MarkerOf(job)));
+                break;
+            case < 4:
+                // The network's own delays are too short to carry a copy into a later transaction.
+                _stalledMarkers[partition.Partition] = job;
+                break;
         }
 
         if (error is ErrorCode.InvalidProducerEpoch or ErrorCode.TransactionCoordinatorFenced)

@@ -74,19 +74,23 @@ public sealed partial class MutationPatchTests
     /// <summary>Returns the hunks whose old text does not occur exactly once.</summary>
     private static IEnumerable<string> Misfits(string[] patch)
     {
-        string path = patch.First(line => line.StartsWith("+++ b/", StringComparison.Ordinal))["+++ b/".Length..];
-        string source = string.Join('\n', SourceTree.Lines(path)) + '\n';
+        string path = "", source = "";
         List<string>? old = null;
         foreach (string line in patch.Append("@@"))
         {
-            if (line.StartsWith("@@", StringComparison.Ordinal))
+            if (line.StartsWith("+++ b/", StringComparison.Ordinal))
+            {
+                path = line["+++ b/".Length..];
+                source = string.Join('\n', SourceTree.Lines(path)) + '\n';
+            }
+            else if (line is ['@', '@', ..] or ['-', '-', '-', ..])
             {
                 if (old is not null && CountOf(source, string.Concat(old)) is var count and not 1)
                 {
                     yield return $"found {count} times in {path}: {old[0].Trim()}";
                 }
 
-                old = [];
+                old = line[0] == '@' ? [] : null;
             }
             else if (old is not null && line is not ['+', ..] && !line.StartsWith('\\'))
             {
@@ -111,7 +115,7 @@ public sealed partial class MutationPatchTests
     }
 
     [GeneratedRegex("^Run: (sim (quorum|cluster|reassignments|operations|coordinators|moves|consumers|shares|clients"
-        + "|mirrors|chains|trims|setups|stalls|space|recovery|damage|tiering|balance"
+        + "|mirrors|chains|trims|setups|stalls|space|recovery|damage|tiering|balance|young"
         + @"|durable|access|silence|outages)(?=:)|(property|unit) (?<name>\w+)\.(?<name>\w+))(: (?<name>[^:]+))*$")]
     private static partial Regex Run();
 }

@@ -6,12 +6,13 @@
 #   cluster   the same for the three nodes of KRaftSharp.Testing
 #   dev       kraftsharp dev up, status, kill, start and down; only on win-x64
 # It needs x64 Linux. It names missing packages of Debian, and installs them with CI=true.
+# A step fails after KRAFTSHARP_STEP_SECONDS (default: 1200).
 # Logs stay in artifacts/platforms/PLATFORM/STEP, after a failure with the data.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-platforms=() steps=() builds=1
+platforms=() steps=() builds=1 limit=${KRAFTSHARP_STEP_SECONDS:-1200}
 for argument in "$@"; do
   case $argument in
     win-x64 | linux-arm64) platforms+=("$argument") ;;
@@ -53,12 +54,19 @@ lay_out() {
     "-p:Rid=$1" "-p:Folder=$folder" || fail "the runtime of $1 could not be laid out"
 }
 
+# Ends a command and its children at the time limit. A step cannot do that itself when its runtime hangs.
+limited() {
+  timeout --kill-after 10 "$limit" "$@" &
+  trap 'kill $!' INT TERM # Ctrl-C does not reach the process group of timeout.
+  wait $!
+}
+
 # Runs a command in a network namespace of its own, where that is permitted, so that it meets no other program.
 isolated() {
   if unshare --map-root-user --net ip link set lo up 2>/dev/null; then
-    unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' sh "$@"
+    limited unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' sh "$@"
   else
-    "$@"
+    limited "$@"
   fi
 }
 
@@ -66,8 +74,8 @@ isolated() {
 run_on_windows() {
   export WINEPREFIX=$1/wine WINEDEBUG=-all WINEDLLOVERRIDES=winedbg.exe=d DOTNET_ROOT_X64=Z:$1/dotnet
   # The server of this prefix belongs to the namespace. Its end also ends what a failed step has left.
-  isolated sh -c 'trap "wineserver -k; wineserver -w" EXIT; wine winecfg -v win10 && wine "$@"' sh \
-    "$1/app/KRaftSharp.Platforms.exe" "$2" "Z:$1/app/kraftsharp.exe"
+  isolated sh -c 'trap "wineserver -k; wineserver -w" EXIT; trap "exit 1" TERM
+    wine winecfg -v win10 && wine "$@"' sh "$1/app/KRaftSharp.Platforms.exe" "$2" "Z:$1/app/kraftsharp.exe"
 }
 
 # run_on_arm64 FOLDER STEP
@@ -98,6 +106,7 @@ run_step() {
     printf 'ok      %-11s  %-7s %4d s  %s\n' "$1" "$2" $((SECONDS - begun)) "$(tail -1 "$folder/$2/step.log" | tr -d '\r')"
     rm -rf "$folder/$2/data"
   else
+    [ $((SECONDS - begun)) -lt "$limit" ] || echo "The step did not end within $limit s." >>"$folder/$2/step.log"
     tail -30 "$folder/$2/step.log"
     printf 'FAILED  %-11s  %-7s %4d s  see %s\n' "$1" "$2" $((SECONDS - begun)) "$folder/$2"
     return 1

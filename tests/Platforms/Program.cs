@@ -6,8 +6,6 @@ namespace KRaftSharp.Platforms;
 /// working directory.</summary>
 internal static class Program
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
-
     private static async Task<int> Main(string[] arguments)
     {
         Progress.Say($"{RuntimeInformation.OSDescription}, {RuntimeInformation.ProcessArchitecture}");
@@ -22,7 +20,7 @@ internal static class Program
                 "dev" => new DevStep(tool).RunAsync(),
                 _ => throw new ArgumentException("the steps are tests, node, cluster and dev"),
             };
-            Console.WriteLine(await step.WaitAsync(Limit));
+            Console.WriteLine(await step);
             return 0;
         }
         catch (Exception error)

@@ -1,5 +1,6 @@
 using System.Reflection;
 using KRaftSharp.Tests.Unit.Log;
+using KRaftSharp.Tests.Unit.Log.Remote;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -11,10 +12,18 @@ internal sealed class UnitTests : LongLivedMarshalByRefObject, IMessageSink
 {
     private static readonly string[] Namespaces = ["KRaftSharp.Tests.Unit.Log.", "KRaftSharp.Tests.Unit.Platforms."];
 
+    // Wine 8 lacks a call that .NET makes for each RSA key, and the libraries for qemu include no OpenSSL.
+    private static readonly string[] TestsWithRsa =
+    [
+        $".{nameof(LayoutTests)}.",
+        $".{nameof(RemoteLogTests.Read_FromAnyOffsetAndInEitherDirection_GivesTheBatchesWritten)}(seed: 0)",
+    ];
+
     private readonly List<ITestCase> _cases = [];
     private readonly TaskCompletionSource<ITestAssemblyFinished> _finished = new();
     private readonly SemaphoreSlim _discovered = new(0);
     private int _errors;
+    private int _leftOut;
 
     public static string Run()
     {
@@ -32,7 +41,7 @@ internal sealed class UnitTests : LongLivedMarshalByRefObject, IMessageSink
         framework.GetExecutor(assembly.GetName()).RunTests(sink._cases, sink, new DefaultOptions());
         ITestAssemblyFinished result = sink._finished.Task.Result;
         int passed = result.TestsRun - result.TestsFailed - result.TestsSkipped;
-        string summary = $"{passed} passed, {sink._errors} failed, {result.TestsSkipped} skipped";
+        string summary = $"{passed} passed, {sink._errors} failed, {result.TestsSkipped + sink._leftOut} skipped";
         Assert.True(passed > 0 && sink._errors == 0, summary);
         return summary;
     }
@@ -41,6 +50,10 @@ internal sealed class UnitTests : LongLivedMarshalByRefObject, IMessageSink
     {
         switch (message)
         {
+            case ITestCaseDiscoveryMessage found when TestsWithRsa.Any(found.TestCase.DisplayName.Contains):
+                _leftOut++;
+                Progress.Say($"skipped {found.TestCase.DisplayName}: needs RSA keys");
+                break;
             case ITestCaseDiscoveryMessage found:
                 _cases.Add(found.TestCase);
                 break;

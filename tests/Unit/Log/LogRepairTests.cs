@@ -159,7 +159,7 @@ public sealed class LogRepairTests : IDisposable
 
         await _node.RestartAsync(isClean: true, () =>
         {
-            Array.ForEach(Directory.GetFiles(Folder, $"{0:D20}.*"), File.Delete);
+            Remove(0);
             File.WriteAllText($"{_node.First}/{OffsetCheckpoint.LogStarts}", "0\n0\n");
             File.WriteAllText($"{_node.First}/{OffsetCheckpoint.RecoveryPoints}", "0\n1\norders 0 60\n");
         });
@@ -208,7 +208,10 @@ public sealed class LogRepairTests : IDisposable
         await _node.RestartAsync(isClean, () => Remove(segment));
     }
 
-    private void Remove(long segment) => Array.ForEach(Directory.GetFiles(Folder, $"{segment:D20}.*"), File.Delete);
+    // Under Wine 8, the search pattern NAME.* finds nothing.
+    private void Remove(long segment) => Array.ForEach(
+        [.. Directory.GetFiles(Folder).Where(file => Path.GetFileNameWithoutExtension(file) == $"{segment:D20}")],
+        File.Delete);
 
     /// <summary>Returns a replica that sends one batch at a time, and does not respond after its last one.</summary>
     private RepairSource Source(long[] batches, Action<byte[]>? change = null) => new(2, true, offset =>

@@ -118,7 +118,7 @@ public sealed class TieredLogTests : IDisposable
     {
         await FillAsync(copiedEnd: 0);
         using SealedSegment segment = Log.TakeSealed(25)!;
-        byte[] file = File.ReadAllBytes($"{Log.Directory}/{20:D20}.log");
+        byte[] file = _node.Files.Storage.ReadAllBytes($"{Log.Directory}/{20:D20}.log");
         await TierAsync(40);
 
         byte[] read = new byte[segment.SizeBytes];

@@ -49,6 +49,7 @@ public sealed class TransactionalLogTests : IDisposable
         long behind = 0;
         while (behind <= 0 && !writer.IsCompleted)
         {
+            Thread.SpinWait(1); // Under Wine, the garbage collector cannot stop a loop that never calls the runtime.
             behind = log.HighWatermark - log.LastStableOffset;
         }
 

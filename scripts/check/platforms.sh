@@ -97,13 +97,16 @@ run_in_folder() {
   if [ "$1" = win-x64 ]; then run_on_windows "$2" "$3"; else run_on_arm64 "$2" "$3"; fi
 }
 
+# result_of LOG: the last line of a step. After it, the server of Wine may list its objects by address.
+result_of() { grep -av "^0x" "$1" | tail -1 | tr -d '\r'; }
+
 # run_step PLATFORM STEP
 run_step() {
   local folder=$artifacts/platforms/$1 begun=$SECONDS
   rm -rf "${folder:?}/$2"
   mkdir "$folder/$2"
   if (run_in_folder "$1" "$folder" "$2") >"$folder/$2/step.log" 2>&1 </dev/null; then
-    printf 'ok      %-11s  %-7s %4d s  %s\n' "$1" "$2" $((SECONDS - begun)) "$(tail -1 "$folder/$2/step.log" | tr -d '\r')"
+    printf 'ok      %-11s  %-7s %4d s  %s\n' "$1" "$2" $((SECONDS - begun)) "$(result_of "$folder/$2/step.log")"
     rm -rf "$folder/$2/data"
   else
     [ $((SECONDS - begun)) -lt "$limit" ] || echo "The step did not end within $limit s." >>"$folder/$2/step.log"

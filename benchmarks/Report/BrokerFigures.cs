@@ -5,10 +5,6 @@ namespace KRaftSharp.Benchmarks.Report;
 /// <summary>The measurements of the brokers. The first side is KRaftSharp, the second Apache Kafka.</summary>
 internal sealed class BrokerFigures(Side[] sides, Turns turns)
 {
-    public const string Batches = "write 64 KB batches";
-    public const string LeaderKilled = "A leader is killed";
-    public const string LeaderSilent = "A leader falls silent";
-
     private const int MaxMegabytes = 1500;
 
     // Above it, requests wait for a core so often that the latency describes the machine.
@@ -22,8 +18,6 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
     public Figures Latency { get; } = new("latency", "cluster", "records a second", "p50, ms", "p99, ms");
 
     public Figures Idle { get; } = new("idle", "% of a core", "KRaftSharp", "Kafka");
-
-    public Figures Failover { get; } = new("failover", "three nodes", "KRaftSharp, ms", "Kafka, ms");
 
     public static string Row(int nodes, string load) => $"{(nodes == 1 ? "One node" : "Three nodes")}, {load}";
 
@@ -40,7 +34,8 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
             cold.Add(await side.WriteAsync(oldTopics[side], 100 * turns.Seconds, 65536));
         }
 
-        await MeasureThroughputAsync(Row(nodes, Batches), side => ProduceForAWhileAsync(side, 65536), 240);
+        await MeasureThroughputAsync(
+            Row(nodes, "write 64 KB batches"), side => ProduceForAWhileAsync(side, 65536), 240);
         AddThroughput(Row(nodes, "the same without warm-up"), [.. cold.Select(run => new List<JsonObject> { run })]);
         await MeasureThroughputAsync(
             Row(nodes, "write 1 MB batches"), side => ProduceForAWhileAsync(side, 1_000_000), 60);
@@ -59,28 +54,7 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
         turns.Say(Row(nodes, "idle"));
         List<double>[] idle = await IdleCpu.PercentsAsync(sides, turns.Rounds, TimeSpan.FromSeconds(2 * turns.Seconds));
         Idle.Add(Row(nodes, "idle"), idle.Select(Figure.Of));
-        if (nodes > 1)
-        {
-            await MeasureFailoverAsync();
-        }
-
         await Task.WhenAll(sides.Select(side => side.DownAsync()));
-    }
-
-    private static IEnumerable<Figure> FiguresOf(List<JsonObject>[] runs, string figure) =>
-        runs.Select(own => Turns.FigureOf(own, figure));
-
-    private async Task MeasureFailoverAsync()
-    {
-        // First, because a kill leaves a node that is not warm.
-        List<JsonObject>[] silences = await RunAsync("silence");
-        List<JsonObject>[] kills = await RunAsync("failover");
-        Failover.Add(LeaderKilled, FiguresOf(kills, "leader_max_ms"));
-        Failover.Add(LeaderSilent, FiguresOf(silences, "leader_max_ms"));
-        Failover.Add("The active controller is killed", FiguresOf(kills, "controller_max_ms"));
-
-        Task<List<JsonObject>[]> RunAsync(string load) =>
-            turns.MeasureAsync(load, sides, side => side.LoadAsync(load, "--rounds", "1"), Turns.FewRounds);
     }
 
     // The size follows the side's last rate, so that a fast and a slow side both get runs of a useful length.
@@ -102,8 +76,11 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
         AddThroughput(row, await turns.MeasureAsync(row, sides, run));
     }
 
-    private void AddThroughput(string row, List<JsonObject>[] runs) =>
-        Throughput.Add(row, [.. FiguresOf(runs, "mb_s"), .. FiguresOf(runs, "cpu_s_per_gb")]);
+    private void AddThroughput(string row, List<JsonObject>[] runs)
+    {
+        Throughput.Add(row, [.. Turns.FiguresOf(runs, "mb_s"), .. Turns.FiguresOf(runs, "cpu_s_per_gb")]);
+        turns.Say($"{row}: {string.Join(", ", Throughput[row])}");
+    }
 
     private async Task<JsonObject> ReadNewAsync(Side side)
     {
@@ -141,7 +118,7 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
         string load = Row(nodes, "latency");
         await turns.WarmAsync(load, sides, side => SendAsync(side, turns.Seconds), TimeSpan.FromSeconds(60));
         List<JsonObject>[] runs = await turns.MeasureAsync(load, sides, side => SendAsync(side, 2 * turns.Seconds));
-        (Side busiest, Figure busy) = sides.Zip(FiguresOf(runs, "busy")).MaxBy(pair => pair.Second.Median);
+        (Side busiest, Figure busy) = sides.Zip(Turns.FiguresOf(runs, "busy")).MaxBy(pair => pair.Second.Median);
         if (busy.Median > MaxBusyShare)
         {
             Latency.LeaveOut(

@@ -27,9 +27,8 @@ internal static class Chart
         foreach ((int index, Headline headline) in headlines.Index())
         {
             int top = 28 + (index * PairHeight);
-            string better = headline.IsMoreBetter ? "more" : "less";
             svg.Append(CultureInfo.InvariantCulture, $"""
-                <text x="16" y="{top}"><tspan font-weight="600">{headline.Name}</tspan> ({better} is better)</text>
+                <text x="16" y="{top}"><tspan font-weight="600">{headline.Name}</tspan> (less is better)</text>
 
                 """);
             foreach ((int side, double value) in headline.Medians.Index())
@@ -50,7 +49,7 @@ internal static class Chart
 }
 
 /// <summary>A quantity that the README and the chart repeat: KRaftSharp's value, then Kafka's.</summary>
-internal sealed record Headline(string Name, string Unit, Figure[] Values, bool IsMoreBetter = false)
+internal sealed record Headline(string Name, string Unit, Figure[] Values)
 {
     public IEnumerable<double> Medians => Values.Select(value => value.Median);
 

@@ -36,16 +36,16 @@ internal sealed class SpeedReport(ILookup<string, string> options)
 
     private static Headline[] Headlines(Dictionary<string, Figures> tables, Side[] sides)
     {
-        Figure[] writes = tables["throughput"][BrokerFigures.Row(3, BrokerFigures.Batches)];
-        Figure[] traffic = tables["traffic"][BrokerFigures.Row(3, TrafficShape.All[1].Name)];
+        Figure[] traffic = tables["traffic"][BrokerFigures.Row(1, TrafficShape.All[1].Name)];
+        Figure[] replicated = tables["traffic"][BrokerFigures.Row(3, TrafficShape.All[1].Name)];
         return
         [
             new("Start until the first record", "ms", [.. sides.Select(side => tables["start"][side.Name][0])]),
             new("Resident memory after use", "MB", [.. sides.Select(side => tables["start"][side.Name][1])]),
-            new("CPU time for each record: TLS, lz4, three replicas, two groups", "µs", traffic[..2]),
-            new("Plain writes to three replicas, acks=all", "MB/s", writes[..2], IsMoreBetter: true),
-            new("A killed leader, until the next write", "ms", tables["failover"][BrokerFigures.LeaderKilled]),
-            new("A silent machine, until the next write", "ms", tables["failover"][BrokerFigures.LeaderSilent]),
+            new("CPU time for each record, with TLS, lz4 and two groups", "µs", traffic[..2]),
+            new("The same on three nodes, with three replicas", "µs", replicated[..2]),
+            new("A killed leader, until the next write", "ms", tables["failover"][FailoverFigures.LeaderKilled]),
+            new("A silent machine, until the next write", "ms", tables["failover"][FailoverFigures.LeaderSilent]),
         ];
     }
 
@@ -54,7 +54,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         BrokerFigures brokers = new(sides, turns);
         await brokers.MeasureClustersAsync(1);
         await brokers.MeasureClustersAsync(3);
-        return [brokers.Throughput, brokers.Latency, brokers.Idle, brokers.Failover];
+        return [brokers.Throughput, brokers.Latency, brokers.Idle];
     }
 
     private async Task ReportAsync()
@@ -72,6 +72,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 "traffic" => [await TrafficFigures.MeasureAsync(sides, turns, options["--traffic-load"])],
                 "partitions" => [await PartitionFigures.MeasureAsync(sides, turns, isQuick)],
                 "start" => [await StartFigures.MeasureAsync([sides[0], .. native, sides[1]], turns)],
+                "failover" => [await FailoverFigures.MeasureAsync(sides, turns)],
                 "brokers" => await MeasureBrokersAsync(sides, turns),
                 "copies" => [await MeasureCopiesAsync(turns, isQuick)],
                 "clients" => await ClientFigures.MeasureAsync(sides[0], options["--client"], turns),
@@ -82,19 +83,28 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 Console.WriteLine(table);
                 tables[table.Name] = table;
             }
+
+            // After each part, so that a later failure does not waste the run.
+            if (options.Contains("--write"))
+            {
+                await WriteAsync(tables, sides, turns);
+            }
         }
 
         Console.Write(Machine(turns));
-        if (options.Contains("--write"))
+        turns.Say("done");
+    }
+
+    private async Task WriteAsync(Dictionary<string, Figures> tables, Side[] sides, Turns turns)
+    {
+        await ReplaceAsync(
+            "docs/speed.md", [("machine", Machine(turns)), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
+        if (Array.TrueForAll(["start", "traffic", "failover"], tables.ContainsKey))
         {
             Headline[] headlines = Headlines(tables, sides);
-            await ReplaceAsync(
-                "docs/speed.md", [("machine", Machine(turns)), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
             await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
             await File.WriteAllTextAsync(Path.Combine(_root, "docs/speed.svg"), Chart.Of(headlines));
         }
-
-        turns.Say("done");
     }
 
     private async Task<Figures> MeasureCopiesAsync(Turns turns, bool isQuick)

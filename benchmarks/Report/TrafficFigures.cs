@@ -40,7 +40,7 @@ internal sealed class TrafficFigures(Side[] sides, Turns turns, Process load)
             await turns.WarmAsync(row, sides, side => RunAsync(side, shape), limit);
             List<JsonObject>[] runs = await turns.MeasureAsync(row, sides, side => RunAsync(side, shape));
             await AskAsync("close");
-            _table.Add(row, [.. runs.Select(own => Turns.FigureOf(own, "cpu_us")), Floor(shape, nodes)]);
+            _table.Add(row, [.. Turns.FiguresOf(runs, "cpu_us"), Floor(shape, nodes)]);
             turns.Say($"{row}: {string.Join(", ", _table[row])}");
         }
 

@@ -30,6 +30,10 @@ internal sealed class Turns(int rounds, bool isQuick)
     public static Figure FigureOf(IEnumerable<JsonObject> runs, string figure) =>
         Figure.Of(runs.Select(run => Number(run, figure)));
 
+    /// <summary>Returns one figure for each side.</summary>
+    public static IEnumerable<Figure> FiguresOf(List<JsonObject>[] runs, string figure) =>
+        runs.Select(own => FigureOf(own, figure));
+
     // GetValue<double> throws for a figure that was stored as an integer.
     public static double Number(JsonObject run, string figure) =>
         double.Parse(run[figure]!.ToJsonString(), CultureInfo.InvariantCulture);

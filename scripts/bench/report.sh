@@ -4,8 +4,8 @@
 #   --native   also measures the start and the memory of the native binary, which is built first
 #   --write    puts the tables into docs/speed.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
-#   PART       traffic, partitions, start, brokers, copies or clients. The default is all of them
-# It takes about an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.
+#   PART       start, failover, traffic, partitions, brokers, copies or clients. The default is all of them
+# It takes more than an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a folder of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the folder for the nodes' data).
 set -euo pipefail
@@ -18,14 +18,14 @@ options=() parts=()
 for option in "$@"; do
   case $option in
     --native | --write | --quick) options+=("$option" yes) ;;
-    traffic | partitions | start | brokers | copies | clients) parts+=("$option") ;;
+    start | failover | traffic | partitions | brokers | copies | clients) parts+=("$option") ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $option (see --help)" ;;
   esac
 done
 [[ $* != *--quick* || $* != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
 [[ ${#parts[@]} = 0 || $* != *--write* ]] || fail "the manual's figures come from one run, so --write takes no parts"
-[ ${#parts[@]} -gt 0 ] || parts=(traffic partitions start brokers copies clients)
+[ ${#parts[@]} -gt 0 ] || parts=(start failover traffic partitions brokers copies clients)
 for part in "${parts[@]}"; do options+=(--part "$part"); done
 export KRAFTSHARP_START_TIMEOUT=600
 [ -r /proc/loadavg ] || fail "the benchmarks need Linux"

@@ -153,14 +153,22 @@ public sealed class SocketChannelTests
     public async Task Send_WhileAResponseIsHandedOut_IsWrittenAfterwards()
     {
         int requested = 0;
+        using ManualResetEventSlim isAwaited = new();
         await using HostileBroker broker = new(id =>
         {
+            // After an earlier response, the test would go on in its own thread, and not in a callback.
+            isAwaited.Wait(WaitLimit);
             Interlocked.Increment(ref requested);
             return Metadata(id);
         });
         await using IBrokerChannel channel = Open(broker.Address);
 
-        (bool wasWrittenAtOnce, Task<BrokerResponse> next) = await Task.Run(SendFromCallbackAsync);
+        (bool wasWrittenAtOnce, Task<BrokerResponse> next) = await Task.Run(() =>
+        {
+            var sending = SendFromCallbackAsync();
+            isAwaited.Set();
+            return sending;
+        });
 
         Assert.False(wasWrittenAtOnce);
         using BrokerResponse second = await next;

@@ -36,13 +36,13 @@ internal sealed class SpeedReport(ILookup<string, string> options)
 
     private static Headline[] Headlines(Dictionary<string, Figures> tables, Side[] sides)
     {
-        Figure[] traffic = tables["traffic"][BrokerFigures.Row(1, TrafficShape.All[1].Name)];
-        Figure[] replicated = tables["traffic"][BrokerFigures.Row(3, TrafficShape.All[1].Name)];
+        Figure[] traffic = tables["traffic"][BrokerFigures.Row(1, TrafficShape.All[0].Name)];
+        Figure[] replicated = tables["traffic"][BrokerFigures.Row(3, TrafficShape.All[0].Name)];
         return
         [
             new("Start until the first record", "ms", [.. sides.Select(side => tables["start"][side.Name][0])]),
             new("Resident memory after use", "MB", [.. sides.Select(side => tables["start"][side.Name][1])]),
-            new("CPU time for each record, with TLS, lz4 and two groups", "µs", traffic[..2]),
+            new("CPU time for each record, with TLS, zstd and two groups", "µs", traffic[..2]),
             new("The same on three nodes, with three replicas", "µs", replicated[..2]),
             new("A killed leader, until the next write", "ms", tables["failover"][FailoverFigures.LeaderKilled]),
             new("A silent machine, until the next write", "ms", tables["failover"][FailoverFigures.LeaderSilent]),

@@ -38,21 +38,14 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
                 _segments, _epochs, none, new ProducerSnapshots(_storage, _directory, []), start, start, _damage);
         }
 
-        if (!_storage.DirectoryExists(_directory))
-        {
-            _storage.CreateDirectory(_directory);
-        }
-
-        // Most logs lack most kinds of files. The list saves a system call for each.
-        List<string> names = RemoveLeftovers(SegmentSwap.Recover(_storage, _directory, _storage.ListFiles(_directory)));
-        LoadEpochs(names, SegmentFiles.LeaderEpochCheckpoint);
+        _storage.CreateDirectory(_directory);
+        IReadOnlyList<string> names = RemoveLeftovers(
+            SegmentSwap.Recover(_storage, _directory, _storage.ListFiles(_directory)));
+        string epochPath = SegmentFiles.Path(_directory, SegmentFiles.LeaderEpochCheckpoint);
+        _epochs.Load(_storage, epochPath);
         bool hasEpochs = _epochs.LatestEpoch >= 0;
         OpenSegments(names);
-        if (names.Contains(SegmentManifest.FileName))
-        {
-            Losses.RestoreListed(_segments, offset => LogSegment.Create(_storage, _directory, offset, 0, _nowMs, 0));
-        }
-
+        Losses.RestoreListed(_segments, offset => LogSegment.Create(_storage, _directory, offset, 0, _nowMs, 0));
         if (names.Contains(LogDamage.FileName))
         {
             Losses.LoadKnown(_segments);
@@ -72,15 +65,14 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             ? Math.Clamp(openOptions.LogStartOffset, 0, localStart)
             : localStart;
         long logEnd = _segments[^1].NextOffset;
-        RestoreEpochs(
-            names, logStart, logEnd, hasEpochs || (firstToRecover == 0 && !names.Contains(EpochFiles.CopyName)));
+        RestoreEpochs(logStart, logEnd, hasEpochs || (firstToRecover == 0 && !names.Contains(EpochFiles.CopyName)));
         var snapshots = new ProducerSnapshots(_storage, _directory, names);
         if (firstToRecover < _segments.Count)
         {
             snapshots.DeleteBeyond(_segments[firstToRecover].BaseOffset);
         }
 
-        AbortedChecksums checksums = new(_storage, _directory, names.Contains(AbortedChecksums.FileName));
+        AbortedChecksums checksums = new(_storage, _directory);
         LoadAborted(firstToRecover, snapshots, checksums);
 
         ProducerTable producers = LoadProducers(snapshots, localStart, logEnd);
@@ -420,16 +412,13 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         return start;
     }
 
-    private void LoadEpochs(List<string> names, string name) =>
-        _epochs.Load(_storage, names.Contains(name) ? SegmentFiles.Path(_directory, name) : null);
-
     /// <param name="areComplete">False if the file was lost, so that only the recovered segments have epochs.</param>
-    private void RestoreEpochs(List<string> names, long logStart, long logEnd, bool areComplete)
+    private void RestoreEpochs(long logStart, long logEnd, bool areComplete)
     {
         _epochs.TruncateFromEnd(logEnd);
         if (!areComplete || _epochs.LatestEpoch < 0)
         {
-            LoadEpochs(names, EpochFiles.CopyName);
+            _epochs.Load(_storage, SegmentFiles.Path(_directory, EpochFiles.CopyName));
             _epochs.TruncateFromEnd(_segments[0].BaseOffset);
             foreach (LogSegment segment in _segments)
             {

@@ -148,8 +148,8 @@ public sealed class LeaderEpochCache
         }
     }
 
-    internal void Load(IStorage storage, string? path) =>
-        Volatile.Write(ref _entries, path is null ? [] : Parse(CheckpointText.TryRead(storage, path, Fields) ?? []));
+    internal void Load(IStorage storage, string path) =>
+        Volatile.Write(ref _entries, Parse(CheckpointText.TryRead(storage, path, Fields) ?? []));
 
     /// <summary>Reads the lines of a file up to the first malformed or non-increasing entry.</summary>
     internal static EpochEntry[] Parse(List<string[]> lines)

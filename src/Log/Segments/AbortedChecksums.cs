@@ -7,12 +7,12 @@ namespace KRaftSharp.Log.Segments;
 /// <summary>The file that lists the transaction indexes of a log, with their checksums.</summary>
 /// <remarks>In Kafka's format a segment without aborts has no such index, so a lost one would go unnoticed. An outdated
 /// line costs only a rebuild of that index.</remarks>
-internal sealed class AbortedChecksums(IStorage storage, string directory, bool mayExist = true)
+internal sealed class AbortedChecksums(IStorage storage, string directory)
 {
     public const string FileName = "kraftsharp-aborts";
 
     private readonly ILookup<string, string> _stored =
-        (mayExist ? CheckpointText.TryRead(storage, SegmentFiles.Path(directory, FileName), fieldCount: 2) ?? [] : [])
+        (CheckpointText.TryRead(storage, SegmentFiles.Path(directory, FileName), fieldCount: 2) ?? [])
         .ToLookup(static fields => fields[0], static fields => fields[1]);
 
     public bool Contradicts(LogSegment segment) => _stored[NameOf(segment)].Any(sum => sum != ChecksumOf(segment));

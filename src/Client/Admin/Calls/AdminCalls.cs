@@ -230,7 +230,12 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
             ErrorCode.UnknownServerError, $"the {request.Key} response omits '{key}'"))));
         if (response.From is { } broker && ApiTable.Get(request.Key)!.IsForwardable)
         {
-            _lastChange = results.Exists(item => item.Outcome.IsOk) ? new(broker, cluster.Runtime.NowMs) : null;
+            bool isDone = results.Exists(item => item.Outcome.IsOk);
+            _lastChange = isDone ? new(broker, cluster.Runtime.NowMs) : null;
+            if (isDone && address is null)
+            {
+                outages?.OnControllerResponse();
+            }
         }
 
         if (address is null && results.Exists(item => item.Outcome.Error == ErrorCode.NotController))

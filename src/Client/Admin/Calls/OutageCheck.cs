@@ -34,6 +34,9 @@ internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
         }
     }
 
+    /// <summary>Ends an outage: the request has waited through an election, and a controller has served it.</summary>
+    public void OnControllerResponse() => options.Observe(_current = null);
+
     private async Task CheckAsync()
     {
         Task<Finding> first = AskAsync(null);

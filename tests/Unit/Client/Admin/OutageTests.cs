@@ -1,5 +1,6 @@
 using System.Text;
 using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -34,6 +35,27 @@ public sealed class OutageTests
 
             Assert.Null(Record.Exception(() => Read(damaged)));
         }
+    }
+
+    [Fact]
+    public async Task Observe_DuringAnElection_EndsWithAChangeButNotWithARead()
+    {
+        byte[] election = [.. """{"outage":{"message":"m","is_majority_lost":false,"metadata_time_ms":5}}"""u8];
+        ModelCluster cluster = new(1, 1, faulty: false)
+        {
+            Respond = (_, request) => request is DescribeClusterRequest
+                ? new DescribeClusterResponse { UnknownTags = OwnMessages.Outage.Response.ToFields(election) }
+                : null,
+        };
+        Outage? seen = null;
+        await using KafkaAdmin admin = KafkaAdmin.Create(
+            new AdminOptions { BootstrapServers = "broker:1", Outages = new(outage => seen = outage, 1) },
+            cluster.Runtime with { Time = new ManualTime() });
+
+        await admin.Topics.DescribeAsync(ModelCluster.Topic);
+        Assert.NotNull(seen);
+        await admin.Topics.CreatePartitionsAsync(ModelCluster.Topic, 2);
+        Assert.Null(seen);
     }
 
     private static Outage? Read(byte[] json) => Outage.Of(new DescribeClusterResponse

@@ -55,7 +55,7 @@ internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDi
         BalancePlan plan = report.Plan;
         long busiest = plan.After.Select(load => plan.Moves.Where(move => move.Adding.Contains(load.Broker.Id))
             .Sum(move => move.SizeBytes)).DefaultIfEmpty().Max();
-        string time = Quantities.Duration(TimeSpan.FromSeconds(Math.Min((double)busiest / rate, int.MaxValue)));
+        string time = Quantities.Duration(TimeSpan.FromSeconds(Math.Clamp((double)busiest / rate, 1, int.MaxValue)));
         context.Warn(report.Summary + (busiest == 0 ? "" : $", which takes about {time} at {Amounts.Bytes(rate)}/s"));
         foreach ((_, string text) in report.Notes())
         {

@@ -11,8 +11,9 @@ namespace KRaftSharp.Broker;
 /// reused.</summary>
 internal static partial class BrokerLogMessages
 {
-    /// <summary>The event that a start after a crash repeats for each log. Damage has warnings of its own.</summary>
-    public const int LogReportId = 4047;
+    /// <summary>True for the events that a restart repeats for each partition: the report of a recovered log, and the
+    /// changes of role and ISR. Damage has warnings of its own, and the metadata log has those changes.</summary>
+    public static bool IsRoutine(EventId id) => id.Id is 4047 or (>= 4300 and <= 4303);
 
     [LoggerMessage(4000, LogLevel.Information, "{Listener}: listening on {Address}:{Port}")]
     public static partial void Listening(ILogger logger, string listener, IPAddress address, int port);
@@ -114,7 +115,7 @@ internal static partial class BrokerLogMessages
     [LoggerMessage(4046, LogLevel.Warning, "controller {Controller} could not register: {Cause}. Retrying")]
     public static partial void ControllerRegistrationFailed(ILogger logger, int controller, string cause);
 
-    [LoggerMessage(LogReportId, LogLevel.Information, "node {Node}: {Text}")]
+    [LoggerMessage(4047, LogLevel.Information, "node {Node}: {Text}")]
     public static partial void LogReport(ILogger logger, int node, string text);
 
     [LoggerMessage(4048, LogLevel.Information,

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using KRaftSharp.Broker;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Replication.Partitions;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
@@ -76,8 +75,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
             LogLevel logLevel, EventId eventId, TState state, Exception? exception,
             Func<TState, Exception?, string> formatter)
         {
-            bool isCounted = (ReplicationLogMessages.IsRoutine(eventId) || eventId == BrokerLogMessages.LogReportId)
-                && !IsEnabled(LogLevel.Debug);
+            bool isCounted = BrokerLogMessages.IsRoutine(eventId) && !IsEnabled(LogLevel.Debug);
             if (IsEnabled(logLevel) && (!isCounted || factory.BurstOf(eventId, category).Admits(state, formatter)))
             {
                 factory.Write(logLevel, category, formatter(state, exception), exception);

@@ -8,9 +8,6 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 /// <summary>The log messages of replication. Event ids are 4300 to 4399 and are never reused.</summary>
 internal static partial class ReplicationLogMessages
 {
-    /// <summary>True for changes of role and ISR, which the metadata log has too.</summary>
-    public static bool IsRoutine(EventId id) => id.Id is >= 4300 and <= 4303;
-
     [LoggerMessage(4300, LogLevel.Information,
         "{Partition}: became leader in epoch {Epoch} from offset {EndOffset}, high watermark {HighWatermark}")]
     public static partial void BecameLeader(

@@ -83,15 +83,16 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 Console.WriteLine(table);
                 tables[table.Name] = table;
             }
-
-            // After each part, so that a later failure does not waste the run.
-            if (options.Contains("--write"))
-            {
-                await WriteAsync(tables, sides, turns);
-            }
         }
 
         Console.Write(Machine(turns));
+
+        // Only at the end, so that the manual never mixes two runs.
+        if (options.Contains("--write"))
+        {
+            await WriteAsync(tables, sides, turns);
+        }
+
         turns.Say("done");
     }
 
@@ -99,12 +100,9 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     {
         await ReplaceAsync(
             "docs/speed.md", [("machine", Machine(turns)), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
-        if (Array.TrueForAll(["start", "traffic", "failover"], tables.ContainsKey))
-        {
-            Headline[] headlines = Headlines(tables, sides);
-            await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
-            await File.WriteAllTextAsync(Path.Combine(_root, "docs/speed.svg"), Chart.Of(headlines));
-        }
+        Headline[] headlines = Headlines(tables, sides);
+        await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
+        await File.WriteAllTextAsync(Path.Combine(_root, "docs/speed.svg"), Chart.Of(headlines));
     }
 
     private async Task<Figures> MeasureCopiesAsync(Turns turns, bool isQuick)

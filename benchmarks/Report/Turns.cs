@@ -61,8 +61,7 @@ internal sealed class Turns(int rounds, bool isQuick)
     /// <remarks>While a JIT compiler fills a core, the cost is high but level. So the compiler must rest too.</remarks>
     public async Task WarmAsync(string load, Side[] sides, Func<Side, Task<JsonObject>> run, TimeSpan limit)
     {
-        // Ours last, so that the first scan for damage is over. It begins a minute after the first start.
-        foreach (Side side in sides.Reverse())
+        foreach (Side side in sides)
         {
             TimeSpan begun = Elapsed;
             (double lowest, int level) = (double.MaxValue, 0);

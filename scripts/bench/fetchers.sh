@@ -2,7 +2,7 @@
 # Measures acks=all on two brokers with one and with four fetchers, by turns, over a link with a delay.
 #   bench.sh fetchers [--delay MS] [--buffer BYTES] [--mb N] [--rounds N]
 #   --delay    in each direction, between the brokers only (default: 20)
-#   --buffer   socket.send.buffer.bytes (default: 102400, as in a node)
+#   --buffer   socket.send.buffer.bytes (default: 102400, as in a node); with -1, the system chooses
 #   --mb       data per run, in 24 partitions (default: 120)
 #   --rounds   rounds after one to warm up (default: 3)
 # It runs in a network namespace of its own, and needs root, iproute2 and cc.
@@ -16,7 +16,7 @@ delay=20 buffer=102400 mb=120 rounds=3 arguments=("$@")
 while [ $# -gt 0 ]; do
   case $1 in
     --delay | --buffer | --mb | --rounds)
-      [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || fail "$1 needs a positive number"
+      [[ ${2:-} =~ ^[1-9][0-9]*$ || "$1 ${2:-}" = "--buffer -1" ]] || fail "$1 needs a positive number"
       printf -v "${1#--}" %s "$2"; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $1 (see --help)" ;;

@@ -8,7 +8,8 @@ unset KRAFTSHARP_BOOTSTRAP KRAFTSHARP_COMMAND_CONFIG
 # run PAGE BLOCK TEXT: the block must succeed and print the text.
 run() {
   doc_block "$1" sh "$2" | sed s/HOST/localhost/ >block
-  timeout 180 bash -eo pipefail block >block.log 2>&1 && grep -qF -- "$3" block.log || fail "$1, block $2: no '$3'"
+  timeout 180 bash -eo pipefail block >block.log 2>&1 || fail "$1, block $2 failed"
+  grep -qF -- "$3" block.log || fail "$1, block $2: no '$3'"
   passed "$1, block $2"
 }
 
@@ -37,6 +38,7 @@ listeners=PLAINTEXT://127.0.0.1:9092,SECOND://127.0.0.1:19092,CONTROLLER://127.0
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SECOND:PLAINTEXT,CONTROLLER:PLAINTEXT
 kraftsharp.admin.listeners=http://127.0.0.1:18080
 offsets.topic.replication.factor=1
+share.coordinator.state.topic.replication.factor=1
 log.dirs=$PWD/node
 END
 up
@@ -50,6 +52,7 @@ eval "$(doc_block docs/kafka-commands.md sh 'ln -s')"
 [[ $(kafka-topics.sh --bootstrap-server localhost:9092 --list) == *orders* ]]
 run docs/monitoring.md kafka-client-metrics all-producers
 run docs/operations.md broker-logger DEBUG
+run docs/share-groups.md --share-group 'resize photo 17'
 run docs/quorum.md kraft.version=1 'upgraded to 1'
 
 echo 'order-42|{"customer":{"id":17},"total":101,"state":"refunded"}' | kcat -b localhost -P -t orders -K '|'

@@ -7,6 +7,9 @@ internal static class DiskErrors
     private static readonly int[] UnixNoSpace = OperatingSystem.IsLinux() ? [28, 122] : [28, 69];
     private static readonly int[] NoSpace = OperatingSystem.IsWindows() ? [39, 112, 1295] : UnixNoSpace;
 
+    // A read-only file system, which is also how systemd hides folders from a service.
+    private static readonly int ReadOnly = OperatingSystem.IsWindows() ? 19 : 30;
+
     public static bool IsStorageError(Exception error) =>
         error is IOException and not StorageException or UnauthorizedAccessException;
 
@@ -16,6 +19,7 @@ internal static class DiskErrors
     {
         FileNotFoundException or DirectoryNotFoundException => StorageErrorKind.NotFound,
         UnauthorizedAccessException => StorageErrorKind.AccessDenied,
+        _ when (error.HResult & 0xFFFF) == ReadOnly => StorageErrorKind.AccessDenied,
         _ when NoSpace.Contains(error.HResult & 0xFFFF) => StorageErrorKind.NoSpace,
         _ => StorageErrorKind.Io,
     };

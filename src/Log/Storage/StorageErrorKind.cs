@@ -12,7 +12,7 @@ public enum StorageErrorKind
     /// <summary>The disk or the quota is full.</summary>
     NoSpace,
 
-    /// <summary>The process lacks permission.</summary>
+    /// <summary>The process lacks permission, or the file system is read-only.</summary>
     AccessDenied,
 
     /// <summary>Another process holds the directory's lock.</summary>

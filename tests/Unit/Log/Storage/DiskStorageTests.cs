@@ -76,6 +76,11 @@ public sealed class DiskStorageTests : IDisposable
     }
 
     [Fact]
+    public void Translate_ReadOnlyFileSystem_IsARefusalAndNoOutage() => Assert.Equal(
+        StorageErrorKind.AccessDenied,
+        DiskErrors.Translate(new IOException("", OperatingSystem.IsWindows() ? 19 : 30), "file").Kind);
+
+    [Fact]
     public void SpaceOf_PathWithoutADriveLetter_IsThatOfItsVolume()
     {
         string path = OperatingSystem.IsWindows() ? $@"\\?\{Path.GetFullPath(_fixture.Root)}" : _fixture.Root;

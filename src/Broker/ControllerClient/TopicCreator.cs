@@ -14,6 +14,10 @@ internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwa
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, bool> _inFlight = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _demanded = new(StringComparer.Ordinal);
+
+    /// <summary>True if a client of this broker has needed that internal topic while it was missing.</summary>
+    public bool WasDemanded(string name) => _demanded.ContainsKey(name);
 
     /// <summary>Requests a topic as the broker. The metadata shows the result.</summary>
     public async Task CreateAsync(CreateTopicsRequest.CreatableTopic topic) => (await controller.SendAsync(
@@ -35,6 +39,7 @@ internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwa
     /// <summary>Starts creating a topic as the broker, so that a client needs no CREATE permission.</summary>
     public void Start(string name)
     {
+        _demanded[name] = true;
         if (_inFlight.TryAdd(name, true))
         {
             var topic = PeerMessages.NewTopic(name, TopicDefaults.Unset, TopicDefaults.Unset);

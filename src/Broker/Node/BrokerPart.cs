@@ -88,8 +88,8 @@ internal sealed class BrokerPart
         _groups = new GroupPart(core, _replicas);
         _transactions = new TransactionPart(core, _replicas, _groups.Coordinator);
         Forwarder forwarder = new(_forwarding, core.Loader, ForwardTimeout);
-        TopicCreator creator = new(_forwarding, forwarder, new TopicDefaults(core.Config, core.Peers));
-        _shares = new SharePart(core, _replicas, _groups.Coordinator, creator);
+        Creator = new TopicCreator(_forwarding, forwarder, new TopicDefaults(core.Config, core.Peers));
+        _shares = new SharePart(core, _replicas, _groups.Coordinator, Creator);
         _telemetry = new TelemetryPart(core);
         _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
@@ -97,7 +97,7 @@ internal sealed class BrokerPart
             _replicas, _logs, new BrokerRequests(core.Peers, "repair", RepairTimeout), _directories.HandleError));
         Mirrors = new MirrorLeaders(mirrors, _replicas);
         _replicas.Observe(Mirrors);
-        Processor = new RequestProcessor(NewTable(forwarder, creator), environment.Time, core.RequestLogger)
+        Processor = new RequestProcessor(NewTable(forwarder), environment.Time, core.RequestLogger)
         {
             OnFatalError = environment.OnFatalError,
             ConnectionClosed = _shares.ConnectionClosed,
@@ -113,6 +113,8 @@ internal sealed class BrokerPart
     public TieringPart? Tiering { get; }
 
     public MirrorLeaders Mirrors { get; }
+
+    public TopicCreator Creator { get; }
 
     public ScanPart Scans { get; }
 
@@ -191,9 +193,9 @@ internal sealed class BrokerPart
         await _logs.CleanShutdownAsync(epoch);
     }
 
-    private HandlerTable NewTable(Forwarder forwarder, TopicCreator creator)
+    private HandlerTable NewTable(Forwarder forwarder)
     {
-        BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder, creator);
+        BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder, Creator);
         apis.AddRecords(_transactions.Verifier, _quotas);
         DynamicVariables variables = new(_core.Config, _core.Environment.NewConfigSources);
         apis.AddCluster(_core.Environment.CheckStores, variables, () => _core.Loader.Applied, Mirrors);

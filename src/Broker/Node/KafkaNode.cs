@@ -165,6 +165,9 @@ public sealed class KafkaNode
     /// <summary>The state of the scans for damage. Null on a dedicated controller.</summary>
     internal ScanStatus? Scan => _broker?.Scans.Status;
 
+    /// <summary>Null on a dedicated controller.</summary>
+    internal TopicCreator? Creator => _broker?.Creator;
+
     /// <summary>The client quotas. Null on a dedicated controller.</summary>
     internal ClientQuotas? Quotas => _broker?.Quotas;
 

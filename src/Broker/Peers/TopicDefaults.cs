@@ -32,12 +32,12 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
     {
         return name switch
         {
-            TopicNames.ConsumerOffsets => OfCoordinator("offsets.topic", Compacted, ("compression.type", "producer")),
+            TopicNames.ConsumerOffsets => OfCoordinator(Compacted, ("compression.type", "producer")),
             TopicNames.TransactionState => OfCoordinator(
-                "transaction.state.log", Compacted, ("compression.type", "uncompressed"), CleanElections,
+                Compacted, ("compression.type", "uncompressed"), CleanElections,
                 ("min.insync.replicas", Text(config.GetInt("transaction.state.log.min.isr")))),
             TopicNames.ShareGroupState => OfCoordinator(
-                "share.coordinator.state.topic", ("cleanup.policy", "delete"), ("compression.type", "producer"),
+                ("cleanup.policy", "delete"), ("compression.type", "producer"),
                 ("retention.ms", "-1"), ("retention.bytes", "-1"),
                 ("min.insync.replicas", Text(config.GetInt("share.coordinator.state.topic.min.isr")))),
             TopicNames.RemoteLogMetadata when TieringOptions.IsEnabled(config) =>
@@ -48,11 +48,20 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
             _ => null,
         };
 
-        CreateTopicsRequest.CreatableTopic OfCoordinator(string prefix, params (string, string)[] configs) =>
+        CreateTopicsRequest.CreatableTopic OfCoordinator(params (string, string)[] configs) =>
             PeerMessages.NewTopic(
-                name, config.GetInt(prefix + ".num.partitions"), config.GetInt(prefix + ".replication.factor"),
-                [.. configs, ("segment.bytes", Text(config.GetInt(prefix + ".segment.bytes")))]);
+                name, config.GetInt(KeyOf(name, "num.partitions")), config.GetInt(KeyOf(name, "replication.factor")),
+                [.. configs, ("segment.bytes", Text(config.GetInt(KeyOf(name, "segment.bytes"))))]);
     }
+
+    /// <summary>Returns the broker's key for a setting of a coordinator's topic.</summary>
+    public static string KeyOf(string topic, string setting) => topic switch
+    {
+        TopicNames.ConsumerOffsets => $"offsets.topic.{setting}",
+        TopicNames.TransactionState => $"transaction.state.log.{setting}",
+        TopicNames.ShareGroupState => $"share.coordinator.state.topic.{setting}",
+        _ => throw new ArgumentOutOfRangeException(nameof(topic), topic, "no coordinator has this topic"),
+    };
 
     public static CreateTopicsRequest.CreatableTopic OfCatalog(CatalogOptions options, int brokers)
     {

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -7,7 +8,8 @@ using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Warns of the cluster's own topics whose settings can lose their records.</summary>
+/// <summary>Warns of the cluster's own topics whose settings can lose their records, or prevent their creation.
+/// </summary>
 internal static class InternalTopicHealth
 {
     private const string NoLimit = "-1";
@@ -16,29 +18,44 @@ internal static class InternalTopicHealth
         + "Do not delete such a topic, and do not add partitions.";
 
     /// <summary>Compares the topics with the configs of a broker. Returns null if all are right.</summary>
-    public static IReadOnlyList<TopicFault>? FaultsOf(MetadataImage image, NodeConfig config)
+    public static IReadOnlyList<TopicFault>? FaultsOf(KafkaNode node)
     {
+        (MetadataImage image, NodeConfig config) = (node.Image, node.Config);
+        int brokers = image.Cluster.Brokers.Count;
         TopicFault[] faults =
         [
             .. from name in TopicDefaults.OwnTopics
                where config.IsBroker
                from text in Check(name, image, config)
                select new TopicFault(name, text),
+
+            // Only on demand: many small clusters never use transactions or share groups, and leave those keys alone.
+            .. from name in TopicDefaults.OwnTopics
+               where node.Creator?.WasDemanded(name) == true && !image.Topics.TryGet(name, out _)
+               let key = TopicDefaults.KeyOf(name, "replication.factor")
+               where config.GetInt(key) > brokers
+               select new TopicFault(
+                   name,
+                   $"{key} is {config.GetInt(key)}, but the cluster has {Amounts.Of(brokers, "broker")}. "
+                   + "Start more brokers, or lower that key and restart.",
+                   IsMissing: true),
         ];
         return faults.Length > 0 ? faults : null;
     }
 
     public static IEnumerable<HealthReason> Reasons(IEnumerable<TopicFault> reported)
     {
-        TopicFault[] faults = [.. reported.Distinct()];
-        string[] topics = [.. faults.Select(fault => fault.Topic).Distinct()];
-        if (topics.Length > 0)
+        foreach (IGrouping<bool, TopicFault> faults in reported.Distinct().GroupBy(fault => fault.IsMissing))
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "internal-topics",
-                $"The settings of {string.Join(", ", topics)} can lose records", topics)
+            string[] topics = [.. faults.Select(fault => fault.Topic).Distinct()];
+            string[] texts = [.. faults.Select(fault => fault.Text)];
+            string names = string.Join(", ", topics);
+            (string id, string message) = faults.Key
+                ? ("too-few-brokers", $"Clients wait for {names}, which cannot be created")
+                : ("internal-topics", $"The settings of {names} can lose records");
+            yield return new HealthReason(HealthStatus.Yellow, id, message, topics)
             {
-                Details = [.. faults.Select(fault => fault.Text), Advice],
+                Details = faults.Key ? texts : [.. texts, Advice],
             };
         }
     }

@@ -27,7 +27,8 @@ public sealed record HealthReason(
 }
 
 /// <summary>A wrong setting of one of the cluster's own topics, with its remedy.</summary>
-internal sealed record TopicFault(string Topic, string Text);
+/// <param name="IsMissing">True if the setting prevents the creation of the topic.</param>
+internal sealed record TopicFault(string Topic, string Text, bool IsMissing = false);
 
 /// <summary>A node that does not respond to this one.</summary>
 /// <param name="SinceMs">The time of its last response, or of the first attempt if there was none.</param>

@@ -44,7 +44,7 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
             [.. node.Disks], listeners.Any(listener => listener.AcceptsUnsignedTokens))
         {
             MirrorFaults = MirrorHealth.FaultsOf(node.Mirrors.DescribeLocal(), time.GetUtcNow()),
-            TopicFaults = InternalTopicHealth.FaultsOf(node.Image, node.Config),
+            TopicFaults = InternalTopicHealth.FaultsOf(node),
             Scan = node.Scan,
             MetadataDisk = node.MetadataDisk,
         };

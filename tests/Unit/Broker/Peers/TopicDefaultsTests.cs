@@ -60,8 +60,25 @@ public sealed class TopicDefaultsTests
             text => Assert.Contains("--replication-factor 3", text));
     }
 
+    [Theory]
+    [InlineData(0, "offsets.topic.replication.factor")]
+    [InlineData(1, "transaction.state.log.replication.factor")]
+    [InlineData(2, "share.coordinator.state.topic.replication.factor")]
+    public void Health_TooFewBrokersForATopic_NamesItsKeyOnceAClientWaits(sbyte coordinator, string key)
+    {
+        ManualCluster cluster = new($"{key}=4");
+        Assert.Empty(Faults(cluster));
+
+        cluster.Call<FindCoordinatorResponse>(
+            new FindCoordinatorRequest { KeyType = coordinator, CoordinatorKeys = ["g:AAAAAAAAAAcAAAAAAAAABw:0"] });
+        cluster.Advance(1000);
+
+        var reason = Assert.Single(InternalTopicHealth.Reasons(InternalTopicHealth.FaultsOf(cluster.Nodes[1]) ?? []));
+        Assert.StartsWith($"{key} is 4, but the cluster has 3 brokers", Assert.Single(reason.Details!));
+    }
+
     private static IEnumerable<string> Faults(ManualCluster cluster) =>
-        InternalTopicHealth.FaultsOf(cluster.Nodes[1].Image, cluster.Nodes[1].Config)?.Select(one => one.Text) ?? [];
+        InternalTopicHealth.FaultsOf(cluster.Nodes[1])?.Select(one => one.Text) ?? [];
 
     private static (int, int)? LookUp(ManualCluster cluster, string name, int node = 1)
     {

@@ -101,7 +101,8 @@ public sealed class KeyEffectTests
         HashSet<string> names = [];
         foreach (SyntaxToken token in SourceTree.Parse(file).DescendantTokens())
         {
-            if (token.IsKind(SyntaxKind.StringLiteralToken))
+            if (token.IsKind(SyntaxKind.StringLiteralToken)
+                || (token.IsKind(SyntaxKind.InterpolatedStringTextToken) && token.ValueText.EndsWith('.')))
             {
                 names.Add(token.ValueText);
             }

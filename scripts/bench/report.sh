@@ -5,7 +5,7 @@
 #   --write    puts the tables into docs/speed.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
 #   PART       start, failover, traffic, partitions, brokers, copies or clients. The default is all of them
-# It takes more than an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.
+# It takes about an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a folder of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the folder for the nodes' data).
 set -euo pipefail

@@ -57,9 +57,9 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
     /// <summary>Returns the broker's key for a setting of a coordinator's topic.</summary>
     public static string KeyOf(string topic, string setting) => topic switch
     {
-        TopicNames.ConsumerOffsets => $"offsets.topic.{setting}",
-        TopicNames.TransactionState => $"transaction.state.log.{setting}",
-        TopicNames.ShareGroupState => $"share.coordinator.state.topic.{setting}",
+        TopicNames.ConsumerOffsets => "offsets.topic." + setting,
+        TopicNames.TransactionState => "transaction.state.log." + setting,
+        TopicNames.ShareGroupState => "share.coordinator.state.topic." + setting,
         _ => throw new ArgumentOutOfRangeException(nameof(topic), topic, "no coordinator has this topic"),
     };
 

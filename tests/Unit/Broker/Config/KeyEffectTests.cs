@@ -101,8 +101,7 @@ public sealed class KeyEffectTests
         HashSet<string> names = [];
         foreach (SyntaxToken token in SourceTree.Parse(file).DescendantTokens())
         {
-            if (token.IsKind(SyntaxKind.StringLiteralToken)
-                || (token.IsKind(SyntaxKind.InterpolatedStringTextToken) && token.ValueText.EndsWith('.')))
+            if (token.IsKind(SyntaxKind.StringLiteralToken))
             {
                 names.Add(token.ValueText);
             }

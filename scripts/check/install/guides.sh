@@ -8,8 +8,7 @@ unset KRAFTSHARP_BOOTSTRAP KRAFTSHARP_COMMAND_CONFIG
 # run PAGE BLOCK TEXT: the block must succeed and print the text.
 run() {
   doc_block "$1" sh "$2" | sed s/HOST/localhost/ >block
-  timeout 180 bash -eo pipefail block >block.log 2>&1 || fail "$1, block $2 failed"
-  grep -qF -- "$3" block.log || fail "$1, block $2: no '$3'"
+  timeout 180 bash -eo pipefail block >block.log 2>&1 && grep -qF -- "$3" block.log || fail "$1, block $2: no '$3'"
   passed "$1, block $2"
 }
 

@@ -5,7 +5,7 @@ namespace KRaftSharp.Broker.Topics;
 /// <summary>The topic of the schema registry, and the conditional appends that only this topic accepts.</summary>
 /// <remarks>A producer's batch must have base offset 0. Here, base offset N + 1 means "append only at offset N" (the
 /// idea of KIP-27). A leader that does not know this rule rejects the batch, which is safe.</remarks>
-internal static class SchemasTopic
+public static class SchemasTopic
 {
     public const string Name = "_schemas";
 

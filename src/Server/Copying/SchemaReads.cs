@@ -8,7 +8,6 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Registry;
 using KRaftSharp.Registry.State;
-using KRaftSharp.Server.SchemaRegistry;
 
 namespace KRaftSharp.Server.Copying;
 
@@ -55,7 +54,7 @@ internal static class SchemaReads
     {
         try
         {
-            ids.Add(SchemaTopicLog.RecordsOf(batches, ref offset));
+            ids.Add(SchemaBatches.RecordsOf(batches, ref offset));
             return offset;
         }
         catch (Exception error) when (error is IOException or RegistryException)

@@ -7,6 +7,7 @@ using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Registry.Storage;
+using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Server.SchemaRegistry;
 
@@ -14,9 +15,7 @@ namespace KRaftSharp.Server.SchemaRegistry;
 /// <param name="hasJoined">False while the node's metadata may still lack the topic.</param>
 internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISchemaLog
 {
-    private const string MaxIdsHeader = "kraftsharp.max.ids";
     private const int FetchBytes = 1024 * 1024;
-    private const int MaxDecompressedBytes = 64 * 1024 * 1024;
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     private readonly BrokerRequests _reads = new(node.Peers, "schema-reads", CallTimeout);
@@ -76,7 +75,7 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
         using RecordBatchBuilder builder = new();
         foreach (SchemaRecord record in records)
         {
-            RecordHeader[] headers = record.MaxIds is { } ids ? [new(MaxIdsHeader, ids)] : [];
+            RecordHeader[] headers = record.MaxIds is { } ids ? [new(SchemaBatches.MaxIdsHeader, ids)] : [];
             builder.Append(record.TimestampMs, record.Key, RecordHeader.NullIfNoArray(record.Value), headers);
         }
 
@@ -103,49 +102,12 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
                     50001, "This node may not use the topic _schemas. Add its principal to super.users"),
                 ErrorCode.InvalidRecord => new RegistryException(
                     50001, "The leader of _schemas does not support the registry. Upgrade it, or move the partition"),
-                ErrorCode.CorruptMessage => new IOException("its log is damaged on the leader"),
+                ErrorCode.CorruptMessage => SchemaBatches.Damaged(),
                 ErrorCode.LeaderNotAvailable => new IOException("it has no leader"),
                 ErrorCode.NetworkException => new IOException("a broker cannot be reached"),
                 _ => new IOException(ErrorCodes.KafkaName(error)),
             };
         }
-    }
-
-    /// <summary>Returns the records from an offset on, and moves the offset past them.</summary>
-    public static List<SchemaRecord> RecordsOf(ReadOnlySpan<byte> bytes, ref long offset)
-    {
-        List<SchemaRecord> records = [];
-        for (RecordBatchEnumerator batches = new(bytes); batches.MoveNext();)
-        {
-            RecordBatchView batch = batches.Current;
-            Check(batch.IsCrcValid() ? ErrorCode.None : ErrorCode.CorruptMessage);
-            using RecordReader reader = new(batch, MaxDecompressedBytes);
-            while (!batch.IsControl && reader.MoveNext())
-            {
-                ref readonly RecordView record = ref reader.Current;
-                if (record.Offset >= offset)
-                {
-                    records.Add(new SchemaRecord(record.Key.ToArray(), record.HasValue ? record.Value.ToArray() : null)
-                    {
-                        Offset = record.Offset,
-                        TimestampMs = record.Timestamp,
-                        MaxIds = MaxIdsOf(record),
-                    });
-                }
-            }
-
-            offset = reader.Error == RecordErrorKind.None
-                ? batch.NextOffset
-                : throw new RegistryException(50001, $"Cannot read _schemas at offset {offset}: {reader.Error}");
-        }
-
-        return records;
-    }
-
-    private static byte[]? MaxIdsOf(in RecordView record)
-    {
-        RecordHeaderEnumerator headers = record.Headers;
-        return headers.MoveNext() && headers.Current.KeyText == MaxIdsHeader ? headers.Current.Value.ToArray() : null;
     }
 
     /// <summary>Returns null if the offset is outside the log.</summary>
@@ -159,7 +121,7 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
 
         Check(data.ErrorCode);
         long next = offset;
-        List<SchemaRecord> records = RecordsOf((data.Records ?? default).Span, ref next);
+        List<SchemaRecord> records = SchemaBatches.RecordsOf((data.Records ?? default).Span, ref next);
         return next > offset || offset >= data.HighWatermark
             ? new SchemaPage(topic.Image.Id.ToString(), records, next, data.HighWatermark, isRestart)
             : throw new IOException($"the leader returned no records at offset {offset}");

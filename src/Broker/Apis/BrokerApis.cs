@@ -14,7 +14,6 @@ using KRaftSharp.Broker.Handlers.Security;
 using KRaftSharp.Broker.Handlers.ShareState;
 using KRaftSharp.Broker.Handlers.Sharing;
 using KRaftSharp.Broker.Handlers.Transactions;
-using KRaftSharp.Broker.Mirroring;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Quotas;
@@ -24,7 +23,6 @@ using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions;
 using KRaftSharp.Broker.Telemetry;
 using KRaftSharp.Broker.Topics;
-using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
@@ -59,8 +57,7 @@ internal sealed class BrokerApis(
         .Add(ApiKey.OffsetForLeaderEpoch, new OffsetForLeaderEpochHandler(replicas))
         .Add(ApiKey.DeleteRecords, new DeleteRecordsHandler(replicas));
 
-    public void AddCluster(
-        StoreCheck? checkStores, DynamicVariables variables, Func<Task> imageApplied, MirrorLeaders copies)
+    public void AddCluster(StoreCheck? checkStores, DynamicVariables variables, Func<Task> imageApplied)
     {
         NodeConfig config = node.Config;
         Func<MetadataImage> image = node.Image;
@@ -71,8 +68,7 @@ internal sealed class BrokerApis(
             .Add(CommonApis.AclChanges, new AclsHandler(new ForwardingHandler(forwarder)))
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(new ForwardingHandler(forwarder)))
             .Add(ApiKey.Metadata, new NewLeaderDelay(
-                new MetadataHandler(image, node.ClusterId, config.NodeId, creator, copies.OriginOf), replicas,
-                imageApplied))
+                new MetadataHandler(image, node.ClusterId, config.NodeId, creator), replicas, imageApplied))
             .Add(ApiKey.DescribeCluster, new DescribeClusterHandler(
                 ListenerKind.Broker, node.ClusterId, image, () => MetadataHandler.AnyBroker(image(), config.NodeId)))
             .Add(ApiKey.DescribeTopicPartitions, new DescribeTopicPartitionsHandler(
@@ -86,9 +82,8 @@ internal sealed class BrokerApis(
                 [TopicNames.ConsumerOffsets, TopicNames.TransactionState, TopicNames.ShareGroupState]));
     }
 
-    public void AddLogDirectories(
-        LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned, TierStats? tiers) => Table
-        .Add(ApiKey.DescribeLogDirs, new DescribeLogDirsHandler(logs, storage, isCordoned, tiers))
+    public void AddLogDirectories(LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned) => Table
+        .Add(ApiKey.DescribeLogDirs, new DescribeLogDirsHandler(logs, storage, isCordoned))
         .Add(ApiKey.AlterReplicaLogDirs, new AlterReplicaLogDirsHandler(logs, replicas));
 
     public void AddGroups(GroupCoordinator coordinator, GroupAdmin admin, GroupConfigReader configs)
@@ -145,14 +140,9 @@ internal sealed class BrokerApis(
         .Add(ApiKey.DescribeTransactions, new DescribeTransactionsHandler(coordinator))
         .Add(ApiKey.ListTransactions, new ListTransactionsHandler(coordinator, node.Time));
 
-    public void AddOwnMessages(DiskMonitor stalls, MirrorLeaders copies)
-    {
+    public void AddOwnMessages(DiskMonitor stalls) =>
         node.Own.Serve(Table.Kind, OwnMessages.WriteCheck, async (question, _) =>
             (await stalls.RespondAsync(WriteCheck.Of(question))).ToData());
-        node.Own.Serve(Table.Kind, OwnMessages.CopyQuery, async (query, _) => await copies.RespondAsync(query));
-        node.Own.Serve(Table.Kind, OwnMessages.Restore, async (step, _) =>
-            await new RestoreSteps(step, copies).RunAsync());
-    }
 
     /// <summary>Adds the APIs of KIP-714. Without a receiver they are served but not advertised, as in Kafka.</summary>
     public void AddTelemetry(ClientTelemetry telemetry)

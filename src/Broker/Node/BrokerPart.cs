@@ -2,8 +2,6 @@ using System.Globalization;
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
-using KRaftSharp.Broker.Mirroring;
-using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
@@ -42,8 +40,9 @@ internal sealed class BrokerPart
     private readonly ClientQuotas _quotas;
     private readonly StallPart _stalls;
     private readonly ReplicaRepairs _repairs;
+    private IReadOnlyList<IBrokerPart> _parts = [];
 
-    public BrokerPart(NodeCore core, NodeStorage storage, MirrorServices mirrors)
+    public BrokerPart(NodeCore core, NodeStorage storage)
     {
         _core = core;
         NodeEnvironment environment = core.Environment;
@@ -57,9 +56,6 @@ internal sealed class BrokerPart
             NodeOptionsFactory.MaxPartitions(core.Config, environment.HeapLimitBytes));
         _lifecycle = new BrokerLifecycle(
             core.Config, _identity, _heartbeats, environment.Time, core.Logger, environment.OnFatalError);
-        Tiering = TieringOptions.IsEnabled(core.Config)
-            ? new TieringPart(core, _forwarding, _directories.HandleError)
-            : null;
         _replicas = new ReplicaManager(new ReplicaManagerServices
         {
             Options = NodeOptionsFactory.Replication(core.Config),
@@ -76,7 +72,6 @@ internal sealed class BrokerPart
             Offload = environment.Offload,
             Cores = environment.Cores,
             FetcherCount = NodeOptionsFactory.FetcherCount(core.Config),
-            Tier = Tiering?.Followers,
             MoveBytesPerSecond = _directories.MoveBytesPerSecond,
             OnStorageError = _directories.HandleError,
             OnFatalError = environment.OnFatalError,
@@ -95,8 +90,6 @@ internal sealed class BrokerPart
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
         _repairs = new ReplicaRepairs(new RepairServices(
             _replicas, _logs, new BrokerRequests(core.Peers, "repair", RepairTimeout), _directories.HandleError));
-        Mirrors = new MirrorLeaders(mirrors, _replicas);
-        _replicas.Observe(Mirrors);
         Processor = new RequestProcessor(NewTable(forwarder), environment.Time, core.RequestLogger)
         {
             OnFatalError = environment.OnFatalError,
@@ -109,10 +102,8 @@ internal sealed class BrokerPart
 
     public ReplicaManager Replicas => _replicas;
 
-    /// <summary>Null without tiered storage.</summary>
-    public TieringPart? Tiering { get; }
-
-    public MirrorLeaders Mirrors { get; }
+    public BrokerServices Services => new(
+        _replicas, _logs, _forwarding, _identity.IncarnationId, _core.Environment.Time, _directories.HandleError);
 
     public TopicCreator Creator { get; }
 
@@ -131,13 +122,24 @@ internal sealed class BrokerPart
 
     public bool IsLoadingCoordinators => _groups.IsLoading || _transactions.Coordinator.Runtime.IsLoading;
 
+    /// <summary>Takes over the start and the stop of the parts from above.</summary>
+    /// <exception cref="NodeConfigException">The config enables tiered storage, and no part supplies it.</exception>
+    public void Adopt(IReadOnlyList<IBrokerPart> parts) =>
+        _parts = _replicas.HasTier || !TieringOptions.IsEnabled(_core.Config)
+            ? parts
+            : throw new NodeConfigException("Tiered storage is enabled, but the node has no store.");
+
     /// <summary>Completes when the broker is unfenced.</summary>
     public Task StartAsync(MetadataLoader loader)
     {
         // Replicas subscribe first, so they have applied every offset that the lifecycle reports to the controller.
         MetadataGuard guard = new(_core.Config, _replicas, _lifecycle.Abort);
         loader.Subscribe(new RegistrationGate(_core.Config.NodeId, _identity.IncarnationId, guard));
-        Tiering?.Start(loader, _replicas, _identity.IncarnationId);
+        foreach (IBrokerPart part in _parts)
+        {
+            part.Start();
+        }
+
         loader.Subscribe(_directories);
         loader.Subscribe(_cleaner);
         loader.Subscribe(_groups.Coordinator);
@@ -177,13 +179,16 @@ internal sealed class BrokerPart
         await _repairs.DisposeAsync();
         long epoch = _lifecycle.Epoch;
         _lifecycle.Dispose();
-        Mirrors.Dispose();
         _stalls.Dispose();
         _shares.Dispose();
         _directories.Dispose();
         _groups.Shutdown();
         _transactions.Dispose();
-        await (Tiering?.StopAsync() ?? Task.CompletedTask);
+        foreach (IBrokerPart part in _parts.Reverse())
+        {
+            await part.StopAsync();
+        }
+
         await _cleaner.Cleaner.StopAsync();
         await Scans.StopAsync();
         await _replicas.ShutdownAsync();
@@ -198,13 +203,13 @@ internal sealed class BrokerPart
         BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder, Creator);
         apis.AddRecords(_transactions.Verifier, _quotas);
         DynamicVariables variables = new(_core.Config, _core.Environment.NewConfigSources);
-        apis.AddCluster(_core.Environment.CheckStores, variables, () => _core.Loader.Applied, Mirrors);
-        apis.AddLogDirectories(_logs, _core.Environment.Storage, _directories.IsCordoned, Tiering?.Stats);
+        apis.AddCluster(_core.Environment.CheckStores, variables, () => _core.Loader.Applied);
+        apis.AddLogDirectories(_logs, _core.Environment.Storage, _directories.IsCordoned);
         apis.AddTelemetry(_telemetry.Telemetry);
         _groups.AddTo(apis, _shares.ClearGroupAsync);
         _shares.AddTo(apis);
         _transactions.AddTo(apis);
-        apis.AddOwnMessages(_stalls.Monitor, Mirrors);
+        apis.AddOwnMessages(_stalls.Monitor);
         _core.OwnHandlers.Serve(
             ListenerKind.Broker, OwnMessages.AcceptLoss,
             (request, _) => Task.FromResult<AcceptLossResultData?>(_repairs.Respond(request)));

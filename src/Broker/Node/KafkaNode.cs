@@ -3,8 +3,6 @@ using KRaftSharp.Broker.Clocks;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Liveness;
-using KRaftSharp.Broker.Mirroring;
-using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Network.Requests;
@@ -13,7 +11,6 @@ using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Scanning;
 using KRaftSharp.Broker.Security.Authorization;
-using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
@@ -38,6 +35,7 @@ public sealed class KafkaNode
     private readonly NodeCore _core;
     private readonly ControllerPart? _controller;
     private readonly BrokerPart? _broker;
+    private readonly IBrokerPart[] _parts;
     private readonly NodeStorage _storage;
     private readonly SpacePart _space;
     private readonly ControllerChannel _userChannel;
@@ -48,6 +46,12 @@ public sealed class KafkaNode
     /// cluster.</exception>
     /// <exception cref="StorageException">The storage cannot be read, or another process holds it.</exception>
     public KafkaNode(NodeEnvironment environment, NodeConfig config)
+        : this(environment, config, [])
+    {
+    }
+
+    /// <inheritdoc cref="KafkaNode(NodeEnvironment, NodeConfig)"/>
+    internal KafkaNode(NodeEnvironment environment, NodeConfig config, IReadOnlyList<PartFactory> parts)
     {
         ILogger logger = environment.Loggers.CreateLogger("kraftsharp.node");
         _space = new SpacePart(environment, config, logger);
@@ -88,15 +92,16 @@ public sealed class KafkaNode
                 environment.Loggers.CreateLogger("kraftsharp.controller")));
         }
 
-        MirrorServices mirrors = _core.NewMirrorServices(_userChannel);
         if (config.IsBroker)
         {
             _broker = new BrokerPart(
-                _core with { Environment = _core.TrackedEnvironment with { Time = time } }, _storage, mirrors);
+                _core with { Environment = _core.TrackedEnvironment with { Time = time } }, _storage);
             _broker.Lifecycle.Announce = _silence is null ? null : _silence.Announce;
         }
 
-        Mirrors = new MirrorOperations(mirrors, _broker?.Mirrors);
+        PartServices services = new(_core, _userChannel, _broker?.Services);
+        _parts = [.. parts.Select(create => create(services)).OfType<IBrokerPart>()];
+        _broker?.Adopt(_parts);
         Listeners = [.. config.Listeners.Select(ServedBy)];
 
         // Applying committed records can be slow and must not block the quorum.
@@ -115,8 +120,6 @@ public sealed class KafkaNode
     internal UserRequests UserRequests { get; }
 
     internal BrokerConnections Peers => _core.Peers;
-
-    internal MirrorOperations Mirrors { get; }
 
     internal NodeEnvironment Environment => _core.Environment;
 
@@ -159,9 +162,6 @@ public sealed class KafkaNode
     /// <summary>The metrics pushed by clients. Null on a dedicated controller.</summary>
     internal TelemetryPart? Telemetry => _broker?.Telemetry;
 
-    /// <summary>The numbers of tiered storage. Null without it.</summary>
-    internal TierStats? TierStats => _broker?.Tiering?.Stats;
-
     /// <summary>The state of the scans for damage. Null on a dedicated controller.</summary>
     internal ScanStatus? Scan => _broker?.Scans.Status;
 
@@ -198,8 +198,8 @@ public sealed class KafkaNode
     /// <summary>Sets or clears the operator's fence. A fenced broker continues to replicate.</summary>
     public void SetOperatorFence(bool isFenced) => _broker?.Lifecycle.SetOperatorFence(isFenced);
 
-    /// <inheritdoc cref="TieringPart.CheckStoreAsync"/>
-    internal Task CheckStoreAsync() => _broker?.Tiering?.CheckStoreAsync() ?? Task.CompletedTask;
+    /// <summary>Returns null if the node has no such part.</summary>
+    internal T? Part<T>() where T : class, IBrokerPart => _parts.OfType<T>().FirstOrDefault();
 
     /// <summary>Completes when the quorum has a leader and this node's broker (if it is one) is unfenced.</summary>
     public async Task StartAsync()

@@ -3,7 +3,6 @@ using KRaftSharp.Broker.Apis.Rules;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Handlers.Configs;
-using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
@@ -49,10 +48,6 @@ internal sealed record NodeCore(
             Authorizer, () => Loader.Current, Config.GetBool("auto.create.topics.enable"),
             Config.GetBool("delete.topic.enable")),
         OwnHandlers);
-
-    public MirrorServices NewMirrorServices(ControllerChannel controller) => new(
-        new MirrorStore(controller, Loader, Environment.OtherThread), Peers, Environment.Time,
-        Environment.Loggers.CreateLogger("kraftsharp.mirror"), Environment.MirrorSources);
 
     public ControllerChannel NewControllerChannel(string purpose) => new(
         () => ActiveController, Environment.ControllerTransport, Environment.Time, purpose, Environment.OnFatalError);

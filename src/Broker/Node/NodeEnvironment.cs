@@ -1,9 +1,6 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Log.Directories;
-using KRaftSharp.Log.Remote;
-using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
@@ -19,12 +16,6 @@ public sealed record NodeEnvironment(
 {
     /// <summary>The connections to controller listeners, whose security can differ from that between brokers.</summary>
     public ITransport ControllerTransport { get => field ?? Transport; init; }
-
-    /// <summary>The store of tiered storage, or null without it. Its owner disposes it.</summary>
-    public IObjectStore? ObjectStore { get; init; }
-
-    /// <summary>The names and the form of the objects in <see cref="ObjectStore"/>.</summary>
-    public LayoutOptions Layout { get; init; } = new();
 
     /// <summary>The same clock as <see cref="Time"/>, with timers that do not wait for other work.</summary>
     internal TimeProvider PulseTime { get => field ?? Time; init; }
@@ -46,9 +37,6 @@ public sealed record NodeEnvironment(
 
     /// <summary>Opens the sources of config providers for dynamic configs. Null where there are none.</summary>
     internal Func<IConfigSources>? NewConfigSources { get; init; }
-
-    /// <summary>Connects mirrors to their sources. Null where there are no other clusters.</summary>
-    internal MirrorSourceFactory? MirrorSources { get; init; }
 
     /// <summary>Called on a violated invariant or a fatal disk error. The process must exit.</summary>
     public Action<Exception> OnFatalError { get; init; } = static error => throw error;

@@ -56,7 +56,6 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             EndpointOf = _brokers.EndpointOf,
             BrokerEpoch = settings.BrokerEpoch,
             Throttle = _throttles.Follower,
-            Tier = settings.Tier,
             Offload = settings.Offload ?? (static work => work()),
             OnStorageError = settings.OnStorageError,
         });
@@ -211,7 +210,14 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     internal void NoteRejected(string topic, int partition, ReadOnlySpan<byte> records, ErrorCode error) =>
         _services.Rejected.Add(topic, partition, records, error, _services.NowMs);
 
-    internal void ReadRemoteWith(IRemoteReads reads) => _services.RemoteReads = reads;
+    internal bool HasTier => _services.RemoteReads is not null;
+
+    /// <summary>Adds tiered storage, before the node serves.</summary>
+    internal void UseTier(IRemoteReads reads, ITieredFollowers followers)
+    {
+        _services.RemoteReads = reads;
+        _fetchers.UseTier(followers);
+    }
 
     /// <inheritdoc cref="FetcherManager.Replace"/>
     internal void ReplaceFetcher(int leaderId) => _fetchers.Replace(leaderId);

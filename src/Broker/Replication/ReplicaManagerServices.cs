@@ -1,4 +1,3 @@
-using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Space;
@@ -53,9 +52,6 @@ public sealed record ReplicaManagerServices
 
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
-
-    /// <summary>Null on a node without tiered storage.</summary>
-    internal ITieredFollowers? Tier { get; init; }
 
     /// <summary>Receives the errors of all work on logs. A log directory that failed goes offline, and the node
     /// continues if it can. Any other error ends the node.</summary>

@@ -10,12 +10,15 @@ using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Broker.Security;
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Mirroring.Copies;
+using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Server.Stores;
 using Microsoft.Extensions.Logging;
 
@@ -65,8 +68,6 @@ public sealed class KafkaServer : IAsyncDisposable
         NodeEnvironment environment = new(services.Storage, transport, time, random, loggers)
         {
             ControllerTransport = _monitor,
-            ObjectStore = _store?.Store,
-            Layout = _store?.Layout ?? new(),
             PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
             GcPauseMs = new GcPauses().NextMs,
             HeapLimitBytes = BytePool.HeapLimitBytes,
@@ -74,7 +75,6 @@ public sealed class KafkaServer : IAsyncDisposable
             HashSecret = NewSecret(),
             CheckStores = Security.Renewal.Check,
             NewConfigSources = static () => new LimitedSources(),
-            MirrorSources = AdminPart.LoginsOf(config).SourcesOn(time, services.Transport),
             OnFatalError = onFatalError,
             LogLevels = levels ?? new LogLevels(),
             ForEach = new Workers(config.GetInt("num.recovery.threads.per.data.dir")).ForEach,
@@ -84,7 +84,7 @@ public sealed class KafkaServer : IAsyncDisposable
         {
             Ports = _sockets.Bind(config.Listeners);
             ListenerSockets.CheckHttpAddresses(config);
-            Node = new KafkaNode(environment, config.WithBoundPorts(Ports));
+            Node = new KafkaNode(environment, config.WithBoundPorts(Ports), PartsOf(config));
         }
         catch
         {
@@ -137,7 +137,7 @@ public sealed class KafkaServer : IAsyncDisposable
         await Security.StartAsync();
         await _monitor.CheckVoterIsAbsentAsync();
         await (_store?.StartAsync() ?? Task.CompletedTask);
-        await Node.CheckStoreAsync();
+        await (Node.Part<TieringPart>()?.CheckStoreAsync() ?? Task.CompletedTask);
         foreach (NodeListener listener in Node.Listeners)
         {
             SocketListener socket = Listen(listener, services[listener.Kind]);
@@ -182,6 +182,12 @@ public sealed class KafkaServer : IAsyncDisposable
         _store?.Dispose();
         await _admin.DisposeAsync();
     }
+
+    private PartFactory[] PartsOf(NodeConfig config) =>
+    [
+        TieringPart.With(_store?.Store, _store?.Layout),
+        MirrorPart.With(AdminPart.LoginsOf(config).SourcesOn(_services.Time, _services.Transport), SchemaTopicLog.Open),
+    ];
 
     private NodeStore OpenStore(NodeConfig config, StoreConfig store, ILoggerFactory loggers) => new(
         config, store,

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Server.Mirroring.Sync;
 using KRaftSharp.Server.Operations;
@@ -51,8 +52,8 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
 
         if (!command.IsDryRun && result.Error == ErrorCode.None)
         {
-            await node.Mirrors.Store.AlterAsync(altered, login);
-            await (command.AcceptsLoss ? findings.AcceptAsync(node.Mirrors.Store) : Task.CompletedTask);
+            await node.Mirrors().Store.AlterAsync(altered, login);
+            await (command.AcceptsLoss ? findings.AcceptAsync(node.Mirrors().Store) : Task.CompletedTask);
             Task round = lead.SyncOf(altered)?.FirstRound ?? Task.CompletedTask;
             await Task.WhenAny(round, Task.Delay(FirstRoundWait, time));
         }

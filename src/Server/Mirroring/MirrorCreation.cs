@@ -7,6 +7,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Server.Mirroring.Sync;
 using KRaftSharp.Server.Operations;
@@ -62,7 +63,7 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         CopyPlan plan = Plan();
         if (!command.IsDryRun)
         {
-            await node.Mirrors.Store.CreateAsync(mirror, login);
+            await node.Mirrors().Store.CreateAsync(mirror, login);
 
             // The mirror exists now, and its rounds store the plan again.
             await MirrorGaps.StoreAsync(plan, node, name).ConfigureAwait(

@@ -7,6 +7,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Server.Mirroring.Copies;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Mirroring;
@@ -103,7 +104,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
     }
 
     /// <summary>Waits until this node knows all earlier changes, if there is a controller to ask.</summary>
-    private async Task CatchUpAsync(string mirror) => await node.Mirrors.Store.CatchUpAsync(new CopyOwner(mirror))
+    private async Task CatchUpAsync(string mirror) => await node.Mirrors().Store.CatchUpAsync(new CopyOwner(mirror))
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
     private async Task<MirrorResult> ForwardAsync(int broker, MirrorCommand command)

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Server.Mirroring;
@@ -11,7 +12,7 @@ internal static class MirrorStatuses
 {
     public static async Task<MirrorStatus> OfAsync(KafkaNode node, MirrorDefinition mirror)
     {
-        IReadOnlyList<MirroredTopicStatus> copies = await node.Mirrors.DescribeAsync(mirror.Name);
+        IReadOnlyList<MirroredTopicStatus> copies = await node.Mirrors().DescribeAsync(mirror.Name);
         MirrorNotes notes = new(node.Image.Mirrors, mirror.Name);
         SortedDictionary<string, TopicStatus> topics = new(StringComparer.Ordinal);
         Dictionary<string, string> blocked = notes.Of(MirrorNotes.Blocked);

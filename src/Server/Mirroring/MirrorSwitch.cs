@@ -5,6 +5,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Copying;
 using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Mirroring.Sync;
 using KRaftSharp.Server.Operations;
 
@@ -41,7 +42,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         {
             if (!command.IsDryRun)
             {
-                topics = await node.Mirrors.PromoteAsync(mirror.Name, _pattern.Matches, SyncAsync, command.TimeoutMs);
+                topics = await node.Mirrors().PromoteAsync(mirror.Name, _pattern.Matches, SyncAsync, command.TimeoutMs);
             }
             else if (Topics.FirstOrDefault(topic => topic.State.Phase == CopyPhase.Stopped) is ({ } name, var state))
             {
@@ -86,7 +87,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         HashSet<string> closed = [.. Closed];
         PlanItem[] ends =
         [
-            .. (await node.Mirrors.DescribeAsync(mirror.Name)).Where(one => closed.Contains(one.Topic))
+            .. (await node.Mirrors().DescribeAsync(mirror.Name)).Where(one => closed.Contains(one.Topic))
                 .Select(MirrorGaps.AtFailover),
         ];
         List<PlanItem> applications = await new SwitchedApplications(node, closed).AtFailoverAsync();
@@ -99,7 +100,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         // First, so that a source that returns brings no new topic.
         await EndIfWholeAsync();
         await RememberAsync(ends);
-        SwitchResult result = await node.Mirrors.FailoverAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
+        SwitchResult result = await node.Mirrors().FailoverAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
         List<AbortedPart> aborted = result.Aborted
             .Select(one => new AbortedPart(one.Topic, one.Partition, one.ProducerId, one.FirstOffset)).ToList();
         MirrorResult changed = Changed([.. result.Topics], aborted, plan);
@@ -121,7 +122,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         List<string> forgotten = PlanText.Lines(Topics.SelectMany(topic => findings.HolesOf(topic.Name, topic.State)));
         if (!command.IsDryRun)
         {
-            await node.Mirrors.Store.DeleteAsync(mirror.Name);
+            await node.Mirrors().Store.DeleteAsync(mirror.Name);
         }
         else if (Closed is [var closed, ..])
         {
@@ -155,7 +156,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
     // A promotion needs a complete round, and a dry run must not start one.
     private Task RehearseAsync(MirrorSync sync) => sync.Obstacle is { } error
         ? throw new MirrorException(error.Error, $"A promotion would fail now. {error.Message}")
-        : node.Mirrors.RehearseAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
+        : node.Mirrors().RehearseAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
 
     /// <summary>Keeps the last lags for the status. A repeated failover no longer knows them.</summary>
     private Task RememberAsync(PlanItem[] ends)
@@ -166,7 +167,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
             left.TryAdd($"{node.Image.Topics.ByName.GetValueOrDefault(end.Name)}", $"At the failover: {end.Detail}");
         }
 
-        return Notes.ReplaceAsync(node.Mirrors.Store, MirrorNotes.Left, left);
+        return Notes.ReplaceAsync(node.Mirrors().Store, MirrorNotes.Left, left);
     }
 
     // A mistyped pattern must not look like a switch.
@@ -206,7 +207,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
     }
 
     private Task EndIfWholeAsync() => command.Topics is null
-        ? node.Mirrors.Store.SetNotesAsync(mirror.Name, [new(MirrorNotes.Ended, command.Action.ToString())])
+        ? node.Mirrors().Store.SetNotesAsync(mirror.Name, [new(MirrorNotes.Ended, command.Action.ToString())])
         : Task.CompletedTask;
 
     private MirrorResult Changed(List<string> topics, List<AbortedPart> aborted, CopyPlan plan) => new()

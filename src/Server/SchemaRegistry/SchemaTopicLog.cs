@@ -23,6 +23,9 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
     private readonly EffectiveConfigs _configs = new(node.Config.Properties, node.Config.NodeId);
     private long _checkedLeadership;
 
+    /// <summary>Opens the topic on a node that has joined its cluster.</summary>
+    public static ISchemaLog Open(KafkaNode node) => new SchemaTopicLog(node, static () => true);
+
     public async Task<SchemaPage> ReadAsync(string topicId, long offset)
     {
         if (Find(_reads) is not { Image: var image } topic)

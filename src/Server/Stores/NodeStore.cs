@@ -1,6 +1,7 @@
 using System.Text;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
@@ -116,7 +117,7 @@ internal sealed class NodeStore : IDisposable
 
     /// <param name="node">The node that uses this store.</param>
     public StoreMonitor MonitorFor(KafkaNode node) =>
-        new(this, node, node.TierStats!, _services.Time, _services.Logger);
+        new(this, node, node.TierStats()!, _services.Time, _services.Logger);
 
     public void Dispose()
     {

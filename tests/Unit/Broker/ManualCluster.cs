@@ -3,11 +3,14 @@ using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Server.Mirroring.Copies;
+using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Testing.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -167,12 +170,14 @@ internal sealed class ManualCluster : SynchronizationContext
         NodeEnvironment environment = new(
             Disks[id], TransportOf(id), new NodeTime(this, id), new Prng((ulong)id + 2), loggers)
         {
-            MirrorSources = (_, _) => MirrorSource!,
-            ObjectStore = TieringOptions.IsEnabled(config)
-                ? new FaultyStore(Store, _time, new Prng((ulong)id)) { Faults = StoreFaults }
-                : null,
+            OnFatalError = error => _fault ??= error,
+            Offload = _offload,
         };
-        return new KafkaNode(environment with { OnFatalError = error => _fault ??= error, Offload = _offload }, config);
+        FaultyStore? store = TieringOptions.IsEnabled(config)
+            ? new FaultyStore(Store, _time, new Prng((ulong)id)) { Faults = StoreFaults }
+            : null;
+        PartFactory mirrors = MirrorPart.With((_, _) => MirrorSource!, SchemaTopicLog.Open);
+        return new KafkaNode(environment, config, [TieringPart.With(store), mirrors]);
     }
 
     private ITransport TransportOf(int id) => _asKafka34 is null

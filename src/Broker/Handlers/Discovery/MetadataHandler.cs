@@ -12,8 +12,7 @@ namespace KRaftSharp.Broker.Handlers.Discovery;
 /// the request; v13 top-level error.
 /// </summary>
 internal sealed class MetadataHandler(
-    Func<MetadataImage> image, string clusterId, int nodeId, TopicAutoCreator creator,
-    Func<string, CopyOriginData?> originOf) : IRequestHandler
+    Func<MetadataImage> image, string clusterId, int nodeId, TopicAutoCreator creator) : IRequestHandler
 {
     private const short WithNullForAll = 1;
     private const short WithListenerNotFound = 6;
@@ -78,20 +77,7 @@ internal sealed class MetadataHandler(
             }
         }
 
-        if (OwnMessages.CopyOrigin.IsIn(request.UnknownTags))
-        {
-            response.Topics.ForEach(AddOrigin);
-        }
-
         return response;
-    }
-
-    private void AddOrigin(MetadataResponse.MetadataResponseTopic topic)
-    {
-        if (topic.Name is { } name && originOf(name) is { } origin)
-        {
-            topic.UnknownTags = OwnMessages.CopyOrigin.Response.ToFields(origin);
-        }
     }
 
     /// <summary>Rejects topic ids and null names before v12. From v12, a null name in a request without any id gets

@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Network.Requests;
-using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
@@ -11,8 +10,8 @@ namespace KRaftSharp.Broker.Handlers.Maintenance;
 
 /// <summary>DescribeLogDirs v1-5 (KIP-113): the replicas in this node's log directories.</summary>
 /// <remarks>v3 top-level error; v4 total and usable bytes (KIP-827); v5 cordoned flag (KIP-1066).</remarks>
-internal sealed class DescribeLogDirsHandler(
-    LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned, TierStats? tiers = null) : IRequestHandler
+internal sealed class DescribeLogDirsHandler(LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned)
+    : IRequestHandler
 {
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
@@ -27,19 +26,8 @@ internal sealed class DescribeLogDirsHandler(
             response.Results.Add(Describe(directory, wanted, wantsStrays));
         }
 
-        if (tiers is not null && OwnMessages.Tiers.Read(request.UnknownTags) is { } name)
-        {
-            response.UnknownTags = OwnMessages.Tiers.Response.ToFields([.. tiers.Partitions()
-                .Where(one => one.IsListed && (name == OwnRequests.AllTopics || name == one.Partition.Topic))
-                .Select(Describe)]);
-        }
-
         return ValueTask.FromResult<IApiMessage?>(response);
     }
-
-    private TierSizes Describe(PartitionTier tier) => new(
-        tier.Partition.Topic, tier.Partition.Partition, logs.Get(tier.Partition)?.SizeBytes ?? 0, tier.RemoteBytes,
-        tier.TotalBytes, tier.CopyLagBytes, tier.Error ?? tiers!.Blocked);
 
     private DescribeLogDirsResponse.DescribeLogDirsResult Describe(
         LogDirectory directory, HashSet<TopicPartition>? wanted, bool wantsStrays)

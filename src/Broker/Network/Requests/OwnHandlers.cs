@@ -9,6 +9,7 @@ namespace KRaftSharp.Broker.Network.Requests;
 internal sealed class OwnHandlers
 {
     private readonly ConcurrentDictionary<(ListenerKind, OwnMessage), TryHandle> _handlers = new();
+    private readonly ConcurrentDictionary<(ListenerKind, OwnMessage), Action<IApiMessage, IApiMessage>> _amends = new();
 
     private delegate Task<TaggedFields?>? TryHandle(RequestContext context, IApiMessage carrier);
 
@@ -23,6 +24,11 @@ internal sealed class OwnHandlers
         ListenerKind kind, OwnMessage<T> message, Func<T, RequestContext, IApiMessage, Task<TaggedFields?>> handle) =>
         _handlers[(kind, message)] = (context, carrier) =>
             message.Read(carrier.UnknownTags) is { } value ? handle(value, context, carrier) : null;
+
+    /// <summary>Serves a message that asks for more fields in the ordinary response of its carrier.</summary>
+    /// <param name="amend">Takes the carrier and its response.</param>
+    public void Amend(ListenerKind kind, OwnMessage message, Action<IApiMessage, IApiMessage> amend) =>
+        _amends[(kind, message)] = amend;
 
     public IRequestHandler Before(ListenerKind kind, ApiKey key, IRequestHandler handler) =>
         OwnMessages.CarriedBy(key) is [_, ..] messages ? new Dispatcher(this, kind, messages, handler) : handler;
@@ -40,7 +46,33 @@ internal sealed class OwnHandlers
                 }
             }
 
-            return handler.HandleAsync(context, request);
+            return RunCarrierAsync(context, request);
+        }
+
+        private ValueTask<IApiMessage?> RunCarrierAsync(RequestContext context, IApiMessage request)
+        {
+            ValueTask<IApiMessage?> response = handler.HandleAsync(context, request);
+            foreach (OwnMessage message in messages)
+            {
+                if (message.IsIn(request.UnknownTags) && own._amends.TryGetValue((kind, message), out var amend))
+                {
+                    response = AmendAsync(request, response, amend);
+                }
+            }
+
+            return response;
+        }
+
+        private static async ValueTask<IApiMessage?> AmendAsync(
+            IApiMessage request, ValueTask<IApiMessage?> pending, Action<IApiMessage, IApiMessage> amend)
+        {
+            IApiMessage? response = await pending;
+            if (response is not null)
+            {
+                amend(request, response);
+            }
+
+            return response;
         }
 
         private async ValueTask<IApiMessage?> RespondAsync(
@@ -48,7 +80,7 @@ internal sealed class OwnHandlers
         {
             // The sender of a DescribeCluster also reads the list of brokers. Other carriers are not run.
             IApiMessage? response =
-                request is DescribeClusterRequest ? await handler.HandleAsync(context, request) : null;
+                request is DescribeClusterRequest ? await RunCarrierAsync(context, request) : null;
             if (response is not DescribeClusterResponse { ErrorCode: not ErrorCode.None }
                 && handle(context, request) is { } fields)
             {
@@ -56,7 +88,7 @@ internal sealed class OwnHandlers
                 response.UnknownTags = await fields;
             }
 
-            return response ?? await handler.HandleAsync(context, request);
+            return response ?? await RunCarrierAsync(context, request);
         }
     }
 }

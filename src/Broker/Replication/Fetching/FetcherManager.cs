@@ -22,6 +22,8 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
         _strand = new Strand { OnFatalError = services.OnStorageError };
     }
 
+    public void UseTier(ITieredFollowers followers) => _services.Tier = followers;
+
     public void Follow(Partition partition, int leaderId, int leaderEpoch) => _strand.Post(() =>
     {
         if (_isClosed)

@@ -25,8 +25,8 @@ internal sealed class FetcherServices
 
     public required ReplicationThrottle Throttle { get; init; }
 
-    /// <summary>Null on a node without tiered storage.</summary>
-    public ITieredFollowers? Tier { get; init; }
+    /// <summary>Null on a node without tiered storage. Set before the node serves.</summary>
+    public ITieredFollowers? Tier { get; set; }
 
     /// <summary>Takes a failed log directory offline. Any other error ends the node.</summary>
     public required Action<Exception> OnStorageError { get; init; }

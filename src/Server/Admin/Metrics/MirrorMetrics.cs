@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Server.Mirroring;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Server.Admin.Metrics;
@@ -17,7 +18,7 @@ internal sealed class MirrorMetrics(KafkaNode node) : IMetricsSource
             return;
         }
 
-        MirroredTopicStatus[] topics = [.. node.Mirrors.DescribeLocal()];
+        MirroredTopicStatus[] topics = [.. node.Mirrors().DescribeLocal()];
         sink.Metric(Prefix + "state", "gauge", "1 for the state of a mirrored topic.");
         foreach (MirroredTopicStatus one in topics)
         {

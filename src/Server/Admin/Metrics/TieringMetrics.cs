@@ -1,6 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
 using KRaftSharp.Server.Stores;
@@ -20,7 +21,7 @@ internal sealed class TieringMetrics(KafkaNode node, StoreMonitor? monitor) : IM
 
     public void Write(MetricsSink sink)
     {
-        if (monitor is null || node.TierStats is not { } stats)
+        if (monitor is null || node.TierStats() is not { } stats)
         {
             return;
         }

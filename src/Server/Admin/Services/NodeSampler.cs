@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Mirroring.Copies;
 
 namespace KRaftSharp.Server.Admin.Services;
 
@@ -43,7 +44,7 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
             double.IsNaN(node.RaftStats.CommitLatency.Average) ? null : node.RaftStats.CommitLatency.Average,
             [.. node.Disks], listeners.Any(listener => listener.AcceptsUnsignedTokens))
         {
-            MirrorFaults = MirrorHealth.FaultsOf(node.Mirrors.DescribeLocal(), time.GetUtcNow()),
+            MirrorFaults = MirrorHealth.FaultsOf(node.Mirrors().DescribeLocal(), time.GetUtcNow()),
             TopicFaults = InternalTopicHealth.FaultsOf(node),
             Scan = node.Scan,
             MetadataDisk = node.MetadataDisk,

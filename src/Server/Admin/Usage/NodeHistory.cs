@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Server.Mirroring.Copies;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Admin.Usage;
@@ -104,7 +105,7 @@ internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDis
         GroupRow[]? groups = usage.Groups?.Select(GroupRow.Of).ToArray();
         LatencyData? produce = node.Produce.Count > 0 ? node.Produce : null;
         LatencyData? fetch = node.Fetch.Count > 0 ? node.Fetch : null;
-        var mirrors = services.Node.Mirrors.DescribeLocal().GroupBy(topic => topic.Mirror).ToArray();
+        var mirrors = services.Node.Mirrors().DescribeLocal().GroupBy(topic => topic.Mirror).ToArray();
         lock (_lock)
         {
             // The totals drop when a topic is deleted.

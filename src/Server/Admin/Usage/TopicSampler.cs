@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Tiering;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
@@ -38,7 +39,7 @@ internal sealed class TopicSampler(KafkaNode node, TimeProvider time)
             }
         }
 
-        var tiers = (node.TierStats?.Partitions() ?? []).ToLookup(one => one.Partition.Topic);
+        var tiers = (node.TierStats()?.Partitions() ?? []).ToLookup(one => one.Partition.Topic);
         return
         [
             .. from topic in sizes

@@ -12,8 +12,8 @@ using KRaftSharp.Registry;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Registry.Storage;
 using KRaftSharp.Server.Copying;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Operations;
-using KRaftSharp.Server.SchemaRegistry;
 using EffectiveConfigs = KRaftSharp.Quorum.Configs.EffectiveConfigs;
 using TieringKeys = KRaftSharp.Quorum.Configs.TieringKeys;
 
@@ -93,7 +93,7 @@ internal sealed class LocalCluster(KafkaNode node)
 
     public async Task<SchemaIds> SchemasAsync()
     {
-        (SchemaTopicLog log, SchemaIds ids, SchemaPage? page) = (new(node, () => true), new(), null);
+        (ISchemaLog log, SchemaIds ids, SchemaPage? page) = (node.OpenSchemas(), new(), null);
         try
         {
             do

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Copying;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Mirroring.Sync;
@@ -77,7 +78,7 @@ internal static class MirrorGaps
                 "'kraftsharp mirror promote --dry-run' shows all while the source responds")];
         }
 
-        return new MirrorNotes(node.Image.Mirrors, mirror).ReplaceAsync(node.Mirrors.Store, MirrorNotes.Plan, items
+        return new MirrorNotes(node.Image.Mirrors, mirror).ReplaceAsync(node.Mirrors().Store, MirrorNotes.Plan, items
             .Select(item => string.Join('\n', item.Kind, item.Result, item.Remedy, item.Name, item.Detail))
             .Distinct().ToDictionary(text => MirrorNotes.Hash(text, 12)));
     }

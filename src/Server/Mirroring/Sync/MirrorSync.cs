@@ -4,6 +4,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Copying;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Server.Operations;
 using Microsoft.Extensions.Logging;
@@ -213,7 +214,7 @@ internal sealed partial class MirrorSync(
     private async Task PublishAsync(MirrorNotes notes, Dictionary<string, string> warnings)
     {
         string[] before = [.. notes.Of(MirrorNotes.Warning).Values];
-        await notes.ReplaceAsync(node.Mirrors.Store, MirrorNotes.Warning, warnings);
+        await notes.ReplaceAsync(node.Mirrors().Store, MirrorNotes.Warning, warnings);
         foreach (string warning in notes.Of(MirrorNotes.Warning).Values.Except(before))
         {
             LogWarning(logger, mirror.Name, warning);

@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Server.Operations;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
@@ -18,7 +19,7 @@ internal sealed record SyncRound(
     /// <summary>The topics of a promotion, whose last round this may be; otherwise null.</summary>
     public Func<string, bool>? Promoted { get; init; }
 
-    public MirrorStore Store => Node.Mirrors.Store;
+    public MirrorStore Store => Node.Mirrors().Store;
 
     public MirroredTopics Topics => new(Node.Image, Mirror.Name);
 

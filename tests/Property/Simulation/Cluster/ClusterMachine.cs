@@ -4,10 +4,13 @@ using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Security.Authentication;
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Server.Mirroring.Copies;
+using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Tests.Property.Simulation.Checkers;
 using KRaftSharp.Tests.Property.Simulation.Network;
 using KRaftSharp.Tests.Property.Simulation.World;
@@ -61,11 +64,11 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
             process.Storage, NewTransport(process), process.Time, process.Rng, new SimLoggerFactory(this, World))
         {
             OnFatalError = OnFault,
-            MirrorSources = (_, _) => NewSource!(process),
             FirstProducerEpoch = setup.FirstProducerEpoch,
-            ObjectStore = NewStore?.Invoke(process),
         };
-        var node = new KafkaNode(environment, setup.ConfigOf(Id));
+        PartFactory mirrors = MirrorPart.With((_, _) => NewSource!(process), SchemaTopicLog.Open);
+        var node = new KafkaNode(
+            environment, setup.ConfigOf(Id), [TieringPart.With(NewStore?.Invoke(process)), mirrors]);
         foreach (NodeListener listener in node.Listeners)
         {
             process.Host.Listeners[listener.Port] = new PipelineListener(

@@ -8,6 +8,7 @@ using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Network;
@@ -140,7 +141,7 @@ internal sealed class MirrorOperator(
             Task? running = null;
             _attempts++;
             client.Say($"{what} through node {machine.Id}");
-            client.World.Scheduler.Schedule(machine.Context!, TimeSpan.Zero, () => running = operation(node.Mirrors));
+            client.World.Scheduler.Schedule(machine.Context!, TimeSpan.Zero, () => running = operation(node.Mirrors()));
             while (machine.Node == node && running?.IsCompleted != true)
             {
                 await client.WaitAsync(5, 20);

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
@@ -169,7 +170,7 @@ internal sealed class TieringCluster
     private string? DeleteStrays()
     {
         string[] strays =
-            [.. _machines.SelectMany(machine => machine.Node?.TierStats?.Strays() ?? []).Select(one => one.Topic)];
+            [.. _machines.SelectMany(machine => machine.Node?.TierStats()?.Strays() ?? []).Select(one => one.Topic)];
         foreach (TieredTopic topic in _topics.Where(topic => strays.Contains(topic.Name)))
         {
             if (topic is not { IsDeleted: true, Id: { } id })

@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Mirroring.Copies;
 
 namespace KRaftSharp.Tests.Unit.Broker.Mirroring;
 
@@ -75,7 +76,7 @@ internal sealed class MirroredCluster
     public void Run(Func<MirrorOperations, Task> operation)
     {
         Task task = Task.CompletedTask;
-        Cluster.Run(() => task = operation(Cluster.Nodes[0].Mirrors));
+        Cluster.Run(() => task = operation(Cluster.Nodes[0].Mirrors()));
         Cluster.AdvanceUntil(() => task.IsCompleted);
         task.GetAwaiter().GetResult();
     }

@@ -6,6 +6,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Tests.Unit.Broker.Mirroring;
@@ -144,5 +145,6 @@ public sealed class StandbyTests
     }
 
     private IEnumerable<HealthReason> Reasons() => MirrorHealth.Reasons(
-        Image, MirrorHealth.FaultsOf(_mirror.Cluster.Nodes[1].Mirrors.DescribeLocal(), DateTimeOffset.UnixEpoch) ?? []);
+        Image,
+        MirrorHealth.FaultsOf(_mirror.Cluster.Nodes[1].Mirrors().DescribeLocal(), DateTimeOffset.UnixEpoch) ?? []);
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Broker.Tiering.Reading;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log.Remote;
@@ -31,7 +32,7 @@ public sealed class RemoteFetchTests
         Assert.Equal((0, LocalStart + 1), (first.LogStartOffset, first.HighWatermark));
         Assert.Equal([11], consumer.Fetch(Orders.From(11)).Result().Offsets());
         Assert.Equal([12], consumer.Fetch(Orders.From(12)).Result().Offsets());
-        Assert.Equal(4 * BatchBytes, cluster.Nodes[broker].TierStats!.Of(Orders.Name, TierCounter.FetchBytes));
+        Assert.Equal(4 * BatchBytes, cluster.Nodes[broker].TierStats()!.Of(Orders.Name, TierCounter.FetchBytes));
     }
 
     [Fact]
@@ -81,7 +82,7 @@ public sealed class RemoteFetchTests
         cluster.Advance(1000);
 
         Assert.Equal([0, 1, 2, 3], consumer.Fetch(request).Result().Offsets());
-        TierStats stats = cluster.Nodes[1].TierStats!;
+        TierStats stats = cluster.Nodes[1].TierStats()!;
         Assert.Equal((1, 1), (stats.ExpiredFetches, stats.TotalOf(TierCounter.FetchRequests)));
     }
 
@@ -147,7 +148,7 @@ public sealed class RemoteFetchTests
         Assert.Equal(
             [(ErrorCode.None, 0), (ErrorCode.None, 1)],
             throttled.Responses[0].Partitions.Select(data => (data.ErrorCode, data.Offsets().Count)));
-        Assert.InRange(cluster.Nodes[1].TierStats!.FetchThrottles.MaxUs, 3_000_000, 4_000_000);
+        Assert.InRange(cluster.Nodes[1].TierStats()!.FetchThrottles.MaxUs, 3_000_000, 4_000_000);
         cluster.Advance(4400);
         Assert.Equal(4, consumer.Fetch(Orders.From(4)).Result().Offsets().Count);
     }
@@ -164,8 +165,8 @@ public sealed class RemoteFetchTests
 
         Assert.Equal(ErrorCode.UnknownServerError, fetch.Result().ErrorCode);
         Assert.Equal(ErrorCode.UnknownServerError, cluster.OffsetAt(10).ErrorCode);
-        Assert.Equal(1, cluster.Nodes[1].TierStats!.Of(Orders.Name, TierCounter.FetchErrors));
-        Assert.Null(cluster.Nodes[1].TierStats!.LastBadObject);
+        Assert.Equal(1, cluster.Nodes[1].TierStats()!.Of(Orders.Name, TierCounter.FetchErrors));
+        Assert.Null(cluster.Nodes[1].TierStats()!.LastBadObject);
         cluster.StoreFaults.Heal();
         Assert.Equal([0, 1, 2, 3], cluster.Connect().Fetch(Orders.From(0)).Result().Offsets());
     }
@@ -190,7 +191,7 @@ public sealed class RemoteFetchTests
         }
 
         Assert.Contains(key, Assert.Single(_logs.Entries, entry => entry.Level == LogLevel.Error).Message);
-        Assert.Contains(key, cluster.Nodes[1].TierStats!.LastBadObject!.Message);
+        Assert.Contains(key, cluster.Nodes[1].TierStats()!.LastBadObject!.Message);
         Assert.Equal([8, 9, 10, 11], cluster.Connect().Fetch(Orders.From(8)).Result().Offsets());
     }
 
@@ -238,7 +239,7 @@ public sealed class RemoteFetchTests
         Assert.Equal(
             [(ErrorCode.RequestTimedOut, -1), (ErrorCode.None, LocalStart)],
             list.Response!.Topics[0].Partitions.Select(one => (one.ErrorCode, one.Offset)));
-        Assert.Equal(1, cluster.Nodes[1].TierStats!.ExpiredLookups);
+        Assert.Equal(1, cluster.Nodes[1].TierStats()!.ExpiredLookups);
         cluster.AdvanceUntil(() => cluster.OffsetAt(15, timeoutMs: 1000).Offset == 2);
     }
 

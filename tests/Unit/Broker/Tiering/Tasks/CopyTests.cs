@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Remote;
@@ -66,7 +67,7 @@ public sealed class CopyTests : TieredCase
         Write((4 * PerSegment) + 1);
         AwaitTiered();
         Faults.Heal();
-        Assert.True(Cluster.Nodes[1].TierStats!.TotalOf(TierCounter.CopyErrors) > 0);
+        Assert.True(Cluster.Nodes[1].TierStats()!.TotalOf(TierCounter.CopyErrors) > 0);
 
         Cluster.Advance(500);
         Cluster.AdvanceUntil(() => Objects.Count == 12);
@@ -104,11 +105,11 @@ public sealed class CopyTests : TieredCase
         Cluster.Advance(10 * RoundMs);
 
         Assert.Equal([2 * PerSegment, 0, 0], Enumerable.Range(1, 3).Select(id => Cluster.Log(id).LocalStartOffset));
-        Assert.Contains("Broker 1 has written it", Cluster.Nodes[2].TierStats!.Blocked, StringComparison.Ordinal);
+        Assert.Contains("Broker 1 has written it", Cluster.Nodes[2].TierStats()!.Blocked, StringComparison.Ordinal);
 
         Faults.Before = null;
         AwaitTiered();
-        Cluster.AdvanceUntil(() => Cluster.Nodes[2].TierStats!.Blocked is null);
+        Cluster.AdvanceUntil(() => Cluster.Nodes[2].TierStats()!.Blocked is null);
     }
 
     [Theory]
@@ -153,7 +154,7 @@ public sealed class CopyTests : TieredCase
         Cluster.Advance(2500);
 
         Assert.Equal(9, Objects.Count);
-        Assert.Equal(2, Cluster.Nodes[1].TierStats!.CopyThrottles.Count);
+        Assert.Equal(2, Cluster.Nodes[1].TierStats()!.CopyThrottles.Count);
     }
 
     [Fact]

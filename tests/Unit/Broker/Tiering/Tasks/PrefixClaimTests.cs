@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
@@ -32,14 +33,14 @@ public sealed class PrefixClaimTests : TieredCase
             };
         });
 
-        Assert.Contains(reason, Cluster.Nodes[1].TierStats!.Blocked, StringComparison.Ordinal);
+        Assert.Contains(reason, Cluster.Nodes[1].TierStats()!.Blocked, StringComparison.Ordinal);
         Assert.Equal((Foreign, 0), (Assert.Single(Objects).Key, LeaderLog.LocalStartOffset));
 
         Cluster.Store[Claim] = Encoding.UTF8.GetBytes($"\uFEFF{Cluster.Nodes[1].ClusterId}\r\n");
         Cluster.Store[CatalogId] = null;
         AwaitTiered();
         Cluster.Advance(RoundMs);
-        Assert.Null(Cluster.Nodes[1].TierStats!.Blocked);
+        Assert.Null(Cluster.Nodes[1].TierStats()!.Blocked);
     }
 
     [Fact]
@@ -49,7 +50,7 @@ public sealed class PrefixClaimTests : TieredCase
 
         ChangeStore(() => Cluster.Store[CatalogId] = "BBBB"u8.ToArray());
 
-        Assert.Contains("another cluster with the id", Cluster.Nodes[1].TierStats!.Blocked, StringComparison.Ordinal);
+        Assert.Contains("another cluster with the id", Cluster.Nodes[1].TierStats()!.Blocked, StringComparison.Ordinal);
         Assert.Empty(Objects);
     }
 

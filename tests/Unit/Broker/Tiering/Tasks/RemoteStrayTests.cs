@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Broker.Tiering.Catalog;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Broker.Topics;
@@ -20,7 +21,8 @@ public sealed class RemoteStrayTests : TieredCase
 
     private RemotePartition First => new(Orders.Name, LeaderLog.TopicId, 0);
 
-    private RemoteStray[] Strays => [.. Cluster.Nodes.Skip(1).SelectMany(node => node.TierStats!.Strays()).Distinct()];
+    private RemoteStray[] Strays =>
+        [.. Cluster.Nodes.Skip(1).SelectMany(node => node.TierStats()!.Strays()).Distinct()];
 
     [Theory]
     [InlineData(true, true)]

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Remote;
@@ -30,7 +31,7 @@ public abstract class TieredCase
 
     protected PartitionLog LeaderLog => Cluster.Log(State.Leader);
 
-    internal PartitionTier Status => Cluster.Nodes[State.Leader].TierStats!.Partitions().Single();
+    internal PartitionTier Status => Cluster.Nodes[State.Leader].TierStats()!.Partitions().Single();
 
     /// <summary>The objects of segments in the store.</summary>
     protected List<ObjectEntry> Objects =>

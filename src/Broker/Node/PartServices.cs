@@ -1,0 +1,18 @@
+using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Replication;
+using KRaftSharp.Log.Directories;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Broker.Node;
+
+/// <summary>What an <see cref="IBrokerPart"/> gets from its node.</summary>
+/// <param name="UserRequests">The channel to the controller for the requests of operators.</param>
+/// <param name="Broker">Null on a dedicated controller.</param>
+internal sealed record PartServices(NodeCore Core, ControllerChannel UserRequests, BrokerServices? Broker);
+
+/// <summary>What an <see cref="IBrokerPart"/> gets from the broker role of its node.</summary>
+/// <param name="Clock">The clock that is checked against the other nodes, for whatever expires.</param>
+/// <param name="OnStorageError">Takes a failed log directory offline. Any other error ends the node.</param>
+internal sealed record BrokerServices(
+    ReplicaManager Replicas, LogManager Logs, ControllerChannel Controller, Uuid IncarnationId, TimeProvider Clock,
+    Action<Exception> OnStorageError);

@@ -8,12 +8,6 @@ namespace KRaftSharp.Quorum.Controller;
 /// <summary>Registration of brokers and controllers.</summary>
 internal sealed class ClusterControl(ControllerState state, BrokerSessions sessions, PartitionControl partitions)
 {
-    /// <summary>Returns no error if the broker is registered with this epoch.</summary>
-    public ErrorCode CheckEpoch(int brokerId, long epoch) =>
-        state.Image.Cluster.Broker(brokerId) is { } broker && broker.Epoch == epoch
-            ? ErrorCode.None
-            : ErrorCode.StaleBrokerEpoch;
-
     /// <param name="nextOffset">The offset of the next record. A new broker epoch is the offset of its
     /// registration.</param>
     public ControllerDecision Register(BrokerRegistrationRequest request, long nextOffset, long nowMs)

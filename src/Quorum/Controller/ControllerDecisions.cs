@@ -35,8 +35,8 @@ internal sealed class ControllerDecisions
         ReplicaAssignments assignments = new(state);
         _partitions = new PartitionControl(state);
         _cluster = new ClusterControl(state, sessions, _partitions);
-        _heartbeats = new HeartbeatControl(state, sessions, _cluster, _partitions);
-        _isr = new IsrControl(state, _cluster);
+        _heartbeats = new HeartbeatControl(state, sessions, _partitions);
+        _isr = new IsrControl(state);
         _configs = new ConfigControl(state);
         _creation = new TopicCreation(state, _configs, assignments);
         _partitionCreation = new PartitionCreation(state, assignments);
@@ -48,9 +48,9 @@ internal sealed class ControllerDecisions
         _removals = new UserRemovalControl(state);
         _tokens = new DelegationTokenControl(state, _removals);
         _features = new FeatureControl(state);
-        _producerIds = new ProducerIdControl(state, _cluster);
-        _directories = new DirectoryControl(state, _cluster, _partitions);
-        _recovery = new RecoveryControl(state, _cluster, _partitions);
+        _producerIds = new ProducerIdControl(state);
+        _directories = new DirectoryControl(state, _partitions);
+        _recovery = new RecoveryControl(state, _partitions);
         _mutations = new MutationQuotas(state);
     }
 

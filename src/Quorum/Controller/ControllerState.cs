@@ -42,6 +42,12 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     public bool HasElr =>
         MetadataVersion.IsElrSupported && Image.Features.LevelOf(KnownFeatures.ElrVersion) > 0;
 
+    /// <summary>Returns no error if the broker is registered with this epoch.</summary>
+    public ErrorCode CheckEpoch(int brokerId, long epoch) =>
+        Image.Cluster.Broker(brokerId) is { } broker && broker.Epoch == epoch
+            ? ErrorCode.None
+            : ErrorCode.StaleBrokerEpoch;
+
     /// <summary>The rules for changes of a topic's partitions.</summary>
     public PartitionContext ContextOf(TopicImage topic) => new(
         topic.Id, MetadataVersion, Configs.IsUncleanElectionEnabled(Image.Configs, topic.Name), HasElr,

@@ -4,6 +4,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
+using static KRaftSharp.Quorum.Controller.CopyRecords;
 
 namespace KRaftSharp.Quorum.Controller;
 
@@ -16,15 +17,6 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
     private readonly CopyOwner _owner = new(change.Owner, change.IsRestore);
     private readonly MetadataImage _image = state.Image;
     private long? _shift;
-
-    /// <summary>Returns the keys that a topic can have besides those of its partitions.</summary>
-    public static string[] KeysOf(Uuid topicId) => [MirrorKeys.Topic + topicId, MirrorKeys.Shift + topicId];
-
-    /// <summary>Returns the records that remove all state of a topic.</summary>
-    public static IEnumerable<VersionedRecord> Removal(MetadataImage image, Uuid topicId) =>
-        image.Mirrors.Topics.ContainsKey(topicId)
-            ? KeysOf(topicId).Select(static key => Record(key, null)).Concat(PartitionRemoval(image, topicId))
-            : [];
 
     public IEnumerable<CopiedTopic> Owned() => _image.Mirrors.Topics.Values.Where(IsOwned);
 
@@ -132,14 +124,6 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
         records.AddRange(closed.SelectMany(copy => PartitionRemoval(_image, copy.TopicId)));
         return ApiError.None;
     }
-
-    private static VersionedRecord Record(string key, string? value) => new(MirrorKeys.Record(key, value), 0);
-
-    private static IEnumerable<VersionedRecord> PartitionRemoval(MetadataImage image, Uuid topicId) =>
-        from index in image.Topics.ById[topicId].Partitions.Keys
-        let key = MirrorKeys.Partition(topicId, index)
-        where image.Mirrors.Values.ContainsKey(key)
-        select Record(key, null);
 
     /// <summary>Gives all topics of an owner the same shift, because a transaction can span them.</summary>
     private long ChooseShift()

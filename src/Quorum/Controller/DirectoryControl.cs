@@ -7,13 +7,13 @@ namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>Handles AssignReplicasToDirs, in which brokers report the log directory of each replica
 /// (KIP-858).</summary>
-internal sealed class DirectoryControl(ControllerState state, ClusterControl cluster, PartitionControl partitions)
+internal sealed class DirectoryControl(ControllerState state, PartitionControl partitions)
 {
     public ControllerDecision Assign(AssignReplicasToDirsRequest request)
     {
         AssignReplicasToDirsResponse response = new();
         ErrorCode error = state.MetadataVersion.IsDirectoryAssignmentSupported
-            ? cluster.CheckEpoch(request.BrokerId, request.BrokerEpoch)
+            ? state.CheckEpoch(request.BrokerId, request.BrokerEpoch)
             : ErrorCode.UnsupportedVersion;
         if (error != ErrorCode.None)
         {

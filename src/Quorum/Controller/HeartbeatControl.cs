@@ -6,8 +6,7 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>Handles broker heartbeats: fencing, unfencing and controlled shutdown.</summary>
-internal sealed class HeartbeatControl(
-    ControllerState state, BrokerSessions sessions, ClusterControl cluster, PartitionControl partitions)
+internal sealed class HeartbeatControl(ControllerState state, BrokerSessions sessions, PartitionControl partitions)
 {
     private const short FenceVersion = 0;
     private const short ShutdownVersion = 1;
@@ -22,7 +21,7 @@ internal sealed class HeartbeatControl(
 
     public ControllerDecision Heartbeat(BrokerHeartbeatRequest request, long connectionId, long nowMs)
     {
-        ErrorCode error = cluster.CheckEpoch(request.BrokerId, request.BrokerEpoch);
+        ErrorCode error = state.CheckEpoch(request.BrokerId, request.BrokerEpoch);
         if (error != ErrorCode.None)
         {
             return ControllerDecision.ResponseOnly(new BrokerHeartbeatResponse { ErrorCode = error });

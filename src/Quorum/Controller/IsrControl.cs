@@ -7,14 +7,14 @@ namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>Handles AlterPartition: validates and applies the ISR changes that leaders propose.</summary>
 /// <remarks>Version 2 sends broker ids only. Version 3 adds their broker epochs (KIP-903).</remarks>
-internal sealed class IsrControl(ControllerState state, ClusterControl cluster)
+internal sealed class IsrControl(ControllerState state)
 {
     private readonly HandoverControl _handovers = new(state);
 
     public ControllerDecision AlterPartition(AlterPartitionRequest request, short version)
     {
         AlterPartitionResponse response = new();
-        ErrorCode error = cluster.CheckEpoch(request.BrokerId, request.BrokerEpoch);
+        ErrorCode error = state.CheckEpoch(request.BrokerId, request.BrokerEpoch);
         if (error != ErrorCode.None)
         {
             response.ErrorCode = error;

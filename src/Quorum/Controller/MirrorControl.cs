@@ -160,7 +160,7 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
 
         IEnumerable<string> keys = Mirrors.KeysWith(MirrorKeys.Logins(name))
             .Append(MirrorKeys.Definition + name)
-            .Concat(copies.Owned().SelectMany(static copy => CopyControl.KeysOf(copy.TopicId)))
+            .Concat(copies.Owned().SelectMany(static copy => CopyRecords.KeysOf(copy.TopicId)))
             .Concat(Mirrors.KeysWith(MirrorKeys.Notes(name)));
         records.AddRange(keys.Where(Mirrors.Values.ContainsKey).Select(static key => Record(key, null)));
         return ApiError.None;

@@ -5,13 +5,13 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>Allocates unique blocks of producer ids.</summary>
-internal sealed class ProducerIdControl(ControllerState state, ClusterControl cluster)
+internal sealed class ProducerIdControl(ControllerState state)
 {
     public const int BlockSize = 1000;
 
     public ControllerDecision Allocate(AllocateProducerIdsRequest request)
     {
-        ErrorCode error = cluster.CheckEpoch(request.BrokerId, request.BrokerEpoch);
+        ErrorCode error = state.CheckEpoch(request.BrokerId, request.BrokerEpoch);
         long start = state.Image.ProducerIds.NextProducerId;
         if (error == ErrorCode.None && start > long.MaxValue - BlockSize)
         {

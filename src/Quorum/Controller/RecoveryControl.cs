@@ -8,14 +8,14 @@ namespace KRaftSharp.Quorum.Controller;
 /// <summary>Receives the brokers' reports on partitions without a leader, and describes those partitions.</summary>
 /// <remarks>In KIP-966 the controller asks. Here brokers send without being asked, because networks are built in which
 /// a controller cannot reach them.</remarks>
-internal sealed class RecoveryControl(ControllerState state, ClusterControl cluster, PartitionControl partitions)
+internal sealed class RecoveryControl(ControllerState state, PartitionControl partitions)
 {
     /// <summary>Stores the reports, and runs the elections that they allow.</summary>
     public ControllerDecision Receive(AssignReplicasToDirsRequest request, LogReportsData data)
     {
         AssignReplicasToDirsResponse response = new()
         {
-            ErrorCode = cluster.CheckEpoch(request.BrokerId, request.BrokerEpoch),
+            ErrorCode = state.CheckEpoch(request.BrokerId, request.BrokerEpoch),
         };
         if (response.ErrorCode != ErrorCode.None)
         {

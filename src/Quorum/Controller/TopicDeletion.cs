@@ -38,7 +38,7 @@ internal sealed class TopicDeletion(ControllerState state)
             if (isAllowed)
             {
                 records.Add(new VersionedRecord(new RemoveTopicRecord { TopicId = id }, 0));
-                records.AddRange(CopyControl.Removal(state.Image, id));
+                records.AddRange(CopyRecords.Removal(state.Image, id));
             }
         }
 

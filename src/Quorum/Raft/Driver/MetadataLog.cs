@@ -53,7 +53,7 @@ internal sealed class MetadataLog : IRaftLogView
     public LogPoint? LatestSnapshot => Snapshots.Latest;
 
     /// <summary>Opens and recovers the log; it is durable up to its end when this returns.</summary>
-    /// <remarks>It cuts at the first invalid batch, so <see cref="StartupRepair"/> must run first.</remarks>
+    /// <remarks>It cuts at the first invalid batch, so <c>StartupRepair</c> must run first.</remarks>
     public static async ValueTask<MetadataLog> OpenAsync(
         RaftOptions options, IStorage storage, string parentDirectory, TimeProvider time)
     {

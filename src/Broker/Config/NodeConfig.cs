@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Config;
@@ -54,6 +55,13 @@ public sealed class NodeConfig
 
     /// <summary>The addresses that the node registers. No host is empty.</summary>
     public IReadOnlyList<ListenerAddress> AdvertisedListeners { get; private set; }
+
+    /// <summary>The controller listeners that the node advertises to the quorum.</summary>
+    internal IReadOnlyList<VoterListener> VoterListeners =>
+    [
+        .. AdvertisedListeners.Where(listener => IsControllerListener(listener.Name))
+            .Select(listener => new VoterListener(listener.Name, listener.Host, listener.Port)),
+    ];
 
     /// <summary>The security protocol of each listener name.</summary>
     public IReadOnlyDictionary<string, string> SecurityProtocols { get; }

@@ -8,4 +8,4 @@ namespace KRaftSharp.Broker.Node;
 /// <param name="PreviousEpoch">The broker epoch at the last shutdown, or -1 if it was unclean.</param>
 /// <param name="MaxPartitions">The number of partitions that the broker can hold, or null for any.</param>
 internal sealed record BrokerIdentity(
-    string ClusterId, Uuid IncarnationId, DirectoryPart Directories, long PreviousEpoch, long? MaxPartitions);
+    string ClusterId, Uuid IncarnationId, IReportedDirectories Directories, long PreviousEpoch, long? MaxPartitions);

@@ -14,7 +14,7 @@ namespace KRaftSharp.Broker.Node;
 /// <summary>Tracks and reports a broker's failed (KIP-112, KIP-858) and cordoned (KIP-1066) log directories.</summary>
 /// <remarks>Any thread. A failed directory takes only its own replicas offline. The node stops if it is the last log
 /// directory or the metadata directory.</remarks>
-internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
+internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories, IDisposable
 {
     private const string Cordoned = "cordoned.log.dirs";
 
@@ -69,13 +69,10 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
     /// <summary>Called when a change must be reported to the controller.</summary>
     public Action? Changed { get; set; }
 
-    /// <summary>The ids of the online directories.</summary>
     public IReadOnlyList<Uuid> Online => Ids(static directory => directory.IsOnline);
 
-    /// <summary>The ids of the failed directories, if known.</summary>
     public IReadOnlyList<Uuid> Offline => Ids(static directory => !directory.IsOnline);
 
-    /// <summary>The ids of the directories that accept no new replicas. Null if none was ever cordoned.</summary>
     public IReadOnlyList<Uuid>? CordonedIds => Volatile.Read(ref _wasCordoned) ? Ids(IsCordoned) : null;
 
     /// <summary>Returns the current value of replica.alter.log.dirs.io.max.bytes.per.second.</summary>
@@ -120,7 +117,6 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IDisposable
         }
     }
 
-    /// <summary>Sets the number of failed directories that the controller has acknowledged.</summary>
     public void SetReportedCount(int count) => Volatile.Write(ref _reported, count);
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)

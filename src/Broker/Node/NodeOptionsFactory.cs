@@ -20,7 +20,7 @@ internal static class NodeOptionsFactory
         ClusterId = properties.ClusterId,
         Voters = VoterSet.FromEndpoints(config.Voters),
         BootstrapServers = config.BootstrapServers,
-        OwnListeners = config.IsController ? ControllerListeners(config) : [],
+        OwnListeners = config.IsController ? config.VoterListeners : [],
         IsBrokerOnly = !config.IsController,
         AutoJoin = config.GetBool("controller.quorum.auto.join.enable"),
         ControllerListenerName = config.ControllerListenerNames[0],
@@ -37,14 +37,6 @@ internal static class NodeOptionsFactory
         RetentionBytes = config.GetLong("metadata.max.retention.bytes"),
         RetentionMs = config.GetLong("metadata.max.retention.ms"),
     };
-
-    /// <summary>Returns the controller listeners that the node advertises to the quorum.</summary>
-    public static IReadOnlyList<VoterListener> ControllerListeners(NodeConfig config) =>
-    [
-        .. config.AdvertisedListeners
-            .Where(listener => config.IsControllerListener(listener.Name))
-            .Select(listener => new VoterListener(listener.Name, listener.Host, listener.Port)),
-    ];
 
     public static ControllerOptions Controller(
         NodeConfig config, string clusterId, IReadOnlyList<VersionedRecord> bootstrap) => new()

@@ -79,7 +79,7 @@ public static class StorageFormatter
         if (format.IsStandalone)
         {
             return new VoterSet([Voter.TryCreate(
-                new ReplicaKey(config.NodeId, directoryId), NodeOptionsFactory.ControllerListeners(config), name, 0,
+                new ReplicaKey(config.NodeId, directoryId), config.VoterListeners, name, 0,
                 Max)
                 ?? throw new NodeConfigException($"listeners: there is none named {name}")]);
         }

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Broker.Peers;
-using KRaftSharp.Broker.Tiering.Catalog;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Epochs;
@@ -12,6 +10,8 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Tiering.Catalog;
 
 namespace KRaftSharp.Benchmarks.Tiered;
 

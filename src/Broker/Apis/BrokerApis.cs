@@ -22,12 +22,12 @@ using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions;
 using KRaftSharp.Broker.Telemetry;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Apis;
 

@@ -3,10 +3,10 @@ using KRaftSharp.Broker.Groups.Classic;
 using KRaftSharp.Broker.Groups.Consumer;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Groups.Offsets;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Groups;
 

@@ -4,12 +4,12 @@ using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Replication;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Node;
 

@@ -9,12 +9,12 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Node;
 

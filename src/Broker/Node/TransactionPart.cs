@@ -3,13 +3,13 @@ using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Node;
 

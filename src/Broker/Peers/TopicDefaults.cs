@@ -1,8 +1,8 @@
 using System.Globalization;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Peers;
 

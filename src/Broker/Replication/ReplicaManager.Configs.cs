@@ -1,7 +1,7 @@
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Replication;
 

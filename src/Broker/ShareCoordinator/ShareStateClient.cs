@@ -1,8 +1,8 @@
 using KRaftSharp.Broker.Peers;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.ShareCoordinator;
 

@@ -1,7 +1,7 @@
 using KRaftSharp.Broker.Coordination;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.ShareCoordinator;
 

@@ -1,13 +1,13 @@
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Transactions;
 

@@ -1,9 +1,9 @@
 using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Replication;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Transactions;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Upkeep;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Backup.Upkeep;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Backups;
 

@@ -1,14 +1,14 @@
 using System.CommandLine;
 using System.Diagnostics;
+using KRaftSharp.Backup.Clusters;
+using KRaftSharp.Backup.Creating;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
-using KRaftSharp.Server.Backup.Clusters;
-using KRaftSharp.Server.Backup.Creating;
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Backups;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Server.Backup.Archive;
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Backups;
 

@@ -1,13 +1,13 @@
 using System.CommandLine;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Clusters;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Restoring;
+using KRaftSharp.Backup.Running;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Server.Backup.Archive;
-using KRaftSharp.Server.Backup.Clusters;
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Backup.Restoring;
-using KRaftSharp.Server.Backup.Running;
 
 namespace KRaftSharp.Cli.Backups;
 

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.CommandLine;
 using System.Text;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Server.Admin.Metrics;
-using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Cli.Backups;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using KRaftSharp.Backup.Running;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Server.Backup.Running;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Backups;
 

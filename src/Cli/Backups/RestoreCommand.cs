@@ -1,10 +1,10 @@
 using System.CommandLine;
+using KRaftSharp.Backup.Clusters;
+using KRaftSharp.Backup.Restoring;
+using KRaftSharp.Backup.Tier;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Server.Backup.Clusters;
-using KRaftSharp.Server.Backup.Restoring;
-using KRaftSharp.Server.Backup.Tier;
-using KRaftSharp.Server.Copying;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Cli.Backups;
 

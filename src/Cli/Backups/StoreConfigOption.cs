@@ -4,7 +4,7 @@ using KRaftSharp.Cli.Input;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Properties;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Cli.Backups;
 

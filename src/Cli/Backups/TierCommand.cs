@@ -1,7 +1,7 @@
 using System.CommandLine;
+using KRaftSharp.Backup.Tier;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Backup.Tier;
 
 namespace KRaftSharp.Cli.Backups;
 

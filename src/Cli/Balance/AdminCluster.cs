@@ -2,11 +2,11 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Server.Balancing.Planning;
 using PartitionId = KRaftSharp.Protocol.Topics.TopicPartition;
 using Resource = KRaftSharp.Quorum.Metadata.ConfigResource;
 

@@ -2,10 +2,10 @@ using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Balancing.Execution;
+using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Balancing.Execution;
-using KRaftSharp.Server.Balancing.Planning;
-using KRaftSharp.Server.Operations;
 using Resource = KRaftSharp.Quorum.Metadata.ConfigResource;
 
 namespace KRaftSharp.Cli.Balance;

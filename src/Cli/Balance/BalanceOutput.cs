@@ -1,10 +1,10 @@
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Partitions;
 using KRaftSharp.Client;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Balancing.Execution;
+using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Server.Balancing.Execution;
-using KRaftSharp.Server.Balancing.Planning;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Balance;
 

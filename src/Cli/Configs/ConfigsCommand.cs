@@ -3,7 +3,7 @@ using System.Globalization;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Configs;

@@ -3,9 +3,9 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.DeadLetters;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Input;
 

@@ -3,8 +3,8 @@ using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Cli.Manifests;

@@ -1,8 +1,8 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Manifests;

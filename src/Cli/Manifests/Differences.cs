@@ -1,7 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Cli.Security;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 using ConfigValue = KRaftSharp.Quorum.Configs.ConfigValue;
 using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 

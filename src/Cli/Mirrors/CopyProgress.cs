@@ -1,5 +1,5 @@
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Mirror.Commands;
 
 namespace KRaftSharp.Cli.Mirrors;
 

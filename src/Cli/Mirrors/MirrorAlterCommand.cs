@@ -1,5 +1,5 @@
 using System.CommandLine;
-using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Mirror.Commands;
 
 namespace KRaftSharp.Cli.Mirrors;
 

@@ -1,6 +1,6 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Mirror.Commands;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Mirroring.Commands;
 
 namespace KRaftSharp.Cli.Mirrors;
 

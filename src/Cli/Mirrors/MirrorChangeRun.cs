@@ -1,7 +1,7 @@
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Mirror.Commands;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Copying;
-using KRaftSharp.Server.Mirroring.Commands;
 
 namespace KRaftSharp.Cli.Mirrors;
 

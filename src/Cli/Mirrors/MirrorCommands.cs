@@ -1,10 +1,10 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Client.Configuration;
+using KRaftSharp.Mirror.Commands;
+using KRaftSharp.Mirror.Connections;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Properties;
-using KRaftSharp.Server.Mirroring.Commands;
-using KRaftSharp.Server.Mirroring.Source;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Mirrors;
 

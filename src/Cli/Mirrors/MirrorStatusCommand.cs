@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Mirror.Commands;
 
 namespace KRaftSharp.Cli.Mirrors;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Output;
 

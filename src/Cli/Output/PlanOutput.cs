@@ -1,4 +1,4 @@
-using KRaftSharp.Server.Copying;
+using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Cli.Output;
 

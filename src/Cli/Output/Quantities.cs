@@ -1,6 +1,6 @@
 using System.Globalization;
+using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Output;
 

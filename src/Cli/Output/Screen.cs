@@ -1,5 +1,5 @@
 using System.Text.Json;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 using Spectre.Console;
 
 namespace KRaftSharp.Cli.Output;

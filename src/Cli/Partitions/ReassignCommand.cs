@@ -4,9 +4,9 @@ using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Partitions;
 

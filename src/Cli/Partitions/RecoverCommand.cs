@@ -3,8 +3,8 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 using OfflinePartition = KRaftSharp.Protocol.Messages.OfflinePartitionsData.OfflinePartition;
 
 namespace KRaftSharp.Cli.Partitions;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Perf;
 

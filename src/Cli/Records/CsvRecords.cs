@@ -3,7 +3,7 @@ using System.Text.Unicode;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Producer;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Records;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Records;
 

@@ -7,8 +7,8 @@ using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Records;
 

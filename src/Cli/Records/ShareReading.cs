@@ -1,6 +1,6 @@
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Sharing;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Records;
 

@@ -3,9 +3,9 @@ using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records;
 using KRaftSharp.Client;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Search;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Security;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Security;
 

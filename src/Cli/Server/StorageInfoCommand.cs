@@ -4,7 +4,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Server.Configuration;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Cli.Server;
 

@@ -4,9 +4,9 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Topics;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.Server;
 

@@ -1,7 +1,7 @@
 using KRaftSharp.CloudStores;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Stores;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Cli;
 

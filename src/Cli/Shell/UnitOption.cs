@@ -1,6 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli;
 

@@ -1,5 +1,5 @@
 using KRaftSharp.Client.SchemaRegistry;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Subjects;
 

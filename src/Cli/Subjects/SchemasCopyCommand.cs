@@ -3,7 +3,7 @@ using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.SchemaRegistry;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Subjects;
 

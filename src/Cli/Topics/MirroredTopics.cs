@@ -1,6 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Mirror.Commands;
 
 namespace KRaftSharp.Cli.Topics;
 

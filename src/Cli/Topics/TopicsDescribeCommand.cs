@@ -2,7 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Topics;

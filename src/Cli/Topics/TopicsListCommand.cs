@@ -4,8 +4,8 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 using Numbers = System.Collections.Generic.IReadOnlyDictionary<KRaftSharp.Client.TopicPartition, long>;
 
 namespace KRaftSharp.Cli.Topics;

@@ -5,7 +5,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;

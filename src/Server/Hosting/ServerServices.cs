@@ -3,7 +3,7 @@ using KRaftSharp.Broker.Network.Streams;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Transport;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Hosting;
 

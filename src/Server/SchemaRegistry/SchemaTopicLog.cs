@@ -1,13 +1,13 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
-using KRaftSharp.Broker.Topics;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Registry.Storage;
-using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Server.SchemaRegistry;
 

@@ -1,7 +1,7 @@
 using System.Text;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Security;
-using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 

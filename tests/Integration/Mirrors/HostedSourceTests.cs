@@ -3,9 +3,9 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.CloudStores;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Server.Copying;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 

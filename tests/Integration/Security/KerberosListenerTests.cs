@@ -1,9 +1,9 @@
 using System.Diagnostics;
+using KRaftSharp.Mirror.Connections;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Protocol.Security;
-using KRaftSharp.Server.Mirroring.Source;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Security;

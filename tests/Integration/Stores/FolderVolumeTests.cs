@@ -1,4 +1,4 @@
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Tests.Integration.Stores;
 

@@ -3,8 +3,8 @@ using System.Text;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Server.Operations;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Tool;

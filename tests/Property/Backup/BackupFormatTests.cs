@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

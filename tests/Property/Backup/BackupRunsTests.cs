@@ -1,9 +1,9 @@
+using KRaftSharp.Backup.Creating;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Upkeep;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Stores;
-using KRaftSharp.Server.Backup.Creating;
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Backup.Upkeep;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

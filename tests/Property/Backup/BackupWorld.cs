@@ -1,13 +1,13 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Creating;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Restoring;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Backup.Upkeep;
 using KRaftSharp.Client;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Server.Backup.Archive;
-using KRaftSharp.Server.Backup.Creating;
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Backup.Restoring;
-using KRaftSharp.Server.Backup.Running;
-using KRaftSharp.Server.Backup.Upkeep;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

@@ -1,5 +1,5 @@
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Backup.Transactions;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Transactions;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Client;
-using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

@@ -1,6 +1,6 @@
+using KRaftSharp.Backup.Running;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Backup.Running;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

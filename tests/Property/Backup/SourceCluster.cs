@@ -1,11 +1,11 @@
+using KRaftSharp.Backup.Creating;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Server.Backup.Creating;
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

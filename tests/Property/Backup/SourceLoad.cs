@@ -1,7 +1,7 @@
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

@@ -1,5 +1,5 @@
-using KRaftSharp.Server.Backup.Restoring;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Backup.Restoring;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

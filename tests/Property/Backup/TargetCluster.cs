@@ -1,10 +1,10 @@
 using System.Text;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Restoring;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Backup.Restoring;
-using KRaftSharp.Server.Copying;
 
 namespace KRaftSharp.Tests.Property.Backup;
 

@@ -1,12 +1,12 @@
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Balancing.Execution;
+using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Server.Balancing.Automatic;
-using KRaftSharp.Server.Balancing.Execution;
-using KRaftSharp.Server.Balancing.Planning;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Server.Balancing;
 
 namespace KRaftSharp.Tests.Property.Balancing;
 

@@ -1,9 +1,9 @@
 using KRaftSharp.Client;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Balancing.Execution;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Server.Balancing.Execution;
-using KRaftSharp.Server.Operations;
 using TopicPartition = KRaftSharp.Protocol.Topics.TopicPartition;
 
 namespace KRaftSharp.Tests.Property.Balancing;

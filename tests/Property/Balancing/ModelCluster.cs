@@ -1,11 +1,11 @@
 using System.Globalization;
 using KRaftSharp.Client;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Server.Balancing.Planning;
-using KRaftSharp.Server.Operations;
 using TopicPartition = KRaftSharp.Protocol.Topics.TopicPartition;
 
 namespace KRaftSharp.Tests.Property.Balancing;

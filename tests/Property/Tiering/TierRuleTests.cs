@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Xunit;
-using KRaftSharp.Broker.Tiering.Rules;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Remote;
@@ -8,6 +7,7 @@ using KRaftSharp.Log.Segments;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Quotas;
+using KRaftSharp.Tiering.Rules;
 
 namespace KRaftSharp.Tests.Property.Tiering;
 

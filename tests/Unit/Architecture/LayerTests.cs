@@ -18,8 +18,22 @@ public sealed class LayerTests(ITestOutputHelper output)
         ["KRaftSharp.Registry"] = ["KRaftSharp.Schemas"],
         ["KRaftSharp.Client.SchemaRegistry"] = ["KRaftSharp.Client", "KRaftSharp.Schemas", "KRaftSharp.Protocol"],
         ["KRaftSharp.Broker"] = ["KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol"],
+        ["KRaftSharp.Tiering"] = ["KRaftSharp.Broker", "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol"],
+        ["KRaftSharp.Operations"] =
+            ["KRaftSharp.Client", "KRaftSharp.Registry", "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol"],
+        ["KRaftSharp.Backup"] =
+        [
+            "KRaftSharp.Operations", "KRaftSharp.Client", "KRaftSharp.Registry", "KRaftSharp.Quorum", "KRaftSharp.Log",
+            "KRaftSharp.Protocol",
+        ],
+        ["KRaftSharp.Mirror"] =
+        [
+            "KRaftSharp.Broker", "KRaftSharp.Operations", "KRaftSharp.Client", "KRaftSharp.Registry",
+            "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol",
+        ],
         ["KRaftSharp.Server"] =
         [
+            "KRaftSharp.Backup", "KRaftSharp.Mirror", "KRaftSharp.Tiering", "KRaftSharp.Operations",
             "KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Registry", "KRaftSharp.Quorum", "KRaftSharp.Log",
             "KRaftSharp.Protocol",
         ],
@@ -35,7 +49,8 @@ public sealed class LayerTests(ITestOutputHelper output)
         [
             "KRaftSharp.Server", "KRaftSharp.Broker", "KRaftSharp.Client", "KRaftSharp.Client.SchemaRegistry",
             "KRaftSharp.CloudStores", "KRaftSharp.Quorum", "KRaftSharp.Log", "KRaftSharp.Protocol",
-            "KRaftSharp.Registry", "KRaftSharp.Schemas",
+            "KRaftSharp.Registry", "KRaftSharp.Schemas", "KRaftSharp.Backup", "KRaftSharp.Mirror",
+            "KRaftSharp.Tiering", "KRaftSharp.Operations",
         ],
     };
 

@@ -12,7 +12,8 @@ public sealed class LogEventIdTests
 
     // Client.Hosting is left out: it logs under the category of the application's own service class.
     private static IEnumerable<MethodInfo> Messages =>
-        from project in (string[])["Log", "Quorum", "Broker", "Server", "Client"]
+        from project in (string[])
+            ["Log", "Quorum", "Broker", "Mirror", "Tiering", "Operations", "Backup", "Server", "Client"]
         from type in Assembly.Load($"KRaftSharp.{project}").GetTypes()
         from method in type.GetMethods(Declared)
         where method.IsDefined(typeof(LoggerMessageAttribute))

@@ -21,8 +21,13 @@ public sealed class RecordDoorTests
     public void Broker_ReadsRecordsForUsersOnlyInPartitionReader() =>
         Assert.Equal(["PartitionReader", "ReplicaMove", "ShardLoader"], Readers("KRaftSharp.Broker"));
 
-    [Fact]
-    public void Server_ReadsNoLog() => Assert.Empty(Readers("KRaftSharp.Server"));
+    [Theory]
+    [InlineData("Mirror")]
+    [InlineData("Tiering")]
+    [InlineData("Operations")]
+    [InlineData("Backup")]
+    [InlineData("Server")]
+    public void OtherProjects_ReadNoLog(string project) => Assert.Empty(Readers($"KRaftSharp.{project}"));
 
     /// <summary>Lists the types that call a reading method. The compiled code shows these also behind <c>var</c>.
     /// </summary>

@@ -59,8 +59,8 @@ public sealed class TidyTests
         const string OwnWords = "ErrorCodes." + "Message(";
 
         Assert.DoesNotContain(SourceTree.CSharpFiles, file =>
-            (file.StartsWith("src/Quorum/", StringComparison.Ordinal)
-                || file.StartsWith("src/Broker/", StringComparison.Ordinal))
+            file.Split('/') is ["src", "Quorum" or "Broker" or "Tiering", ..]
+                or ["src", "Mirror", "Copies" or "Fetching" or "Sources" or "State" or "Writing", ..]
             && SourceTree.Lines(file).Any(line => line.Contains(OwnWords, StringComparison.Ordinal)));
     }
 
@@ -68,7 +68,8 @@ public sealed class TidyTests
     [Fact]
     public void NodeAndTool_RenameAndDeleteThroughTheStorageRoom() => Assert.Empty(
         from file in SourceTree.CSharpFiles
-        where file.Split('/') is ["src", "Cli" or "Server" or "Testing", ..]
+        where file.Split('/') is
+            ["src", "Cli" or "Server" or "Testing" or "Operations" or "Backup" or "Mirror" or "Tiering", ..]
         from access in SourceTree.Parse(file).DescendantNodes().OfType<MemberAccessExpressionSyntax>()
         where access.ToString() is "File.Move" or "File.Delete" or "Directory.Move" or "Directory.Delete"
         select $"{file}: {access}");

@@ -1,17 +1,17 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
-using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Transport;
-using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Testing.Storage;
+using KRaftSharp.Tiering;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

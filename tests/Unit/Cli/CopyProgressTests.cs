@@ -1,5 +1,5 @@
 using KRaftSharp.Cli.Mirrors;
-using KRaftSharp.Server.Mirroring.Commands;
+using KRaftSharp.Mirror.Commands;
 
 namespace KRaftSharp.Tests.Unit.Cli;
 

@@ -1,4 +1,4 @@
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Tests.Unit.Server;
 

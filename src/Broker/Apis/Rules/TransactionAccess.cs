@@ -1,7 +1,7 @@
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Apis.Rules;
 

@@ -1,10 +1,10 @@
 using System.Globalization;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Network.Requests;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Discovery;
 

@@ -2,7 +2,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
-using KRaftSharp.Broker.Topics;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Discovery;
 

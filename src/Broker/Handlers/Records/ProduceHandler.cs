@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol;
@@ -10,6 +9,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 

@@ -1,10 +1,10 @@
 using KRaftSharp.Broker.Network.Requests;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Transactions;
 

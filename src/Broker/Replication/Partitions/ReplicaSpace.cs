@@ -1,8 +1,8 @@
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 

@@ -1,9 +1,9 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Broker.Replication.Sessions;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Replication.Reading;
 

@@ -3,7 +3,7 @@ using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Cli.Dev;
 

@@ -4,9 +4,9 @@ using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 

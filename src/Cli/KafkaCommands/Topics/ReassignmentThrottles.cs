@@ -1,6 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 

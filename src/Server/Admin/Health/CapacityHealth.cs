@@ -1,7 +1,7 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Health;
 

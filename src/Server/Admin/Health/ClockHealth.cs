@@ -1,6 +1,6 @@
 using KRaftSharp.Broker.Clocks;
+using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Health;
 

@@ -1,10 +1,10 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Health;
 

@@ -1,7 +1,7 @@
-using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Mirror.Sync;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Server.Admin.Health;
 

@@ -1,5 +1,5 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Health;
 

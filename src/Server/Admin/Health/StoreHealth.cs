@@ -1,7 +1,7 @@
-using KRaftSharp.Broker.Tiering.Status;
+using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Operations;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Status;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Admin.Health;
 

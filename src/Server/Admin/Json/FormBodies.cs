@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Server.Admin.Json;
 

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Scanning;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Admin.Json;
 

@@ -1,8 +1,8 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 

@@ -1,9 +1,9 @@
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Http;
 
 namespace KRaftSharp.Server.Admin.Kafka;

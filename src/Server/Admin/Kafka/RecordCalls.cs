@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Peers;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
@@ -8,6 +7,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;

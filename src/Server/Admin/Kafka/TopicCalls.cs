@@ -1,9 +1,9 @@
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 

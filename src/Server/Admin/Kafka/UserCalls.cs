@@ -1,7 +1,7 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Admin.Http;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 

@@ -6,7 +6,7 @@ using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Balancing.Automatic;
+using KRaftSharp.Server.Balancing;
 
 namespace KRaftSharp.Server.Admin.Live;
 

@@ -1,7 +1,7 @@
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Operations.Balancing.Execution;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Server.Balancing.Automatic;
-using KRaftSharp.Server.Balancing.Execution;
+using KRaftSharp.Server.Balancing;
 
 namespace KRaftSharp.Server.Admin.Metrics;
 

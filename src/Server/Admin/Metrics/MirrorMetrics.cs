@@ -1,8 +1,8 @@
-using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Node;
-using KRaftSharp.Server.Mirroring;
-using KRaftSharp.Server.Mirroring.Copies;
-using KRaftSharp.Server.Mirroring.Sync;
+using KRaftSharp.Mirror;
+using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Mirror.Sync;
 
 namespace KRaftSharp.Server.Admin.Metrics;
 

@@ -1,10 +1,10 @@
 using System.Globalization;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
-using KRaftSharp.Broker.Tiering;
-using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering;
+using KRaftSharp.Tiering.Status;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Admin.Metrics;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Server.Admin.Budget;

@@ -1,7 +1,7 @@
 using System.Text;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Search.Matching;

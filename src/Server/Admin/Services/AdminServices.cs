@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Mirror;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
@@ -11,10 +12,9 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Peers;
-using KRaftSharp.Server.Balancing.Automatic;
-using KRaftSharp.Server.Mirroring;
+using KRaftSharp.Server.Balancing;
 using KRaftSharp.Server.SchemaRegistry;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Admin.Services;
 

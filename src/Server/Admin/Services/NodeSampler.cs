@@ -2,10 +2,10 @@ using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Mirror.Copies;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Mirroring.Copies;
 
 namespace KRaftSharp.Server.Admin.Services;
 

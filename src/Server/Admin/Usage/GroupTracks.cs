@@ -1,6 +1,6 @@
 using KRaftSharp.Broker.Groups.Offsets;
+using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Kafka;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Usage;
 

@@ -1,13 +1,14 @@
 using System.Globalization;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
+using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Usage;
 

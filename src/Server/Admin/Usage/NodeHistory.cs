@@ -1,8 +1,8 @@
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Mirror.Copies;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Mirroring.Copies;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Admin.Usage;

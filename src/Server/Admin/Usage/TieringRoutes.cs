@@ -7,7 +7,7 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Admin.Usage;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Tiering;
+using KRaftSharp.Tiering;
 
 namespace KRaftSharp.Server.Admin.Usage;
 

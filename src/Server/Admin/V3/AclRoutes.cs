@@ -1,8 +1,8 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.V3;
 

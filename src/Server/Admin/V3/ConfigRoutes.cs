@@ -1,3 +1,4 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -5,7 +6,6 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.V3;
 

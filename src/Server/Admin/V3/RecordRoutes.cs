@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;

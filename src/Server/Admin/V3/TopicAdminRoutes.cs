@@ -1,7 +1,7 @@
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;

@@ -1,11 +1,11 @@
 using System.Buffers.Binary;
 using FsCheck;
 using FsCheck.Xunit;
-using KRaftSharp.Broker.Tiering.Catalog;
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Tiering.Catalog;
 
 namespace KRaftSharp.Tests.Property.Log.Remote;
 

@@ -1,12 +1,12 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.History;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Balancing.Execution;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
-using KRaftSharp.Server.Balancing.Automatic;
-using KRaftSharp.Server.Balancing.Execution;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Server.Balancing;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.World;

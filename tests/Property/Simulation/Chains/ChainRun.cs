@@ -1,5 +1,5 @@
+using KRaftSharp.Backup.Creating;
 using KRaftSharp.Protocol.Scheduling;
-using KRaftSharp.Server.Backup.Creating;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Faults;

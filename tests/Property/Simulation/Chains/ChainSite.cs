@@ -1,9 +1,9 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Mirror;
+using KRaftSharp.Mirror.Commands;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Protocol.Topics;
-using KRaftSharp.Server.Mirroring;
-using KRaftSharp.Server.Mirroring.Commands;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Mirrors;

@@ -1,16 +1,16 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Clusters;
+using KRaftSharp.Backup.Creating;
+using KRaftSharp.Backup.Restoring;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Backup.Tier;
+using KRaftSharp.Backup.Upkeep;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Mirror.Commands;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Backup.Archive;
-using KRaftSharp.Server.Backup.Clusters;
-using KRaftSharp.Server.Backup.Creating;
-using KRaftSharp.Server.Backup.Restoring;
-using KRaftSharp.Server.Backup.Running;
-using KRaftSharp.Server.Backup.Tier;
-using KRaftSharp.Server.Backup.Upkeep;
-using KRaftSharp.Server.Copying;
-using KRaftSharp.Server.Mirroring.Commands;
-using KRaftSharp.Server.Operations;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 
 namespace KRaftSharp.Tests.Property.Simulation.Chains;

@@ -1,19 +1,19 @@
 using System.Globalization;
-using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Security.Authentication;
-using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
-using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Tests.Property.Simulation.Checkers;
 using KRaftSharp.Tests.Property.Simulation.Network;
 using KRaftSharp.Tests.Property.Simulation.World;
+using KRaftSharp.Tiering;
 
 namespace KRaftSharp.Tests.Property.Simulation.Cluster;
 

@@ -1,14 +1,13 @@
 using System.Text;
-using KRaftSharp.Broker.Mirroring;
-using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Mirror.State;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
-using KRaftSharp.Server.Mirroring.Copies;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Network;

@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Mirroring.Sources;
+using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Transport;

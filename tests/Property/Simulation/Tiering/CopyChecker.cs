@@ -1,6 +1,4 @@
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Tiering.Catalog;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
@@ -8,8 +6,10 @@ using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.World;
+using KRaftSharp.Tiering.Catalog;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tiering;
 

@@ -1,13 +1,13 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Restoring;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Backup.Tier;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Server.Backup.Archive;
-using KRaftSharp.Server.Backup.Restoring;
-using KRaftSharp.Server.Backup.Running;
-using KRaftSharp.Server.Backup.Tier;
-using KRaftSharp.Server.Copying;
-using KRaftSharp.Server.Operations;
 using KRaftSharp.Tests.Property.Backup;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tiering;

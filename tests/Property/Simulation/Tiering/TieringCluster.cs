@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
@@ -7,6 +6,7 @@ using KRaftSharp.Tests.Property.Simulation.Clock;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Faults;
 using KRaftSharp.Tests.Property.Simulation.World;
+using KRaftSharp.Tiering;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tiering;
 

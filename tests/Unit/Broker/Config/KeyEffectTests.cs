@@ -19,7 +19,10 @@ public sealed class KeyEffectTests
     ];
 
     private static readonly string[] Readers =
-        ["src/Broker/", "src/Server/", "src/Quorum/", "src/Protocol/Properties/", "src/Protocol/Security/"];
+    [
+        "src/Broker/", "src/Server/", "src/Quorum/", "src/Mirror/", "src/Tiering/", "src/Operations/", "src/Backup/",
+        "src/Protocol/Properties/", "src/Protocol/Security/",
+    ];
 
     private static readonly string[] Protective =
         ["authorizer", "policy.class", "quota.callback", "principal.builder", "storage.system.enable"];

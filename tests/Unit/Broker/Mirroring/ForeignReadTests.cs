@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.ForeignLogs;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Tests.Unit.Protocol.Records;

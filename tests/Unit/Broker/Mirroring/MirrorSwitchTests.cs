@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Mirroring.State;
+using KRaftSharp.Mirror.State;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller;

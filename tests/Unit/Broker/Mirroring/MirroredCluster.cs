@@ -1,10 +1,9 @@
-using KRaftSharp.Broker.Mirroring;
-using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Mirror.State;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
-using KRaftSharp.Server.Mirroring.Copies;
 
 namespace KRaftSharp.Tests.Unit.Broker.Mirroring;
 

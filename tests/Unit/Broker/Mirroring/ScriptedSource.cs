@@ -1,5 +1,5 @@
-using KRaftSharp.Broker.Mirroring.Sources;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;

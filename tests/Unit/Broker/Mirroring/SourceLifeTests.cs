@@ -1,5 +1,5 @@
-using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Mirror.State;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 

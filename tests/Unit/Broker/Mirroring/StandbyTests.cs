@@ -1,13 +1,13 @@
-using KRaftSharp.Broker.ForeignLogs;
-using KRaftSharp.Broker.Mirroring.State;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Mirror.Sync;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Mirroring.Copies;
-using KRaftSharp.Server.Mirroring.Sync;
 
 namespace KRaftSharp.Tests.Unit.Broker.Mirroring;
 

@@ -3,11 +3,11 @@ using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Log.Verifying;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Operations;
 using KRaftSharp.Tests.Unit.Log;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,10 +1,10 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Tiering.Catalog;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Tests.Unit.Broker.Config;
 using KRaftSharp.Tests.Unit.Client;
+using KRaftSharp.Tiering.Catalog;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering;
 

@@ -1,8 +1,8 @@
 using KRaftSharp.Broker.Replication.Remote;
-using KRaftSharp.Broker.Tiering.Reading;
 using KRaftSharp.Log.Remote.Reading;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Tiering.Reading;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering;
 

@@ -1,10 +1,10 @@
 using KRaftSharp.Broker.Peers;
-using KRaftSharp.Broker.Tiering.Catalog;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Tiering.Catalog;
 using static KRaftSharp.Log.Remote.RemoteSegmentState;
 using static KRaftSharp.Tests.RemoteSegments;
 using static KRaftSharp.Tests.Unit.Broker.Tiering.CatalogCluster;

@@ -1,10 +1,10 @@
-using KRaftSharp.Broker.Tiering;
-using KRaftSharp.Broker.Tiering.Reading;
-using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Tests.Unit.Client;
+using KRaftSharp.Tiering;
+using KRaftSharp.Tiering.Reading;
+using KRaftSharp.Tiering.Status;
 using Microsoft.Extensions.Logging;
 using static KRaftSharp.Tests.Unit.Broker.Tiering.TieredOrders;
 

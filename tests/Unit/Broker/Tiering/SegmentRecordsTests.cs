@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using KRaftSharp.Broker.Tiering.Catalog;
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Tiering.Catalog;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering;
 

@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using KRaftSharp.Broker.Tiering.Keys;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol;
+using KRaftSharp.Tiering.Keys;
 
 namespace KRaftSharp.Tests.Unit.Log.Remote;
 

@@ -1,6 +1,6 @@
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Copying;
-using KRaftSharp.Server.Mirroring.Sync;
+using KRaftSharp.Mirror.Sync;
+using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Tests.Unit.Server.Mirroring;
 

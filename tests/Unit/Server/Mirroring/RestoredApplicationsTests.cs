@@ -1,5 +1,5 @@
-using KRaftSharp.Server.Backup.Format;
-using KRaftSharp.Server.Backup.Restoring;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Restoring;
 
 namespace KRaftSharp.Tests.Unit.Server.Mirroring;
 

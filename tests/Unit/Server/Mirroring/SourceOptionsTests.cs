@@ -1,8 +1,8 @@
 using System.Text;
 using KRaftSharp.Client.Configuration;
+using KRaftSharp.Mirror.Commands;
+using KRaftSharp.Mirror.Connections;
 using KRaftSharp.Protocol.Properties;
-using KRaftSharp.Server.Mirroring.Commands;
-using KRaftSharp.Server.Mirroring.Source;
 
 namespace KRaftSharp.Tests.Unit.Server.Mirroring;
 

@@ -1,5 +1,5 @@
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Server.Operations;
+using KRaftSharp.Operations;
 using static KRaftSharp.Client.Admin.AclResourceType;
 
 namespace KRaftSharp.Tests.Unit.Server.Operations;

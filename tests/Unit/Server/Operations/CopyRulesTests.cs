@@ -1,8 +1,8 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Mirror.Sync;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Server.Mirroring.Sync;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Unit.Server.Operations;
 

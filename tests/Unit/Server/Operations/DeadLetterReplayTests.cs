@@ -1,9 +1,9 @@
 using System.Text;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Unit.Server.Operations;
 

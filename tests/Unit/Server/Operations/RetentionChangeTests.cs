@@ -1,7 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Tests.Unit.Server.Operations;
 

@@ -1,10 +1,10 @@
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller;
-using KRaftSharp.Server.Operations;
 using KRaftSharp.Tests.Unit.Broker.Apis;
 using AclOperation = KRaftSharp.Quorum.Acls.AclOperation;
 using AclResourceType = KRaftSharp.Quorum.Acls.AclResourceType;

@@ -1,4 +1,4 @@
-using KRaftSharp.Server.Backup.Format;
+using KRaftSharp.Backup.Format;
 
 namespace KRaftSharp.Tests.Unit.Server.Stores;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Tests.Unit.Server.Stores;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
@@ -6,7 +7,6 @@ using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Server.Backup.Format;
 using KRaftSharp.Tests.Unit.Log.Remote;
 
 namespace KRaftSharp.Tests.Unit.Server.Stores;

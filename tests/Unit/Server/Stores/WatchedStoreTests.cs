@@ -1,7 +1,7 @@
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Server.Stores;
+using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Tests.Unit.Server.Stores;
 

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol.Primitives;
@@ -6,8 +8,6 @@ using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Backup.Archive;
-using KRaftSharp.Server.Backup.Format;
 
 namespace KRaftSharp.Server.Admin.Routes.Cluster;
 

@@ -1,12 +1,12 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Topics;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Cluster;
 

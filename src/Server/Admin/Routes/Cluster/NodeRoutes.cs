@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -6,7 +7,6 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Cluster;
 

@@ -1,9 +1,9 @@
+using KRaftSharp.Mirror.Commands;
+using KRaftSharp.Mirror.Connections;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Mirroring.Commands;
-using KRaftSharp.Server.Mirroring.Source;
 
 namespace KRaftSharp.Server.Admin.Routes.Mirrors;
 

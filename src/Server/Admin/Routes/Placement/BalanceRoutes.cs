@@ -1,4 +1,6 @@
 using KRaftSharp.Client;
+using KRaftSharp.Operations.Balancing.Execution;
+using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -7,9 +9,7 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Balancing.Automatic;
-using KRaftSharp.Server.Balancing.Execution;
-using KRaftSharp.Server.Balancing.Planning;
+using KRaftSharp.Server.Balancing;
 
 namespace KRaftSharp.Server.Admin.Routes.Placement;
 

@@ -4,7 +4,7 @@ using KRaftSharp.Quorum.Placement;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Balancing.Automatic;
+using KRaftSharp.Server.Balancing;
 
 namespace KRaftSharp.Server.Admin.Routes.Placement;
 

@@ -1,9 +1,9 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Placement;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -9,7 +10,6 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Records;
 

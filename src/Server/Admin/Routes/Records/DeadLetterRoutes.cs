@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -8,7 +9,6 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Records;
 

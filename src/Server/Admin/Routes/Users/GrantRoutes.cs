@@ -1,9 +1,9 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.Admin.V3;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Users;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using KRaftSharp.Client;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
@@ -7,7 +8,6 @@ using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
-using KRaftSharp.Server.Operations;
 
 namespace KRaftSharp.Server.Admin.Routes.Users;
 

@@ -1,11 +1,11 @@
-using KRaftSharp.Broker.Tiering;
-using KRaftSharp.Broker.Tiering.Status;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Tiering;
+using KRaftSharp.Tiering.Status;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering.Tasks;
 

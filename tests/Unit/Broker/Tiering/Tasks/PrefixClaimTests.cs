@@ -1,8 +1,8 @@
 using System.Text;
-using KRaftSharp.Broker.Tiering;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
+using KRaftSharp.Tiering;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering.Tasks;
 

@@ -1,8 +1,8 @@
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering.Tasks;
 

@@ -1,14 +1,14 @@
-using KRaftSharp.Broker.Tiering;
-using KRaftSharp.Broker.Tiering.Catalog;
-using KRaftSharp.Broker.Tiering.Status;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Tests.Unit.Log.Remote;
+using KRaftSharp.Tiering;
+using KRaftSharp.Tiering.Catalog;
+using KRaftSharp.Tiering.Status;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering.Tasks;
 

@@ -1,5 +1,3 @@
-using KRaftSharp.Broker.Tiering;
-using KRaftSharp.Broker.Tiering.Status;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
@@ -7,6 +5,8 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Tiering;
+using KRaftSharp.Tiering.Status;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering.Tasks;
 

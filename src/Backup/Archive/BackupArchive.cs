@@ -1,0 +1,134 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Log.Remote;
+
+namespace KRaftSharp.Backup.Archive;
+
+/// <summary>The files of one backup in a store. It repeats a call that fails for a while. Thread-safe.</summary>
+/// <remarks>A read throws <see cref="DamagedFileException"/> for a file that is missing or damaged.</remarks>
+internal sealed class BackupArchive(IObjectStore store, BackupServices services)
+{
+    private const int FirstReadBytes = 16 * 1024;
+    private const int FirstRetryMs = 10_000;
+    private const int KeysPerDeletion = 1000;
+
+    private readonly Retries _retries = new(services, Math.Min(FirstRetryMs, services.RetryMs));
+    private long _responses;
+
+    public string Name => store.Name;
+
+    /// <summary>The store itself, whose calls are not repeated.</summary>
+    public IObjectStore Store => store;
+
+    public BackupServices Services => services;
+
+    /// <summary>A number that rises while the store lists, reads or deletes files.</summary>
+    public long Responses => Volatile.Read(ref _responses);
+
+    public Task<List<ObjectEntry>> ListAsync(string prefix, CancellationToken cancellation) => _retries.RunAsync(
+        async () =>
+        {
+            List<ObjectEntry> entries = [];
+            await foreach (ObjectEntry entry in store.ListAsync(prefix, cancellation))
+            {
+                entries.Add(entry);
+                Interlocked.Increment(ref _responses);
+            }
+
+            return entries;
+        },
+        cancellation);
+
+    public async Task<PointList> ListPointsAsync(CancellationToken cancellation) =>
+        new((await ListAsync(BackupKeys.Points, cancellation)).Select(entry => entry.Key));
+
+    public async Task<BackupPoint> ReadPointAsync(int number, CancellationToken cancellation) =>
+        BackupFiles.ReadPoint(number, await ReadAllAsync(BackupKeys.Point(number), cancellation));
+
+    public async Task<PointSummary> ReadSummaryAsync(int number, CancellationToken cancellation) =>
+        BackupFiles.ReadSummary(number, await ReadAllAsync(BackupKeys.Summary(number), cancellation));
+
+    public async Task<BackupIndex> ReadIndexAsync(string key, CancellationToken cancellation) =>
+        BackupFiles.ReadIndex(key, await ReadAllAsync(key, cancellation));
+
+    /// <summary>Fills a buffer with a part of a data file.</summary>
+    public async Task ReadAsync(
+        string key, DataFile file, int position, Memory<byte> buffer, CancellationToken cancellation)
+    {
+        ObjectRead read = await TryReadAsync(key, position, buffer, cancellation)
+            ?? throw DamagedFileException.Missing(key);
+        DamagedFileException.ThrowUnless(
+            read.Count == buffer.Length && read.Size == file.Size, key, "its size is wrong");
+    }
+
+    /// <summary>Returns null if the file is missing.</summary>
+    public async Task<byte[]?> TryReadAllAsync(string key, CancellationToken cancellation)
+    {
+        byte[] bytes = new byte[FirstReadBytes];
+        ObjectRead? read = await TryReadAsync(key, 0, bytes, cancellation);
+        if (read is { Count: FirstReadBytes, Size: > FirstReadBytes and var size })
+        {
+            DamagedFileException.ThrowUnless(size <= SealedFile.MaxBytes, key, "its size is wrong");
+            bytes = new byte[size];
+            read = await TryReadAsync(key, 0, bytes, cancellation);
+        }
+
+        return read is { Count: var count } ? bytes[..count] : null;
+    }
+
+    public Task WriteAsync(string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellation) =>
+        _retries.RunAsync(() => store.WriteAsync(key, new BytesContent(bytes), cancellation), cancellation);
+
+    public Task WriteSummaryAsync(PointSummary summary, CancellationToken cancellation) => WriteAsync(
+        BackupKeys.Summary(summary.Number), SealedFile.Write(summary, BackupJson.Default.PointSummary), cancellation);
+
+    /// <summary>Creates a file unless it exists. Returns true if it has these bytes afterwards.</summary>
+    public async Task<bool> TryCreateAsync(string key, byte[] bytes, CancellationToken cancellation) =>
+        await _retries.RunAsync(() => store.TryCreateAsync(key, bytes, cancellation), cancellation)
+        || (await TryReadAllAsync(key, cancellation) is { } found && found.AsSpan().SequenceEqual(bytes));
+
+    public async Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellation)
+    {
+        foreach (string[] some in keys.Chunk(KeysPerDeletion))
+        {
+            await _retries.RunAsync(() => store.DeleteAsync(some, cancellation), cancellation);
+            Interlocked.Increment(ref _responses);
+        }
+    }
+
+    /// <inheritdoc cref="IObjectStore.AbortWritesAsync"/>
+    public Task AbortWritesAsync(string prefix, DateTimeOffset before, CancellationToken cancellation) =>
+        _retries.RunAsync(() => store.AbortWritesAsync(prefix, before, cancellation), cancellation);
+
+    public BackupException NoPoint() => new(
+        $"{Name} has no point of a backup", "check the URL; 'kraftsharp backup create' adds a point");
+
+    public async Task<byte[]> ReadAllAsync(string key, CancellationToken cancellation) =>
+        await TryReadAllAsync(key, cancellation) ?? throw DamagedFileException.Missing(key);
+
+    private Task<ObjectRead?> TryReadAsync(
+        string key, long position, Memory<byte> buffer, CancellationToken cancellation) =>
+        _retries.RunAsync<ObjectRead?>(
+            async () =>
+            {
+                try
+                {
+                    ObjectRead read = await store.ReadAsync(key, position, buffer, cancellation);
+                    Interlocked.Increment(ref _responses);
+                    return read;
+                }
+                catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
+                {
+                    return null;
+                }
+                catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Damaged)
+                {
+                    throw new DamagedFileException(key, "damaged: the store's own checksum is wrong");
+                }
+                catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Archived)
+                {
+                    throw DamagedFileException.Archived(key);
+                }
+            },
+            cancellation);
+}

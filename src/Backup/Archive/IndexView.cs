@@ -1,0 +1,30 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+
+namespace KRaftSharp.Backup.Archive;
+
+/// <summary>An index, or a choice of its pieces.</summary>
+internal sealed record IndexView(string Key, BackupIndex Index)
+{
+    public IEnumerable<Piece> Pieces => Index.Files.SelectMany(file => file.Pieces);
+
+    public string KeyOf(DataFile file) => BackupKeys.Batches(BackupKeys.RunOf(Key)!, file.Number);
+
+    public TopicPartition PartitionOf(Piece piece) =>
+        new(Index.Partitions[piece.Partition].Topic, Index.Partitions[piece.Partition].Partition);
+
+    /// <summary>Keeps some pieces, and the files that have them. It asks once for each piece, in order.</summary>
+    public IndexView Where(Func<TopicPartition, Piece, bool> keeps) => this with
+    {
+        Index = Index with
+        {
+            Files =
+            [
+                .. from file in Index.Files
+                   let pieces = Array.FindAll(file.Pieces, piece => keeps(PartitionOf(piece), piece))
+                   where pieces.Length > 0
+                   select file with { Pieces = pieces },
+            ],
+        },
+    };
+}

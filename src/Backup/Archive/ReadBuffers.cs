@@ -1,0 +1,22 @@
+using KRaftSharp.Backup.Running;
+
+namespace KRaftSharp.Backup.Archive;
+
+/// <summary>The buffers for reading data files: a few for large files, and many for small ones, whose time is that of
+/// the round trip. Thread-safe.</summary>
+internal sealed class ReadBuffers(BackupServices services)
+{
+    private const int LargeFiles = 4;
+
+    private readonly FileBuffers _large = new(LargeFiles, services);
+
+    private readonly FileBuffers _small =
+        new(ReadAhead.Width, services with { FileBytes = services.FileBytes / ReadAhead.Width });
+
+    public Task<byte[]> RentAsync(int minBytes, CancellationToken cancellation) =>
+        For(minBytes).RentAsync(minBytes, cancellation);
+
+    public void Return(byte[] buffer) => For(buffer.Length).Return(buffer);
+
+    private FileBuffers For(int bytes) => bytes <= services.FileBytes / ReadAhead.Width ? _small : _large;
+}

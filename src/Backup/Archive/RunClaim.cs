@@ -1,0 +1,81 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Log.Remote;
+
+namespace KRaftSharp.Backup.Archive;
+
+/// <summary>The decision between a run that wants to write its point and a prune that takes it for dead. Each creates
+/// the same file, so that only one of them wins, whatever the clocks say.</summary>
+internal static class RunClaim
+{
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
+
+    /// <summary>Returns true if no prune has removed or will remove the run's files.</summary>
+    public static async Task<bool> TryKeepAsync(BackupArchive archive, string run, CancellationToken cancellation) =>
+        await archive.TryCreateAsync(BackupKeys.Claim(run), "keep\n"u8.ToArray(), cancellation)
+        && await archive.TryReadAllAsync(BackupKeys.Started(run), cancellation) is not null;
+
+    /// <summary>Lets the runs that have claimed one number write their point one after another.</summary>
+    /// <remarks>Some S3 servers ignore the condition of a write. Of two runs, at least one sees the other's claim. It
+    /// does not wait for that claim to vanish, because the other run can be dead.</remarks>
+    public static async Task WaitForTurnAsync(BackupArchive archive, string run, CancellationToken cancellation)
+    {
+        string[] others =
+        [
+            .. from file in await archive.ListAsync(BackupKeys.RunsOf(BackupKeys.NumberOf(run)), cancellation)
+               let other = BackupKeys.RunOf(file.Key)
+               where other is not null && other != run && file.Key == BackupKeys.Claim(other)
+               select other,
+        ];
+        if (others.Length > 0)
+        {
+            int earlier = others.Count(other => string.CompareOrdinal(other, run) < 0);
+            await Task.Delay(Turn * (1 + earlier), archive.Services.Time, cancellation);
+        }
+    }
+
+    /// <summary>Deletes the marks of a run that has written its point, if the store allows that.</summary>
+    public static async Task ReleaseAsync(BackupArchive archive, string run)
+    {
+        try
+        {
+            await archive.DeleteAsync([BackupKeys.Started(run), BackupKeys.Claim(run)], CancellationToken.None);
+        }
+        catch (ObjectStoreException error) when (error.Error is ObjectStoreError.Denied or ObjectStoreError.Locked)
+        {
+            // A well-protected backup is set up like this. A prune removes the marks.
+        }
+    }
+
+    /// <summary>Removes the files of a run, unless it has claimed them or has written its point.</summary>
+    public static async Task<bool> TryRemoveAsync(BackupArchive archive, string run, CancellationToken cancellation)
+    {
+        string claim = BackupKeys.Claim(run);
+        if (!await archive.TryCreateAsync(claim, "remove\n"u8.ToArray(), cancellation))
+        {
+            return false;
+        }
+
+        // A run deletes its claim after it has written its point.
+        bool isDead = (await archive.ListPointsAsync(cancellation)).Next <= BackupKeys.NumberOf(run);
+        if (isDead)
+        {
+            await RemoveFilesAsync(archive, run, cancellation);
+        }
+
+        // Without the file of its start, the run can no longer keep anything.
+        await archive.DeleteAsync([claim], cancellation);
+        return isDead;
+    }
+
+    /// <summary>Removes all files of a run but its claim.</summary>
+    public static async Task RemoveFilesAsync(BackupArchive archive, string run, CancellationToken cancellation)
+    {
+        string folder = BackupKeys.FolderOf(run);
+        await archive.AbortWritesAsync(folder, DateTimeOffset.MaxValue, cancellation);
+        IEnumerable<string> keys = (await archive.ListAsync(folder, cancellation)).Select(entry => entry.Key);
+        await archive.DeleteAsync([.. keys.Except([BackupKeys.Claim(run), BackupKeys.Started(run)])], cancellation);
+
+        // Last, because a prune takes a run without this file for a finished one.
+        await archive.DeleteAsync([BackupKeys.Started(run)], cancellation);
+    }
+}

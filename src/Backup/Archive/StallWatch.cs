@@ -1,0 +1,40 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Operations;
+
+namespace KRaftSharp.Backup.Archive;
+
+/// <summary>The deadline of a step that hangs, and would keep a scheduler from starting the next one. It counts from
+/// the last progress, because a first point can rightly take days.</summary>
+internal static class StallWatch
+{
+    private const int Looks = 10;
+
+    /// <exception cref="BackupException">The step has stalled. It is cancelled and not awaited, because nothing
+    /// interrupts a call to a network folder.</exception>
+    public static async Task<T> RunAsync<T>(
+        BackupArchive archive, TimeSpan limit, Func<CancellationToken, Task<T>> step, CancellationToken cancellation)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<T> running = step(stop.Token);
+        for (int idle = 0; idle < Looks;)
+        {
+            (long, long, long) before = Activity();
+            await ((Task)running).WaitAsync(limit / Looks, archive.Services.Time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (running.IsCompleted)
+            {
+                return await running;
+            }
+
+            idle = Activity() == before ? idle + 1 : 0;
+        }
+
+        stop.Cancel();
+        throw new BackupException(
+            $"the work on {archive.Name} made no progress for {Amounts.DurationInWords((long)limit.TotalMilliseconds)}",
+            "the store or the cluster hangs, and the earlier points are safe. --max-stall changes this limit");
+
+        (long, long, long) Activity() =>
+            (archive.Responses, archive.Services.Progress.Done, archive.Services.Progress.Bytes);
+    }
+}

@@ -1,0 +1,107 @@
+using KRaftSharp.Backup.Creating;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Network;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Backup.Clusters;
+
+/// <summary>One read of raw batches from a partition's leader, with its retries.</summary>
+internal sealed class BatchFetch(
+    ClusterLink link, TopicListing topics, SourceTopic topic, int index, long offset, CancellationToken cancellation)
+{
+    // With the rest of the response it fits a pooled buffer of 2 MiB.
+    private const int MaxBytes = (2 << 20) - 4096;
+    private const int MaxWaitMs = 500;
+    private const int MaxEmptyResponses = 2;
+    private const short LastVersionWithNames = 12;
+
+    private readonly TopicPartition _partition = new(topic.Name, index);
+    private int _emptyResponses;
+    private int _attempts;
+
+    public Task<FetchedBatches> RunAsync() => link.WithLeaderAsync(
+        _partition,
+        async leader =>
+        {
+            _attempts++;
+            try
+            {
+                return await FetchAsync(leader);
+            }
+            catch (KafkaException error) when (ClusterLink.IsUnknownTopic(error.Code))
+            {
+                // A broker also gives these errors for a replica that it has not created yet.
+                if ((await topics.ListAsync(cancellation)).Any(one => one.Name == topic.Name
+                    && !ForeignLog.IsOtherTopic(topic.Id, one.Id) && one.Find(index) is not null))
+                {
+                    throw;
+                }
+
+                return new FetchedBatches(ErrorCode.UnknownTopicId);
+            }
+        },
+        cancellation);
+
+    private async Task<FetchedBatches> FetchAsync(ClusterLink.Leader leader)
+    {
+        FetchRequest request = new()
+        {
+            MaxWaitMs = MaxWaitMs,
+            MinBytes = 1,
+            MaxBytes = MaxBytes,
+            Topics =
+            [
+                new()
+                {
+                    Topic = topic.Name,
+                    TopicId = topic.Id,
+                    Partitions = [new() { Partition = index, FetchOffset = offset, PartitionMaxBytes = MaxBytes }],
+                },
+            ],
+        };
+        while (true)
+        {
+            BrokerResponse response = await leader.SendAsync(
+                request, new VersionRange(4, topic.Id.IsZero ? LastVersionWithNames : short.MaxValue));
+            var result = (FetchResponse)response.Message!;
+            FetchResponse.PartitionData? data = result.Responses.SelectMany(one => one.Partitions).FirstOrDefault();
+            if (data is { ErrorCode: ErrorCode.None, Records: { IsEmpty: false } bytes })
+            {
+                return new FetchedBatches(ErrorCode.None, bytes, response) { WasInterrupted = _attempts > 1 };
+            }
+
+            response.Dispose();
+            if (data?.ErrorCode == ErrorCode.OffsetOutOfRange)
+            {
+                return new FetchedBatches(ErrorCode.OffsetOutOfRange);
+            }
+
+            ClusterLink.ThrowIfFailed(_partition, data?.ErrorCode ?? result.ErrorCode);
+            if (result.ThrottleTimeMs <= 0)
+            {
+                return await ExplainEmptyAsync(data?.HighWatermark ?? -1);
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(result.ThrottleTimeMs), link.Services.Time, cancellation);
+        }
+    }
+
+    private async Task<FetchedBatches> ExplainEmptyAsync(long highWatermark)
+    {
+        // A new leader lists no end while its high watermark is behind, so a lower one means a truncation.
+        if (highWatermark <= offset && (await link.Admin.Logs.ListOffsetsAsync(
+            [_partition], OffsetSpec.Latest, cancellation: cancellation))[_partition].Value.Offset <= offset)
+        {
+            return new FetchedBatches(ErrorCode.OffsetOutOfRange);
+        }
+
+        // Before Kafka 4.0, compaction can remove the last batches of a log.
+        return topic.IsCompacted && highWatermark > offset && ++_emptyResponses >= MaxEmptyResponses
+            ? new FetchedBatches(ErrorCode.None)
+            : throw new KafkaException(
+                ErrorCode.OffsetNotAvailable, $"the leader of {_partition} sends no records at offset {offset}");
+    }
+}

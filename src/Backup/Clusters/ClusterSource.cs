@@ -1,0 +1,267 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Backup.Creating;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Metadata;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Topics;
+
+namespace KRaftSharp.Backup.Clusters;
+
+/// <summary>A Kafka cluster as the source of a backup. It only reads.</summary>
+internal sealed class ClusterSource(ClusterLink link) : IBackupSource
+{
+    private readonly HashSet<string> _warnings = [];
+    private readonly ConcurrentQueue<string> _unsaved = [];
+    private readonly TopicListing _topics = new(link);
+
+    private KafkaAdmin Admin => link.Admin;
+
+    public async Task<string> ReadClusterIdAsync(CancellationToken cancellation) => (await link.RetryAsync(
+        () => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation)).ClusterId;
+
+    public async Task<SourceState> ReadStateAsync(
+        TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
+    {
+        _unsaved.Clear();
+        SavedGroup[] groups = await ReadGroupsAsync(topics, known, cancellation);
+        Outcome<SavedAcl[]> acls = await IfAllowedAsync(
+            "the ACLs", ApiKey.DescribeAcls, "DESCRIBE on the cluster",
+            () => ClusterRights.ReadAclsAsync(Admin, cancellation), cancellation);
+        Outcome<SavedQuota[]> quotas = await IfAllowedAsync(
+            "the quotas", ApiKey.DescribeClientQuotas, "DESCRIBE_CONFIGS on the cluster",
+            () => ClusterRights.ReadQuotasAsync(Admin, cancellation), cancellation);
+        if (acls.Error == ErrorCode.ClusterAuthorizationFailed)
+        {
+            Skip("groups on which the login lacks DESCRIBE are not saved. Only with DESCRIBE on the cluster can it "
+                + "see if there are any");
+        }
+
+        IReadOnlyList<TopicView> all = await _topics.ListAsync(cancellation);
+        TopicView[] views = [.. all.Where(topic => topic.Partitions.Count > 0 && topics.Matches(topic.Name))];
+        if (!topics.Matches(SchemasTopic.Name) && all.Any(topic => topic.Name == SchemasTopic.Name))
+        {
+            Skip($"the schemas are not saved: if the topics use the registry, add {SchemasTopic.Name} to --topics");
+        }
+
+        var configs = await EachAsync(
+            () => Admin.Configs.DescribeAsync(views.Select(ResourceOf), new(), cancellation),
+            topic => new TopicPartition(topic.Name, 0), cancellation, WithoutConfigs);
+        return new SourceState(
+            [
+                .. views.Where(topic => configs.ContainsKey(ResourceOf(topic))).Select(topic => new SourceTopic(
+                    topic.Name, topic.Id, topic.Partitions.Count, topic.Partitions[0].Replicas.Count,
+                    configs[ResourceOf(topic)])
+                {
+                    LacksConfigs = configs[ResourceOf(topic)].Count == 0,
+                }),
+            ],
+            groups, acls.IsOk ? acls.Value : null, quotas.IsOk ? quotas.Value : null)
+        {
+            Unsaved = [.. _unsaved.Distinct().Order(StringComparer.Ordinal)],
+        };
+
+        static ConfigResource ResourceOf(TopicView topic) => ConfigResource.Topic(topic.Name);
+
+        IReadOnlyList<ConfigEntry> WithoutConfigs(Outcome refusal)
+        {
+            Skip("the configs of topics", ApiKey.DescribeConfigs, "DESCRIBE_CONFIGS on them", refusal);
+            return [];
+        }
+    }
+
+    public async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
+        IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation)
+    {
+        OffsetSpec spec = kind == LogOffset.Start ? OffsetSpec.Earliest : OffsetSpec.Latest;
+        var listed = await EachAsync(
+            () => Admin.Logs.ListOffsetsAsync(partitions, spec, kind == LogOffset.LastStable, cancellation),
+            partition => partition, cancellation);
+        return listed.ToDictionary(one => one.Key, one => one.Value.Offset);
+    }
+
+    public async Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        ClusterDescription cluster =
+            await link.RetryAsync(() => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation);
+        Dictionary<string, TopicView> topics = (await _topics.ListAsync(cancellation)).ToDictionary(one => one.Name);
+        HashSet<TopicPartition> wanted = [.. partitions];
+        Dictionary<TopicPartition, long> sizes = [];
+        foreach ((int broker, var dirs) in await Admin.Logs.DescribeDirsAsync(
+            cluster.Brokers.Select(node => node.Id), cancellation))
+        {
+            if (!dirs.IsOk)
+            {
+                WarnOnce($"the sizes on broker {broker} are not known, so its compacted topics grow in the backup: "
+                    + dirs.Text);
+                continue;
+            }
+
+            // The leader's replica is the one that a new copy reads.
+            foreach (LogDirReplica replica in dirs.Value.SelectMany(dir => dir.Replicas))
+            {
+                (string topic, int index) = replica.Partition;
+                if (!replica.IsFuture && wanted.Contains(replica.Partition)
+                    && topics.GetValueOrDefault(topic)?.Find(index)?.LeaderId == broker)
+                {
+                    sizes[replica.Partition] = replica.SizeBytes;
+                }
+            }
+        }
+
+        return sizes;
+    }
+
+    public Task<Dictionary<TopicPartition, ListedOffset>> ReadEpochEndsAsync(
+        IReadOnlyDictionary<TopicPartition, int> epochs, CancellationToken cancellation) =>
+        EachAsync(
+            () => Admin.Logs.EndOffsetsOfEpochAsync(epochs, cancellation), partition => partition, cancellation,
+            refusal =>
+            {
+                WarnOnce("only the last saved batch shows that a log is still the same, because "
+                    + Refusals.TextOf(ApiKey.OffsetForLeaderEpoch, refusal));
+                return new ListedOffset(-1, -1, -1);
+            });
+
+    public Task<Dictionary<string, CopyOriginData>> ReadOriginsAsync(
+        IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+        link.RetryAsync(() => OriginLookup.RunAsync(link, topics, cancellation), cancellation);
+
+    public Task<FetchedBatches> FetchAsync(
+        SourceTopic topic, int partition, long offset, CancellationToken cancellation) =>
+        new BatchFetch(link, _topics, topic, partition, offset, cancellation).RunAsync();
+
+    /// <summary>Repeats a call with several items until each has a value, or belongs to a deleted topic.</summary>
+    /// <param name="ifRefused">Gives the value of an item that the backup can do without.</param>
+    private Task<Dictionary<TKey, TValue>> EachAsync<TKey, TValue>(
+        Func<Task<IReadOnlyDictionary<TKey, Outcome<TValue>>>> call, Func<TKey, TopicPartition> partitionOf,
+        CancellationToken cancellation, Func<Outcome, TValue>? ifRefused = null)
+        where TKey : notnull => link.RetryAsync(
+            async () =>
+            {
+                Dictionary<TKey, TValue> values = [];
+                Dictionary<string, TopicView>? topics = null;
+                foreach ((TKey key, Outcome<TValue> result) in await call())
+                {
+                    TopicPartition partition = partitionOf(key);
+                    if (ClusterLink.IsUnknownTopic(result.Error))
+                    {
+                        // A broker whose metadata lags gives this error too, and the point must not lack the topic.
+                        topics ??= (await _topics.ListAsync(cancellation)).ToDictionary(topic => topic.Name);
+                        if (topics.GetValueOrDefault(partition.Topic)?.Find(partition.Partition) is null)
+                        {
+                            continue;
+                        }
+                    }
+
+                    if (ifRefused is not null && Refusals.Has(result.Error))
+                    {
+                        values[key] = ifRefused(result);
+                        continue;
+                    }
+
+                    ClusterLink.ThrowIfFailed(
+                        key is TopicPartition ? key : $"topic {partition.Topic}", result.Error, result.Message);
+                    values[key] = result.Value;
+                }
+
+                return values;
+            },
+            cancellation);
+
+    /// <summary>Fails while some groups have no coordinator, because no broker would list them.</summary>
+    private async Task<SourceGroups> ListGroupsAsync(
+        TopicPattern topics, IEnumerable<string> known, CancellationToken cancellation)
+    {
+        await _topics.ListAsync(cancellation); // a broker without its metadata lists no groups either
+        SourceGroups groups =
+            await GroupReads.OffsetsAsync(Admin, known, topics.Matches, isStable: false, cancellation);
+        foreach ((GroupListing group, Outcome result) in groups.Offsets.Where(one => !Refusals.Has(one.Value.Error)))
+        {
+            ClusterLink.ThrowIfFailed($"group {group.Id}", result.Error, result.Message);
+        }
+
+        return groups;
+    }
+
+    private async Task<SavedGroup[]> ReadGroupsAsync(
+        TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
+    {
+        Dictionary<string, SavedGroup> earlier = known.Where(group => !group.IsShare).ToDictionary(group => group.Id);
+        SourceGroups all =
+            await link.RetryAsync(() => ListGroupsAsync(topics, earlier.Keys, cancellation), cancellation);
+        all.Gaps().ToList().ForEach(gap => Skip(gap.Detail));
+        foreach ((GroupListing group, Outcome refusal) in all.Offsets.Where(one => !one.Value.IsOk))
+        {
+            ApiKey request = group.Type == GroupType.Share ? ApiKey.DescribeShareGroupOffsets : ApiKey.OffsetFetch;
+            Skip($"the offsets of group {group.Id}", request, "DESCRIBE on it", refusal);
+        }
+
+        GroupListing[] readers =
+            [.. all.Offsets.Keys.Where(one => all.Offsets[one] is { IsOk: true, Value.Count: > 0 })];
+        List<OriginalGroup> groups =
+            await link.RetryAsync(() => GroupReads.DescribeAsync(Admin, readers, cancellation), cancellation);
+        if (groups.FindAll(group => group.Configs is null) is [var first, ..] unread)
+        {
+            Skip($"the configs of {Amounts.Of(unread.Count, "group")}, such as {first.Id}, are not saved: the "
+                + "login needs DESCRIBE_CONFIGS on groups");
+        }
+
+        return
+        [
+            .. groups.Zip(readers, (group, listing) => new SavedGroup(
+                group.Id,
+                [
+                    .. all.Offsets[listing].Value.Select(
+                        one => new SavedOffset(one.Key.Topic, one.Key.Partition, one.Value.Offset, one.Value.Metadata)),
+                ],
+                group.IsShare,
+                SourceGroups.IsListed(listing)
+                    ? group.Configs?.Select(one => new SavedConfig(one.Name, one.Value!, one.Source)).ToArray()
+                    : earlier[group.Id].Configs,
+                ExactlyOnce.IsStopped(listing))),
+        ];
+    }
+
+    private async Task<Outcome<T>> IfAllowedAsync<T>(
+        string part, ApiKey request, string right, Func<Task<T>> read, CancellationToken cancellation)
+    {
+        Outcome<T> result = await link.TryAsync(read, cancellation);
+        if (!result.IsOk)
+        {
+            Skip(part, request, right, result);
+        }
+
+        return result;
+    }
+
+    private void Skip(string part, ApiKey request, string right, Outcome refusal)
+    {
+        bool lacksRight = refusal.Error is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
+            or ErrorCode.TopicAuthorizationFailed;
+        Skip($"{part} are not saved: {(lacksRight ? $"the login lacks {right}" : Refusals.TextOf(request, refusal))}");
+    }
+
+    /// <summary>Notes a part that the point lacks.</summary>
+    private void Skip(string warning)
+    {
+        _unsaved.Enqueue(warning);
+        WarnOnce(warning);
+    }
+
+    private void WarnOnce(string warning)
+    {
+        lock (_warnings)
+        {
+            if (_warnings.Add(warning))
+            {
+                link.Services.Warn(warning);
+            }
+        }
+    }
+}

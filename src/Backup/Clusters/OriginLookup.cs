@@ -1,0 +1,43 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Network;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Backup.Clusters;
+
+/// <summary>Asks any broker which topics a mirror writes, and then their leaders how current they are.</summary>
+internal static class OriginLookup
+{
+    /// <summary>Makes one attempt.</summary>
+    public static async Task<Dictionary<string, CopyOriginData>> RunAsync(
+        ClusterLink link, IEnumerable<string> topics, CancellationToken cancellation)
+    {
+        using BrokerResponse any = await link.SendToAnyAsync(CopyOrigins.Request(topics), cancellation);
+        var copies = ((MetadataResponse)any.Message!).Topics.FindAll(topic => CopyOrigins.Of(topic) is not null);
+        var origins = copies.ToDictionary(topic => topic.Name!, _ => new List<CopyOriginData>());
+        foreach (IGrouping<int, TopicPartition> led in
+            from topic in copies
+            from partition in topic.Partitions
+            group new TopicPartition(topic.Name!, partition.PartitionIndex) by partition.LeaderId)
+        {
+            ClusterLink.ThrowIfFailed(led.First(), led.Key < 0 ? ErrorCode.LeaderNotAvailable : ErrorCode.None);
+            Dictionary<string, int> counts = led.CountBy(partition => partition.Topic).ToDictionary();
+            using BrokerResponse response = await link.SendToAsync(
+                led.Key, CopyOrigins.Request(counts.Keys), cancellation);
+            var found = ((MetadataResponse)response.Message!).Topics.ToLookup(topic => topic.Name, CopyOrigins.Of);
+            foreach ((string topic, int count) in counts)
+            {
+                // A broker of an older release tells nothing.
+                if (found[topic].FirstOrDefault() is { } origin)
+                {
+                    origins[topic].Add(origin.LedPartitions >= count ? origin : throw new KafkaException(
+                        ErrorCode.NotLeaderOrFollower, $"the leaders of topic {topic} are changing"));
+                }
+            }
+        }
+
+        return origins.Where(one => one.Value.Count > 0)
+            .ToDictionary(one => one.Key, one => one.Value.MaxBy(origin => origin.CompleteAgeMs)!);
+    }
+}

@@ -1,0 +1,86 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Operations;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>The failure of a run that finds no topic, or not its backup. A later run can find them.</summary>
+internal sealed class NoPointException(string cause, string hint)
+    : BackupException($"{cause}, so no point was added", hint);
+
+/// <summary>The rules that keep a new point from protecting less than before in silence.</summary>
+internal static class Coverage
+{
+    /// <summary>Refuses to begin a new backup in the place of one that is known to exist.</summary>
+    /// <param name="way">The step with which the user can begin one.</param>
+    public static async Task RequireBackupAsync(BackupArchive archive, string way, CancellationToken cancellation)
+    {
+        try
+        {
+            if ((await archive.ListPointsAsync(cancellation)).Numbers.Count > 0)
+            {
+                return;
+            }
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.NoStore)
+        {
+            // A missing folder has the same causes as an empty one.
+        }
+
+        throw new NoPointException(
+            $"the backup is missing from {archive.Name}",
+            $"check that its volume is mounted. To begin a new backup there, {way}");
+    }
+
+    /// <summary>Names the topics that a point lacks, and returns its summary with their numbers.</summary>
+    /// <exception cref="NoPointException">The point would be empty.</exception>
+    public static PointSummary CheckTopics(
+        BackupPoint point, TopicPattern pattern, BackupPoint? previous, Action<string> warn)
+    {
+        string[] names = Array.ConvertAll(point.Topics, topic => topic.Name);
+        string[] dropped = [.. (previous?.Topics ?? []).Select(topic => topic.Name).Except(names)];
+        foreach (string topic in dropped)
+        {
+            warn($"topic {topic} is in the previous point, and is no longer saved: " + (pattern.Matches(topic)
+                ? "it is deleted, or hidden from this login"
+                : "--topics does not match it"));
+        }
+
+        if (names.Length == 0)
+        {
+            throw new NoPointException(
+                pattern.Text is null ? "this login sees no topic in the cluster" : $"no topic matches '{pattern.Text}'",
+                "--topics must match whole names, and a cluster hides the topics on which the login lacks DESCRIBE");
+        }
+
+        List<string> unmatched = pattern.Unmatched([.. names, .. dropped]);
+        unmatched.ForEach(part => warn($"no topic matches '{part}' of --topics, so nothing is saved for it"));
+        List<PointLack> lacks = [.. PointLack.Of(point, next: null, point.Time)];
+        lacks.ForEach(lack => warn($"topic {lack.Topic}: {lack.Detail}"));
+        return point.Summary with
+        {
+            MissingTopics = dropped.Length + unmatched.Count,
+            Unmatched = pattern.Unmatched(names).Count,
+            IncompleteTopics = lacks.Where(lack => lack.IsLoss).DistinctBy(lack => lack.Topic).Count(),
+        };
+    }
+
+    /// <summary>Replaces the plans that would continue a file which the store no longer has.</summary>
+    public static List<PartitionPlan> Mend(
+        List<PartitionPlan> plans, EarlierFiles files, Func<PartitionPlan, PartitionPlan> copyAgain,
+        Action<string> warn)
+    {
+        foreach (var topic in plans.Where(plan => DamageOf(plan) is not null).GroupBy(plan => plan.Topic.Name))
+        {
+            warn($"{DamageOf(topic.First())!.Message}, so this point copies {Amounts.Of(topic.Count(), "partition")} "
+                + $"of topic {topic.Key} again. Earlier points need that file: check the store's lifecycle rules, "
+                + "and run 'kraftsharp backup verify'");
+        }
+
+        return plans.ConvertAll(plan => DamageOf(plan) is null ? plan : copyAgain(plan));
+
+        DamagedFileException? DamageOf(PartitionPlan plan) =>
+            plan.Continues ? files.FindDamage(plan.Partition, plan.Start) : null;
+    }
+}

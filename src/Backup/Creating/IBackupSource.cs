@@ -1,0 +1,83 @@
+using System.Globalization;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>The cluster that a backup reads. A result leaves out the partitions of a topic that is deleted.</summary>
+internal interface IBackupSource
+{
+    Task<string> ReadClusterIdAsync(CancellationToken cancellation);
+
+    /// <param name="known">The groups of an earlier state, which the cluster may no longer list.</param>
+    Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation);
+
+    Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
+        IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation);
+
+    /// <summary>Returns the size of each log that the cluster tells.</summary>
+    Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation);
+
+    /// <inheritdoc cref="LogAdmin.EndOffsetsOfEpochAsync"/>
+    Task<Dictionary<TopicPartition, ListedOffset>> ReadEpochEndsAsync(
+        IReadOnlyDictionary<TopicPartition, int> epochs, CancellationToken cancellation);
+
+    /// <summary>Returns the origin of each topic that a mirror writes, with the age of its oldest partition.</summary>
+    Task<Dictionary<string, CopyOriginData>> ReadOriginsAsync(
+        IReadOnlyCollection<string> topics, CancellationToken cancellation);
+
+    /// <summary>Reads from the batch that has an offset, or from the next one, up to the high watermark.</summary>
+    /// <returns>No bytes only if compaction has removed all from there on.</returns>
+    Task<FetchedBatches> FetchAsync(SourceTopic topic, int partition, long offset, CancellationToken cancellation);
+}
+
+internal enum LogOffset
+{
+    Start,
+    LastStable,
+    End,
+}
+
+/// <inheritdoc cref="BackupPoint"/>
+internal sealed record SourceState(
+    IReadOnlyList<SourceTopic> Topics, SavedGroup[] Groups, SavedAcl[]? Acls, SavedQuota[]? Quotas)
+{
+    /// <inheritdoc cref="BackupPoint.Unsaved"/>
+    public string[] Unsaved { get; init; } = [];
+}
+
+/// <param name="Configs">All configs, also those with their default.</param>
+internal sealed record SourceTopic(
+    string Name, Uuid Id, int Partitions, int Replicas, IReadOnlyList<ConfigEntry> Configs)
+{
+    /// <inheritdoc cref="SavedTopic.LacksConfigs"/>
+    public bool LacksConfigs { get; init; }
+
+    public IEnumerable<TopicPartition> All => Enumerable.Range(0, Partitions).Select(i => new TopicPartition(Name, i));
+
+    public bool IsCompacted => ValueOf("cleanup.policy")?.Contains("compact", StringComparison.Ordinal) == true;
+
+    public long DeleteRetentionMs => IsCompacted
+        && long.TryParse(ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture, out long ms)
+            ? ms
+            : long.MaxValue;
+
+    public string? ValueOf(string key) => Configs.FirstOrDefault(entry => entry.Name == key)?.Value;
+}
+
+/// <param name="Error">None, OffsetOutOfRange, or UnknownTopicId for a topic that is deleted.</param>
+/// <param name="Bytes">The records as the broker has sent them.</param>
+/// <param name="Buffer">The owner of the bytes.</param>
+internal sealed record FetchedBatches(ErrorCode Error, ReadOnlyMemory<byte> Bytes = default, IDisposable? Buffer = null)
+    : IDisposable
+{
+    /// <summary>True if an attempt has failed first, so that the log may be another by now.</summary>
+    public bool WasInterrupted { get; init; }
+
+    public void Dispose() => Buffer?.Dispose();
+}

@@ -1,0 +1,57 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>Gives the mirrors of a cluster a moment to catch up with a point, and notes those that do not.</summary>
+internal sealed class MirrorWait(IBackupSource source, BackupServices services)
+{
+    private const int MaxWaitMs = 5000;
+    private const int PauseMs = 200;
+
+    // A mirror's newest records are readable only when its followers have them.
+    private const int MarginMs = 100;
+
+    private Dictionary<string, SavedOrigin> _origins = [];
+
+    /// <summary>Waits for the records from before the point.</summary>
+    public async Task BeforeEndsAsync(IEnumerable<SourceTopic> topics, CancellationToken cancellation) =>
+        _origins = await WaitAsync([.. topics.Select(topic => topic.Name)], cancellation);
+
+    /// <summary>Waits for the other parts of each transaction that has a marker before the ends, because a mirror
+    /// copies each partition on its own. Returns the origins by topic.</summary>
+    public async Task<Dictionary<string, SavedOrigin>> AfterEndsAsync(long pointTime, CancellationToken cancellation)
+    {
+        var later = await WaitAsync([.. _origins.Keys.Where(topic => !_origins[topic].IsBehind)], cancellation);
+        return _origins.ToDictionary(one => one.Key, one => one.Value with
+        {
+            CompleteUntil = Math.Clamp(one.Value.CompleteUntil, 0, pointTime),
+            IsBehind = one.Value.IsBehind || later.GetValueOrDefault(one.Key) is { IsBehind: true },
+        });
+    }
+
+    private async Task<Dictionary<string, SavedOrigin>> WaitAsync(string[] topics, CancellationToken cancellation)
+    {
+        Dictionary<string, SavedOrigin> origins = [];
+        long startMs = services.Time.MonotonicMs();
+        while (topics.Length > 0)
+        {
+            (long waitedMs, long nowMs) = (services.Time.MonotonicMs() - startMs, services.Time.WallClockMs());
+            Dictionary<string, CopyOriginData> found = await source.ReadOriginsAsync(topics, cancellation);
+            Array.ForEach(topics, topic => origins.Remove(topic));
+            foreach ((string topic, CopyOriginData one) in found)
+            {
+                origins[topic] = new SavedOrigin(
+                    one.Mirror, one.Clusters.FirstOrDefault(""), nowMs - one.CompleteAgeMs,
+                    IsBehind: one.CompleteAgeMs > waitedMs - MarginMs, one.Lost, one.MayLackTombstones, one.IsAccepted);
+            }
+
+            topics = waitedMs < MaxWaitMs ? [.. found.Keys.Where(topic => origins[topic].IsBehind)] : [];
+            await Task.Delay(TimeSpan.FromMilliseconds(topics.Length > 0 ? PauseMs : 0), services.Time, cancellation);
+        }
+
+        return origins;
+    }
+}

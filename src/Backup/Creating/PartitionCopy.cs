@@ -1,0 +1,231 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Backup.Transactions;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>The reason why a copy has ended.</summary>
+internal enum CopyEnd
+{
+    Complete,
+    TopicDeleted,
+
+    /// <summary>The log does not have the next offset: it was trimmed or truncated.</summary>
+    OutOfRange,
+
+    /// <summary>The log has other batches than those that were read before.</summary>
+    Truncated,
+
+    /// <summary>Compaction has removed records, perhaps with a tombstone or a marker that the backup needs.</summary>
+    MissedTombstones,
+}
+
+/// <summary>One attempt to copy a partition by its plan.</summary>
+internal sealed class PartitionCopy
+{
+    private readonly IBackupSource _source;
+    private readonly BackupServices _services;
+    private readonly OpenTransactions _open;
+    private readonly TransactionWindow _window;
+    private readonly Dictionary<long, TransactionPart> _lastCommits = [];
+    private readonly long _startMs;
+
+    // It follows the last batch that was read, also in the tail.
+    private ReadPosition _read;
+    private long _readAtMs;
+    private long _staleEnd;
+
+    public PartitionCopy(PartitionPlan plan, IBackupSource source, PieceWriter pieces, BackupServices services)
+    {
+        (Plan, _source, Pieces, _services) = (plan, source, pieces, services);
+        End = Math.Max(plan.From, plan.End);
+        _startMs = _readAtMs = services.Time.MonotonicMs();
+        SavedPartition? previous = plan.Continues ? plan.Previous : null;
+        (Epoch, LastMark) = (previous?.Epoch ?? RecordBatchLayout.NoPartitionLeaderEpoch, previous?.LastMark);
+        _read = new(plan.From)
+        {
+            IsStart = !plan.Continues,
+            RepeatsLastBatch = plan.Continues && (plan.IsInDoubt || plan.From < plan.TailEnd),
+            LastMark = LastMark,
+            MinEpoch = Epoch,
+        };
+        _open = OpenTransactions.After(previous);
+        _window = TransactionWindow.After(previous, part => part.ReachesPast(End));
+    }
+
+    public PartitionPlan Plan { get; }
+
+    public PieceWriter Pieces { get; }
+
+    /// <summary>The next offset to read.</summary>
+    public long Position => _read.Offset;
+
+    /// <summary>The end of the partition in the point.</summary>
+    public long End { get; private set; }
+
+    /// <summary>The leader epoch of the last batch before the end.</summary>
+    public int Epoch { get; private set; }
+
+    /// <inheritdoc cref="SavedPartition.LastMark"/>
+    public long? LastMark { get; private set; }
+
+    /// <summary>True if the cleaner had removed records before they were read.</summary>
+    public bool HasGap { get; private set; }
+
+    /// <summary>True if the read took so long that the tombstone of a key that it had read can have expired.</summary>
+    public bool MayLackTombstones { get; private set; }
+
+    /// <summary>The last commit of each producer that was read after a gap.</summary>
+    public IEnumerable<TransactionPart> LastCommits => _lastCommits.Values;
+
+    public IEnumerable<TransactionPart> Transactions => _window.Parts.Concat(_open.Parts);
+
+    public async Task<CopyEnd> RunAsync(CancellationToken cancellation)
+    {
+        // Another leader may have an intact copy of a damaged batch.
+        Retries retries = new(_services, _services.RetryMs);
+        CopyEnd? end = null;
+        while (end is null && (Position < Plan.TailEnd || _read.RepeatsLastBatch))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            end = await retries.RunAsync(() => FetchAsync(cancellation), cancellation);
+        }
+
+        if (end is null or CopyEnd.Complete)
+        {
+            Pieces.Finish();
+        }
+
+        return end ?? CopyEnd.Complete;
+    }
+
+    /// <summary>Takes one response. Returns null to continue.</summary>
+    private async Task<CopyEnd?> FetchAsync(CancellationToken cancellation)
+    {
+        using FetchedBatches fetched =
+            await _source.FetchAsync(Plan.Topic, Plan.Partition.Partition, _read.FetchOffset, cancellation);
+        switch (fetched)
+        {
+            case { Error: ErrorCode.OffsetOutOfRange } when _read.RepeatsLastBatch:
+                _read = _read with { RepeatsLastBatch = false };
+                return null;
+            case { Error: not ErrorCode.None }:
+                return fetched.Error == ErrorCode.OffsetOutOfRange ? CopyEnd.OutOfRange : CopyEnd.TopicDeleted;
+            case { Bytes.IsEmpty: true }:
+                // Nothing is skipped on a guess: the next point asks for this offset again.
+                (HasGap, End) = (HasGap || Position < End, Math.Min(End, Position));
+                return CopyEnd.Complete;
+            case { WasInterrupted: true } when _read is { IsStart: false, RepeatsLastBatch: false }:
+                _read = _read with { RepeatsLastBatch = true };
+                return null;
+        }
+
+        ForeignRead read = new(_read, fetched.Bytes, highWatermark: long.MaxValue, checksCrc: true);
+        if (read.End == ReadEnd.OtherLog)
+        {
+            return CopyEnd.Truncated;
+        }
+
+        if (read.Batches.IsEmpty && (read.End != ReadEnd.Exhausted || !read.HasCompared))
+        {
+            throw new KafkaException(
+                ErrorCode.CorruptMessage, $"the leader of {Plan.Partition} sends a damaged batch at offset {Position}");
+        }
+
+        if ((await CheckEpochAsync(read, cancellation) ?? CheckExpiry(read)) is { } interrupted)
+        {
+            return interrupted;
+        }
+
+        // A point of an older release has no mark.
+        LastMark ??= Position == End ? read.RepeatedMark : null;
+        _read = _read with { RepeatsLastBatch = false };
+        return await TakeAsync(read.Batches);
+    }
+
+    /// <summary>Checks a response that can be from another leader.</summary>
+    private async Task<CopyEnd?> CheckEpochAsync(ForeignRead read, CancellationToken cancellation)
+    {
+        if (_read.MinEpoch < 0 || read.Epoch <= _read.MinEpoch)
+        {
+            return null;
+        }
+
+        Dictionary<TopicPartition, int> asked = new() { [Plan.Partition] = _read.MinEpoch };
+        if (!(await _source.ReadEpochEndsAsync(asked, cancellation)).TryGetValue(Plan.Partition, out ListedOffset end))
+        {
+            return CopyEnd.TopicDeleted;
+        }
+
+        return ForeignLog.CompareEpochs(_read.MinEpoch, Position, end.LeaderEpoch, end.Offset) == EpochVerdict.Lost
+            ? CopyEnd.Truncated
+            : null;
+    }
+
+    /// <summary>Looks for what the cleaner can have removed during this attempt.</summary>
+    private CopyEnd? CheckExpiry(ForeignRead read)
+    {
+        (long nowMs, long retentionMs) = (_services.Time.MonotonicMs(), Plan.Topic.DeleteRetentionMs);
+        _staleEnd = ForeignLog.CanHaveExpired(nowMs - _readAtMs, retentionMs) ? Position : _staleEnd;
+        _readAtMs = nowMs;
+        MayLackTombstones |= read.HasGap && !_read.IsStart && ForeignLog.CanHaveExpired(nowMs - _startMs, retentionMs);
+        return read.HasGap
+            && read.MayHideMarker(from part in _open.Parts where part.FirstOffset < _staleEnd select part.Producer)
+                ? CopyEnd.MissedTombstones
+                : null;
+    }
+
+    private async Task<CopyEnd?> TakeAsync(ReadOnlyMemory<byte> bytes)
+    {
+        (long position, long size) = (Math.Min(Position, End), Pieces.Bytes);
+        bool watchesGaps = Plan.Continues && _services.Time.WallClockMs() > Plan.TombstonesSafeUntilMs;
+        while (Position < Plan.TailEnd && RecordBatchView.TryParse(bytes.Span, out RecordBatchView batch))
+        {
+            bool hasGap = ForeignLog.HasGap(Position, batch);
+            HasGap |= hasGap;
+            if (watchesGaps && hasGap)
+            {
+                return CopyEnd.MissedTombstones;
+            }
+
+            if (batch.BaseOffset < End && Position < End && !Pieces.TryAdd(batch))
+            {
+                await Pieces.MakeRoomAsync(batch.SizeInBytes);
+                continue;
+            }
+
+            Follow(batch);
+            bytes = bytes[batch.SizeInBytes..];
+        }
+
+        _services.Progress.Add(Math.Min(Position, End) - position, Pieces.Bytes - size);
+        return null;
+    }
+
+    private void Follow(RecordBatchView batch)
+    {
+        bool wasBeforeEnd = Position < End;
+        _read = new(batch.NextOffset) { LastMark = ForeignLog.MarkOf(batch), MinEpoch = batch.PartitionLeaderEpoch };
+        if (Pieces.To == Position)
+        {
+            (End, Epoch, LastMark) = (Math.Max(End, Position), _read.MinEpoch, _read.LastMark);
+        }
+        else if (wasBeforeEnd)
+        {
+            LastMark = null; // the end lies in a gap
+        }
+
+        TransactionPart? ended = _open.Add(batch);
+        _window.Add(ended);
+        if (HasGap && ended is { Marker.IsCommit: true })
+        {
+            _lastCommits[ended.Producer] = ended;
+        }
+    }
+}

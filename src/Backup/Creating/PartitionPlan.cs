@@ -1,0 +1,32 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>The offsets that a run reads of one partition.</summary>
+/// <param name="End">The end of the point.</param>
+/// <param name="TailEnd">The end up to which the run reads on, to learn the rest of each transaction.</param>
+internal sealed record PartitionPlan(SourceTopic Topic, TopicPartition Partition, long Start, long End, long TailEnd)
+{
+    /// <summary>The same log in the previous point. Null begins a new series.</summary>
+    public SavedPartition? Previous { get; init; }
+
+    /// <summary>True to copy the log from its start, although the backup has it.</summary>
+    public bool CopiesAll { get; init; }
+
+    /// <summary>True if ids and epochs leave open whether this is the saved log, so that the last batch is compared
+    /// even without new records.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>True if <see cref="Previous"/> is from an earlier round of the same run.</summary>
+    public bool IsLaterRound { get; init; }
+
+    /// <summary>The time after which compaction can have removed a tombstone or a marker that the backup lacks.
+    /// </summary>
+    public long TombstonesSafeUntilMs { get; init; } = long.MaxValue;
+
+    /// <summary>True if the backup has the records from the log start to the previous end.</summary>
+    public bool Continues => !CopiesAll && Start < Previous?.End;
+
+    public long From => Continues ? Previous!.End : Start;
+}

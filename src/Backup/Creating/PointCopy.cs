@@ -1,0 +1,201 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Backup.Transactions;
+using KRaftSharp.Client;
+using KRaftSharp.Operations;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>Copies the partitions of one point in one or more rounds, and writes their data files and the index.
+/// </summary>
+internal sealed class PointCopy(BackupArchive archive, IBackupSource source, PointPlanner planner, string run)
+{
+    private const int Readers = 4;
+    private const int MaxAttempts = 50;
+
+    private readonly List<DataFile> _files = [];
+    private readonly ConcurrentQueue<MissedRange> _missed = [];
+
+    // For each partition, the copies that continue each other.
+    private OrderedDictionary<TopicPartition, PartitionCopy[]> _chains = [];
+    private int _attempts;
+
+    public long Bytes => _chains.Values.SelectMany(chain => chain).Sum(copy => copy.Pieces.Bytes);
+
+    public IEnumerable<MissedRange> Missed => _missed;
+
+    private IEnumerable<PartitionCopy> Newest => _chains.Values.Select(chain => chain[^1]);
+
+    /// <summary>Copies one round.</summary>
+    public async Task RunAsync(List<PartitionPlan> plans, CancellationToken cancellation)
+    {
+        archive.Services.Progress.Start(plans.Sum(plan => Math.Max(plan.End - plan.From, 0)));
+        var done = new PartitionCopy?[plans.Count];
+        await TaskGroup.RunAsync(
+            async writes =>
+            {
+                DataFileWriter writer = new(archive, run, writes, Readers, _files.Count);
+                await TaskGroup.ForEachAsync(
+                    [.. Enumerable.Range(0, plans.Count)], Readers,
+                    async (i, token) => done[i] = await CopyAsync(plans[i], writer, token), writes.Token);
+                writer.Flush();
+                _files.AddRange(writer.Files);
+            },
+            cancellation);
+
+        HashSet<SourceTopic> deleted = [.. plans.Where((_, i) => done[i] is null).Select(plan => plan.Topic)];
+        deleted.ToList().ForEach(planner.WarnDeleted);
+        _chains = new(
+            from copy in done.OfType<PartitionCopy>()
+            where !deleted.Contains(copy.Plan.Topic)
+            select KeyValuePair.Create(copy.Plan.Partition, (PartitionCopy[])[.. Before(copy.Plan), copy]));
+    }
+
+    /// <summary>Returns the topics in which the cleaner can have removed a record of the last round because of a newer
+    /// one that lies after its end, or that a restore would abort. The point would then have neither.</summary>
+    public async Task<HashSet<string>> FindOvertakenAsync(CancellationToken cancellation)
+    {
+        TopicPartition[] cleaned = [.. Newest.Where(copy => copy.HasGap).Select(copy => copy.Plan.Partition)];
+        var ends = cleaned.Length == 0 ? [] : await source.ReadOffsetsAsync(cleaned, LogOffset.End, cancellation);
+        AbortRule rule = new(
+            from copy in cleaned.Length == 0 ? [] : Newest
+            from part in copy.Transactions
+            select new PlacedPart(copy.Plan.Partition, part, part.ReachesPast(copy.End)));
+        return
+        [
+            .. from partition in cleaned
+               let copy = _chains[partition][^1]
+               where ends.GetValueOrDefault(partition, long.MaxValue) > copy.Plan.End
+                   || copy.LastCommits.Any(rule.Aborts)
+               select partition.Topic,
+        ];
+    }
+
+    /// <param name="index">The result of <see cref="WriteIndexAsync"/>, or null before it.</param>
+    public SavedTopic[] Describe(string? index)
+    {
+        // Only a producer with an unfinished transaction can need the parts before the end.
+        HashSet<long> unfinished =
+        [
+            .. Newest.SelectMany(copy => copy.Transactions.Where(part => part.ReachesPast(copy.End)))
+                .Select(part => part.Producer),
+        ];
+        return
+        [
+            .. _chains.GroupBy(one => one.Key.Topic, one => one.Value).Select(topic => Saved(
+                topic.First()[^1].Plan.Topic, [.. topic.Select(chain => Saved(chain, index, unfinished))])),
+        ];
+    }
+
+    /// <summary>Returns the key of the index, or null if the point has no new offsets.</summary>
+    public async Task<string?> WriteIndexAsync(CancellationToken cancellation)
+    {
+        PartitionCopy[][] chains = [.. _chains.Values.Where(HasEntry)];
+        if (chains.Length == 0)
+        {
+            return null;
+        }
+
+        // The pieces of an attempt that did not finish are left out.
+        Dictionary<int, int> positions = chains
+            .SelectMany((chain, position) => chain.Select(copy => (copy.Pieces.Id, position))).ToDictionary();
+        BackupIndex index = new(
+            [
+                .. from chain in chains
+                   let plan = chain[0].Plan
+                   select new IndexedPartition(
+                       plan.Partition.Topic, plan.Partition.Partition, plan.From, chain[^1].End,
+                       plan.Continues ? plan.Previous!.Index : null),
+            ],
+            [
+                .. _files.Select(file => file with
+                {
+                    Pieces =
+                    [
+                        .. file.Pieces.Where(piece => positions.ContainsKey(piece.Partition))
+                            .Select(piece => piece with { Partition = positions[piece.Partition] }),
+                    ],
+                }).Where(file => file.Pieces.Length > 0),
+            ]);
+        byte[] bytes = SealedFile.Write(index, BackupJson.Default.BackupIndex);
+        string key = BackupKeys.Index(run, SealedFile.ChecksumOf(bytes));
+        await archive.WriteAsync(key, bytes, cancellation);
+        return key;
+    }
+
+    private static bool HasEntry(PartitionCopy[] chain) => chain[^1].End > chain[0].Plan.From;
+
+    // All values that are not built in, so that a later release can choose other configs to restore.
+    private static SavedTopic Saved(SourceTopic topic, SavedPartition[] partitions)
+    {
+        SavedConfig[] configs =
+        [
+            .. from entry in topic.Configs
+               where entry is { Value: not null, IsSensitive: false }
+               where !entry.IsDefault || CopiedConfigs.Decides(entry.Name)
+               select new SavedConfig(entry.Name, entry.Value!, entry.Source),
+        ];
+        return new SavedTopic(topic.Name, topic.Id.ToString(), topic.Replicas, configs, partitions)
+        {
+            LacksConfigs = topic.LacksConfigs,
+        };
+    }
+
+    private SavedPartition Saved(PartitionCopy[] chain, string? index, HashSet<long> unfinished)
+    {
+        (PartitionPlan first, PartitionCopy last) = (chain[0].Plan, chain[^1]);
+        SavedPartition? continued = first.Continues ? first.Previous : null;
+        return new SavedPartition(
+            first.Previous?.Series ?? BackupKeys.NumberOf(run), first.Start, last.End, last.Epoch,
+            (continued?.Bytes ?? 0) + chain.Sum(copy => copy.Pieces.Bytes), HasEntry(chain) ? index : continued?.Index,
+            [.. last.Transactions.Where(part => unfinished.Contains(part.Producer))])
+        {
+            LastMark = last.LastMark,
+            MayLackTombstones = continued?.MayLackTombstones == true || chain.Any(copy => copy.MayLackTombstones),
+        };
+    }
+
+    private PartitionCopy[] Before(PartitionPlan plan) =>
+        plan is { IsLaterRound: true, Continues: true } ? _chains[plan.Partition] : [];
+
+    /// <summary>Returns null if the topic is deleted.</summary>
+    private async Task<PartitionCopy?> CopyAsync(
+        PartitionPlan first, DataFileWriter writer, CancellationToken cancellation)
+    {
+        // The end of what the backup has, or has had, of this log.
+        long? reached = first.Previous?.End;
+        PartitionPlan? plan = first;
+        for (int attempt = 1; plan is not null; attempt++)
+        {
+            if (attempt > MaxAttempts)
+            {
+                throw new KafkaException(
+                    ErrorCode.OffsetOutOfRange, $"{plan.Partition} changes faster than it can be read");
+            }
+
+            if (plan.Start - reached is > 0 and long lost)
+            {
+                _missed.Enqueue(new(plan.Partition, plan.Start, lost));
+                reached = plan.Start;
+            }
+
+            long from = Before(plan) is [.., var earlier] ? earlier.Pieces.To : plan.From;
+            PartitionCopy copy = new(
+                plan, source, new PieceWriter(writer, Interlocked.Increment(ref _attempts), from), archive.Services);
+            CopyEnd end = await copy.RunAsync(cancellation);
+            if (end == CopyEnd.Complete)
+            {
+                return copy;
+            }
+
+            copy.Pieces.Discard();
+            plan = await planner.ReplanAsync(copy, end, cancellation);
+            reached = plan?.Previous is null ? null : reached;
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,128 @@
+using System.Text;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Operations;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>The failure of a run that another run or a prune has overtaken. The next run can succeed.</summary>
+internal sealed class OvertakenException(string message) : BackupException(
+    message, "the backup is not damaged; let only one 'backup create' use it at a time");
+
+/// <summary>Adds a point to a backup. The point's file is written last, and only if it is absent.</summary>
+internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
+{
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(5);
+
+    public async Task<PointSummary> RunAsync(TopicPattern topics, CancellationToken cancellation)
+    {
+        string clusterId = await source.ReadClusterIdAsync(cancellation);
+        PointList points = await ListAsync(cancellation);
+        BackupPoint? previous = await ReadNewestAsync(points, cancellation);
+        if (previous is not null && previous.Summary.ClusterId != clusterId)
+        {
+            throw new BackupException(
+                $"{archive.Name} is a backup of the cluster {previous.Summary.ClusterId}, and this is the cluster "
+                + clusterId, "give each cluster its own folder or prefix");
+        }
+
+        string run = BackupKeys.Run(points.Next, archive.Services.Random.NextBits());
+        BackupPoint point;
+        try
+        {
+            await archive.WriteAsync(
+                BackupKeys.Started(run), Encoding.UTF8.GetBytes(archive.Services.Process + "\n"), cancellation);
+            point = await new PointRounds(archive, source, run, clusterId).RunAsync(topics, previous, cancellation);
+            if (!await RunClaim.TryKeepAsync(archive, run, cancellation))
+            {
+                throw new OvertakenException("a prune took this run for dead, and has removed its files");
+            }
+
+            await RunClaim.WaitForTurnAsync(archive, run, cancellation);
+
+            // A prune can have removed the point with this number already.
+            if ((await archive.ListPointsAsync(cancellation)).Next > point.Number)
+            {
+                throw Overtaken();
+            }
+        }
+        catch
+        {
+            await CleanUpAsync(run);
+            throw;
+        }
+
+        await WritePointAsync(point);
+        return point.Summary;
+    }
+
+    /// <summary>Keeps the run's files after a failure, because a call that fails can still have made the point. A
+    /// signal does not interrupt these few small writes.</summary>
+    private async Task WritePointAsync(BackupPoint point)
+    {
+        byte[] file = SealedFile.Write(point, BackupJson.Default.BackupPoint);
+        if (!await archive.TryCreateAsync(BackupKeys.Point(point.Number), file, CancellationToken.None))
+        {
+            await CleanUpAsync(point.Run);
+            throw Overtaken();
+        }
+
+        try
+        {
+            await archive.WriteSummaryAsync(point.Summary, CancellationToken.None);
+            await RunClaim.ReleaseAsync(archive, point.Run);
+        }
+        catch (ObjectStoreException error)
+        {
+            archive.Services.Warn($"{error.Message}; the point is complete, and the next prune tidies up");
+        }
+    }
+
+    private OvertakenException Overtaken() => new($"another run has added a point to {archive.Name} first");
+
+    private async Task<PointList> ListAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await archive.ListPointsAsync(cancellation);
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.NoStore)
+        {
+            // The first write creates a folder, and reports a bucket that is missing.
+            return new PointList([]);
+        }
+    }
+
+    private async Task<BackupPoint?> ReadNewestAsync(PointList points, CancellationToken cancellation)
+    {
+        for (int i = points.Numbers.Count - 1; i >= 0; i--)
+        {
+            try
+            {
+                return await archive.ReadPointAsync(points.Numbers[i], cancellation);
+            }
+            catch (DamagedFileException error) when (i > 0)
+            {
+                archive.Services.Warn($"{error.Message}; the new point continues the one before it");
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Frees the space of a run that has failed, perhaps because the disk is full.</summary>
+    private async Task CleanUpAsync(string run)
+    {
+        using CancellationTokenSource limit = new(CleanUpTimeout, archive.Services.Time);
+        try
+        {
+            await RunClaim.RemoveFilesAsync(archive, run, limit.Token);
+            await archive.DeleteAsync([BackupKeys.Claim(run)], limit.Token);
+        }
+        catch (Exception error) when (error is ObjectStoreException or OperationCanceledException)
+        {
+            // The next prune removes the files.
+        }
+    }
+}

@@ -1,0 +1,165 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Client;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>Reads the offsets of a new point, and decides how each partition continues the previous point.</summary>
+internal sealed class PointPlanner(IBackupSource source, BackupServices services)
+{
+    private const int MaxSettleMs = 500;
+
+    /// <summary>Returns the ends at a moment when the markers that were in flight at the call have arrived. It gives
+    /// up after a moment, because a transaction can stay open for long.</summary>
+    public async Task<Dictionary<TopicPartition, long>> ReadSettledEndsAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        Dictionary<TopicPartition, long> ends = await source.ReadOffsetsAsync(partitions, LogOffset.End, cancellation);
+        List<TopicPartition> unsettled = [.. ends.Keys];
+        for (int pauseMs = 8; ; pauseMs *= 2)
+        {
+            var stable = await source.ReadOffsetsAsync(unsettled, LogOffset.LastStable, cancellation);
+            unsettled.RemoveAll(partition => stable.GetValueOrDefault(partition, long.MaxValue) >= ends[partition]);
+            if (unsettled.Count == 0 || 2 * pauseMs > MaxSettleMs)
+            {
+                return await source.ReadOffsetsAsync(partitions, LogOffset.End, cancellation);
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), services.Time, cancellation);
+        }
+    }
+
+    /// <summary>Returns the plans of the topics that still exist.</summary>
+    /// <param name="isLaterRound">True if <paramref name="previous"/> is an earlier round of this run.</param>
+    public async Task<List<PartitionPlan>> PlanAsync(
+        IReadOnlyList<SourceTopic> topics, Dictionary<TopicPartition, long> ends, BackupPoint? previous,
+        bool isLaterRound, CancellationToken cancellation)
+    {
+        var starts = await source.ReadOffsetsAsync(ends.Keys, LogOffset.Start, cancellation);
+
+        // A transaction that has a marker before the ends has all its records before the tails' ends.
+        var tails = await ReadSettledEndsAsync(ends.Keys, cancellation);
+        Dictionary<string, SavedTopic> saved = (previous?.Topics ?? []).ToDictionary(topic => topic.Name);
+        List<PartitionPlan> plans = [];
+        foreach (SourceTopic topic in topics)
+        {
+            if (!topic.All.All(one => starts.ContainsKey(one) && tails.ContainsKey(one)))
+            {
+                WarnDeleted(topic);
+                continue;
+            }
+
+            SavedTopic? same = saved.GetValueOrDefault(topic.Name);
+            Uuid savedId = Uuid.TryParse(same?.Id ?? "", out Uuid id) ? id : Uuid.Zero;
+            if (ForeignLog.IsOtherTopic(savedId, topic.Id) || topic.Partitions < same?.Partitions.Length)
+            {
+                services.Warn($"topic {topic.Name} was created again; the older points keep the old one");
+                same = null;
+            }
+
+            // Half of the time, because the ends are read before the point's time, and the cleaner has another clock.
+            long safeUntil = (previous?.Time ?? 0) + (topic.DeleteRetentionMs / 2);
+            plans.AddRange(topic.All.Select(one => new PartitionPlan(topic, one, starts[one], ends[one], tails[one])
+            {
+                Previous = same?.Partitions.ElementAtOrDefault(one.Partition),
+                TombstonesSafeUntilMs = safeUntil,
+                IsInDoubt = savedId.IsZero || topic.Id.IsZero,
+                IsLaterRound = isLaterRound,
+            }));
+        }
+
+        plans = await CheckEpochsAsync(plans, cancellation);
+        return isLaterRound ? plans : await ChooseCopiesAsync(plans, cancellation);
+    }
+
+    /// <summary>Returns the plan after a copy that could not finish, or null if the topic is deleted.</summary>
+    public async Task<PartitionPlan?> ReplanAsync(PartitionCopy copy, CopyEnd end, CancellationToken cancellation)
+    {
+        (PartitionPlan plan, TopicPartition partition) = (copy.Plan, copy.Plan.Partition);
+        if (end == CopyEnd.TopicDeleted
+            || !(await source.ReadOffsetsAsync([partition], LogOffset.Start, cancellation))
+                .TryGetValue(partition, out long start)
+            || !(await source.ReadOffsetsAsync([partition], LogOffset.End, cancellation))
+                .TryGetValue(partition, out long logEnd))
+        {
+            return null;
+        }
+
+        plan = plan with { End = Math.Min(plan.End, logEnd), TailEnd = Math.Min(plan.TailEnd, logEnd) };
+        if (end == CopyEnd.MissedTombstones)
+        {
+            return CopiedAgain(plan with { Start = Math.Max(plan.Start, start) });
+        }
+
+        return end == CopyEnd.OutOfRange && start > copy.Position
+            ? plan with { Start = start }
+            : Truncated(plan with { Start = start });
+    }
+
+    public void WarnDeleted(SourceTopic topic) =>
+        services.Warn($"topic {topic.Name} was deleted during the backup; this point is without it");
+
+    private async Task<List<PartitionPlan>> CheckEpochsAsync(List<PartitionPlan> plans, CancellationToken cancellation)
+    {
+        var epochEnds = await source.ReadEpochEndsAsync(
+            plans.Where(plan => plan.Continues && plan.Previous!.Epoch >= 0)
+                .ToDictionary(plan => plan.Partition, plan => plan.Previous!.Epoch),
+            cancellation);
+        return plans.ConvertAll(plan =>
+        {
+            if (plan.Previous is not { } previous)
+            {
+                return plan;
+            }
+
+            EpochVerdict verdict = epochEnds.TryGetValue(plan.Partition, out var end)
+                ? ForeignLog.CompareEpochs(previous.Epoch, previous.End, end.LeaderEpoch, end.Offset)
+                : EpochVerdict.Kept;
+
+            // A new leader's log can start a little earlier. So does a new topic, and an empty log has no last batch.
+            bool mayBeNew = plan.IsInDoubt && plan.Start < previous.Start && previous.Start == previous.End;
+            return plan.End < previous.End || verdict == EpochVerdict.Lost || mayBeNew ? Truncated(plan) : plan with
+            {
+                Start = Math.Max(plan.Start, previous.Start),
+                IsInDoubt = plan.IsInDoubt || verdict != EpochVerdict.Kept,
+            };
+        });
+    }
+
+    /// <summary>Copies a compacted log again when its files are twice its size, so that a prune can free them.
+    /// </summary>
+    private async Task<List<PartitionPlan>> ChooseCopiesAsync(List<PartitionPlan> plans, CancellationToken cancellation)
+    {
+        TopicPartition[] compacted =
+            [.. plans.Where(plan => plan.Continues && plan.Topic.IsCompacted).Select(plan => plan.Partition)];
+        var sizes = compacted.Length == 0 ? [] : await source.ReadSizesAsync(compacted, cancellation);
+        return plans.ConvertAll(plan =>
+            sizes.TryGetValue(plan.Partition, out long size) && plan.Previous!.Bytes / 2 >= size
+                ? CopiedAgain(plan)
+                : plan);
+    }
+
+    /// <summary>Begins a new series if the cleaner can have removed the marker of a transaction that is open in the
+    /// previous point. The next marker of its producer would otherwise decide it.</summary>
+    public PartitionPlan CopiedAgain(PartitionPlan plan)
+    {
+        if (plan is not { Previous: { } previous, IsLaterRound: false })
+        {
+            return plan with { Previous = null };
+        }
+
+        bool mayLackMarker = services.Time.WallClockMs() > plan.TombstonesSafeUntilMs
+            && Array.Exists(previous.Transactions, part => part.ReachesPast(previous.End));
+        return plan with { CopiesAll = true, Previous = mayLackMarker ? null : previous };
+    }
+
+    private PartitionPlan Truncated(PartitionPlan plan)
+    {
+        services.Warn($"the cluster has truncated {plan.Partition}, or its topic was created again; it is copied "
+            + "again from its start, and the older points keep the old records");
+        return plan with { Previous = null };
+    }
+}

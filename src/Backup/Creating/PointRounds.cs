@@ -1,0 +1,104 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Operations;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>Reads the contents of a point. The front of a compacted log is no state once the cleaner has passed its
+/// end, so a further round then reads up to new ends. It moves all partitions and groups, to keep transactions whole.
+/// </summary>
+internal sealed class PointRounds(BackupArchive archive, IBackupSource source, string run, string clusterId)
+{
+    private const int MaxRounds = 8;
+    private const int MaxNamedGroups = 20;
+
+    private readonly PointPlanner _planner = new(source, archive.Services);
+    private readonly Action<string> _warn = archive.Services.Warn;
+
+    public async Task<BackupPoint> RunAsync(TopicPattern pattern, BackupPoint? previous, CancellationToken cancellation)
+    {
+        EarlierFiles files = await EarlierFiles.CheckAsync(archive, previous, cancellation);
+        PointCopy copy = new(archive, source, _planner, run);
+        BackupPoint? point = previous;
+        for (int round = 1; ; round++)
+        {
+            // The group offsets come before the ends, so that no group is ahead of the records.
+            SourceState state = await source.ReadStateAsync(pattern, point?.Groups ?? [], cancellation);
+            MirrorWait mirrors = new(source, archive.Services);
+            await mirrors.BeforeEndsAsync(state.Topics, cancellation);
+            var ends = await _planner.ReadSettledEndsAsync([.. state.Topics.SelectMany(one => one.All)], cancellation);
+            long time = Math.Max(archive.Services.Time.WallClockMs(), (point?.Time ?? 0) + 1);
+            Dictionary<string, SavedOrigin> origins = await mirrors.AfterEndsAsync(time, cancellation);
+            List<PartitionPlan> plans = await _planner.PlanAsync(state.Topics, ends, point, round > 1, cancellation);
+            await copy.RunAsync(
+                round > 1 ? plans : Coverage.Mend(plans, files, _planner.CopiedAgain, _warn), cancellation);
+
+            HashSet<string> overtaken = await copy.FindOvertakenAsync(cancellation);
+            bool isLast = overtaken.Count == 0 || round == MaxRounds;
+            point = PointOf(state, time, copy, Array.ConvertAll(
+                copy.Describe(isLast ? await copy.WriteIndexAsync(cancellation) : null),
+                topic => topic with
+                {
+                    Origin = origins.GetValueOrDefault(topic.Name),
+                    MayLackKeys = overtaken.Contains(topic.Name),
+                }));
+            if (isLast)
+            {
+                long lost = await CountLostAsync(copy, state, pattern, cancellation);
+                PointSummary summary = Coverage.CheckTopics(point, pattern, previous, _warn);
+                WarnOfGroups(point, previous);
+                return point with
+                {
+                    Summary = summary with { Lost = lost, UnsavedParts = state.Unsaved.Length },
+                    Unsaved = state.Unsaved,
+                    Listing = files.ChecksumBefore(point.Number),
+                };
+            }
+        }
+    }
+
+    private static IEnumerable<string> GroupsBeforeStart(BackupPoint? point) =>
+        from one in point?.Groups ?? []
+        from offset in one.Offsets
+        join topic in point?.Topics ?? [] on offset.Topic equals topic.Name
+        where offset.Offset < topic.Partitions.ElementAtOrDefault(offset.Partition)?.Start
+        select $"{one.Id} (offset {offset.Offset} of {offset.Topic}-{offset.Partition})";
+
+    private BackupPoint PointOf(SourceState state, long time, PointCopy copy, SavedTopic[] topics)
+    {
+        HashSet<string> names = [.. topics.Select(topic => topic.Name)];
+        IEnumerable<SavedGroup> groups = state.Groups.Select(
+            group => group with { Offsets = Array.FindAll(group.Offsets, offset => names.Contains(offset.Topic)) });
+        return new BackupPoint(
+            new PointSummary(BackupKeys.NumberOf(run), time, clusterId, names.Count, copy.Bytes, Lost: 0), run,
+            topics, [.. groups.Where(group => group.Offsets.Length > 0)], state.Acls, state.Quotas);
+    }
+
+    private async Task<long> CountLostAsync(
+        PointCopy copy, SourceState state, TopicPattern pattern, CancellationToken cancellation)
+    {
+        List<MissedRange> lost = [.. copy.Missed.Where(range => !range.IsPurged(state.Groups))];
+        if (lost.Exists(range => range.Owners.Any()))
+        {
+            // An application commits and purges during the run too.
+            SourceState later = await source.ReadStateAsync(pattern, state.Groups, cancellation);
+            lost.RemoveAll(range => range.IsPurged(later.Groups));
+        }
+
+        lost.ForEach(range => _warn(
+            $"{range.Partition} starts at offset {range.End} now: {Amounts.Of(range.Count, "offset")} before it can no "
+            + "longer be saved. Add points more often, or keep the records longer"));
+        return lost.Sum(range => range.Count);
+    }
+
+    private void WarnOfGroups(BackupPoint point, BackupPoint? previous)
+    {
+        // A group that nobody uses any more is named once.
+        if (GroupsBeforeStart(point).Except(GroupsBeforeStart(previous)).ToArray() is [_, ..] groups)
+        {
+            _warn("the cluster has deleted the next records of these groups, so they miss them after a restore: "
+                + string.Join(", ", groups.Take(MaxNamedGroups)) + (groups.Length > MaxNamedGroups ? " and more" : ""));
+        }
+    }
+}

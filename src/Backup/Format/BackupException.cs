@@ -1,0 +1,33 @@
+namespace KRaftSharp.Backup.Format;
+
+/// <summary>A reason not to continue that a retry does not remove.</summary>
+/// <param name="hint">The remedy.</param>
+internal class BackupException(string message, string hint) : Exception(message)
+{
+    public string Hint => hint;
+}
+
+/// <summary>A file of a backup that is missing or does not hold what was written.</summary>
+internal sealed class DamagedFileException(string key, string damage) : BackupException(
+    $"the file {key} is {damage}",
+    "'kraftsharp backup verify' names all such files. Take them from a copy of the backup, or restore an earlier "
+    + "point with its exact time")
+{
+    public string Key => key;
+
+    /// <summary>The end of a sentence that begins with "the file is".</summary>
+    public string Damage => damage;
+
+    public static DamagedFileException Missing(string key) => new(key, "missing");
+
+    public static DamagedFileException Archived(string key) => new(key, "archived by the store");
+
+    /// <exception cref="DamagedFileException">The condition is false.</exception>
+    public static void ThrowUnless(bool condition, string key, string otherwise)
+    {
+        if (!condition)
+        {
+            throw new DamagedFileException(key, $"damaged: {otherwise}");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text.Json.Serialization;
+using KRaftSharp.Client.Admin;
+
+namespace KRaftSharp.Backup.Format;
+
+// The records of this room are stored data: docs/internals/backup-format.md describes them. Add only optional members.
+
+/// <summary>The state of a cluster at one time, with the way to its records.</summary>
+/// <param name="Run">The name of the folder with the files that this point has added.</param>
+/// <param name="Acls">Null if the login could not read them.</param>
+/// <param name="Quotas">Null if the login could not read them.</param>
+internal sealed record BackupPoint(
+    PointSummary Summary, string Run, SavedTopic[] Topics, SavedGroup[] Groups, SavedAcl[]? Acls, SavedQuota[]? Quotas)
+{
+    [JsonIgnore]
+    public int Number => Summary.Number;
+
+    [JsonIgnore]
+    public long Time => Summary.Time;
+
+    /// <summary>A checksum of the list of all earlier runs' files, at a time when it had those that this point needs.
+    /// </summary>
+    public string? Listing { get; init; }
+
+    /// <summary>The groups, schemas, ACLs and quotas that the point lacks, as sentences with the cause.</summary>
+    public string[]? Unsaved { get; init; }
+}
+
+/// <param name="Time">Unix milliseconds. It rises with the number.</param>
+/// <param name="Bytes">The size of the batches that this point has added.</param>
+/// <param name="Lost">The number of offsets that the source had deleted before this point could save them.</param>
+internal sealed record PointSummary(int Number, long Time, string ClusterId, int Topics, long Bytes, long Lost)
+{
+    /// <summary>The number of topics that it lacks, although they were asked for or in the previous point.</summary>
+    public int MissingTopics { get; init; }
+
+    /// <summary>The number of parts of the choice of topics that matched nothing.</summary>
+    public int Unmatched { get; init; }
+
+    /// <summary>The number of topics whose restore would name a loss.</summary>
+    public int IncompleteTopics { get; init; }
+
+    /// <summary>The length of <see cref="BackupPoint.Unsaved"/>.</summary>
+    public int UnsavedParts { get; init; }
+}
+
+/// <param name="Id">The topic id as text. A source without ids has the id zero.</param>
+internal sealed record SavedTopic(
+    string Name, string Id, int Replicas, SavedConfig[] Configs, SavedPartition[] Partitions)
+{
+    /// <summary>Null unless a mirror was writing the topic, or has left holes in it.</summary>
+    public SavedOrigin? Origin { get; init; }
+
+    /// <summary>True if the cleaner can have removed a key's value because of a newer one after the point.</summary>
+    public bool MayLackKeys { get; init; }
+
+    /// <summary>True if the cluster has refused to tell the configs.</summary>
+    public bool LacksConfigs { get; init; }
+}
+
+/// <summary>The state of the mirror that wrote a topic.</summary>
+/// <param name="ClusterId">The mirror's source.</param>
+/// <param name="CompleteUntil">The time up to which the point has all records of the original.</param>
+/// <param name="IsBehind">True if the mirror did not keep up with the run, so that transactions can be split.</param>
+/// <param name="Lost">The number of offsets that the mirror's source deleted before they were copied.</param>
+/// <param name="IsAccepted">True if an operator has accepted these holes, or has made the topic writable.</param>
+internal sealed record SavedOrigin(
+    string Mirror, string ClusterId, long CompleteUntil, bool IsBehind, long Lost, bool MayLackTombstones,
+    bool IsAccepted = false);
+
+/// <param name="Source">The source as DescribeConfigs numbers it.</param>
+internal sealed record SavedConfig(string Name, string Value, int Source);
+
+/// <param name="Series">The number of the point that first saw this log. A truncation or a new topic begins another
+/// series.</param>
+/// <param name="Epoch">The leader epoch of the last batch, or -1.</param>
+/// <param name="Bytes">The size of all pieces since the log was last copied from its start.</param>
+/// <param name="Index">The key of the index with the newest pieces. Null for an empty log.</param>
+/// <param name="Transactions">The parts that reach past the end, and those before it that they may belong to.</param>
+internal sealed record SavedPartition(
+    int Series, long Start, long End, int Epoch, long Bytes, string? Index, TransactionPart[] Transactions)
+{
+    /// <summary>The timestamp of the batch that ends at the end, if it is whole. It identifies the log.</summary>
+    public long? LastMark { get; init; }
+
+    /// <summary>True if a tombstone can have expired while one of its pieces was read.</summary>
+    public bool MayLackTombstones { get; init; }
+}
+
+/// <param name="IsShare">True if the offsets are the start offsets of a share group.</param>
+/// <param name="Configs">Null if they were not read.</param>
+/// <param name="IsStopped">True if it is known that no client was reading for the group.</param>
+internal sealed record SavedGroup(
+    string Id, SavedOffset[] Offsets, bool IsShare = false, SavedConfig[]? Configs = null, bool IsStopped = false);
+
+internal sealed record SavedOffset(string Topic, int Partition, long Offset, string Metadata);
+
+/// <summary>An ACL, with the numbers of the protocol for its kinds.</summary>
+internal sealed record SavedAcl(
+    int ResourceType, string ResourceName, int PatternType, string Principal, string Host, int Operation,
+    int Permission)
+{
+    public AclBinding ToBinding() =>
+        new((AclResourceType)ResourceType, ResourceName, Principal, (AclOperation)Operation)
+        {
+            PatternType = (AclPatternType)PatternType,
+            Host = Host,
+            Permission = (AclPermission)Permission,
+        };
+}
+
+/// <param name="Entity">The names by entity type. Null is the default entity.</param>
+internal sealed record SavedQuota(Dictionary<string, string?> Entity, string Key, double Value);

@@ -1,0 +1,89 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Transactions;
+using KRaftSharp.Client;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>The line through all partitions of a backup at which a restore ends.</summary>
+/// <remarks>It does not depend on the choice of topics, so that separate restores of one time fit together.</remarks>
+/// <param name="Ends">The end of each partition that continues with the next point's batches.</param>
+/// <param name="Next">The index with these batches.</param>
+internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule, IndexView? Next)
+{
+    /// <summary>The restored topics with a log that the next point does not continue.</summary>
+    public string[] Broken { get; private init; } = [];
+
+    /// <summary>The restored topics from which compaction removed records between the point and the cut.</summary>
+    public string[] Compacted { get; private init; } = [];
+
+    /// <summary>The chosen topics with records before the time, in a partition that the point lacks.</summary>
+    public string[] Newer { get; private init; } = [];
+
+    /// <summary>The groups of the next point, if the cut is after the time of the point.</summary>
+    public SavedGroup[]? LaterGroups { get; private init; }
+
+    /// <summary>Returns the cut at the ends of a point.</summary>
+    public static Cut At(BackupPoint point) => new(
+        [],
+        new AbortRule(
+            from topic in point.Topics
+            from partition in Enumerable.Range(0, topic.Partitions.Length)
+            let saved = topic.Partitions[partition]
+            from part in saved.Transactions
+            select new PlacedPart(new TopicPartition(topic.Name, partition), part, part.ReachesPast(saved.End))),
+        null);
+
+    /// <summary>Returns the cut at a time between two points.</summary>
+    /// <param name="isRestored">Chooses the topics whose ends are needed.</param>
+    public static async Task<Cut> BetweenAsync(
+        BackupArchive archive, BackupPoint point, BackupPoint next, long until, Func<string, bool> isRestored,
+        CancellationToken cancellation)
+    {
+        string? key = next.Topics.SelectMany(topic => topic.Partitions).Select(partition => partition.Index)
+            .FirstOrDefault(index => index is not null && BackupKeys.RunOf(index) == next.Run);
+        IndexView? view = key is null ? null : new(key, await archive.ReadIndexAsync(key, cancellation));
+        Dictionary<TopicPartition, CutSearch> searches = CutSearch.Of(point, next, view?.Index, until);
+        HashSet<TopicPartition> transactional =
+            [.. view?.Pieces.Where(piece => piece.Contents.HasTransactions).Select(view.PartitionOf) ?? []];
+        await ScanAsync((source, piece) => searches.GetValueOrDefault(source) is { } search
+            && (isRestored(source.Topic) || transactional.Contains(source)) && search.Needs(piece));
+        List<PlacedPart> parts = [.. searches.Values.SelectMany(search => search.Parts)];
+
+        // The parts near a partition's cut can be far from the time of a marker that needs matching.
+        Dictionary<long, long> times = parts.GroupBy(one => one.Part.Producer).Select(AbortRule.FirstOutside)
+            .Where(first => first is { NeedsMatching: true })
+            .ToDictionary(first => first!.Part.Producer, first => first!.Part.Marker!.Time);
+        if (times.Count > 0)
+        {
+            searches.Values.ToList().ForEach(search => search.RestartAround(times));
+            await ScanAsync((source, piece) =>
+                piece.Contents.HasTransactions && searches.GetValueOrDefault(source)?.Needs(piece) == true);
+            parts.AddRange(searches.Values.SelectMany(search => search.Parts));
+        }
+
+        return new Cut(
+            searches.Where(one => one.Value.Continues).ToDictionary(one => one.Key, one => one.Value.End),
+            new AbortRule(parts), view)
+        {
+            LaterGroups = until > point.Time ? next.Groups : null,
+            Broken = TopicsWith(search => search.IsBroken),
+            Compacted = TopicsWith(search => search.LacksRecords),
+            Newer = TopicsWith(search => search.IsNewWithRecords),
+        };
+
+        string[] TopicsWith(Func<CutSearch, bool> finding) =>
+            [.. searches.Where(one => finding(one.Value)).Select(one => one.Key.Topic).Distinct().Where(isRestored)];
+
+        Task ScanAsync(Func<TopicPartition, Piece, bool> reads) => view is null
+            ? Task.CompletedTask
+            : PieceFeed.RunAsync(
+                archive,
+                feed => feed.AddAsync(view.Where(reads), (source, piece, bytes, _) =>
+                {
+                    searches[source].Add(piece, bytes.Span);
+                    return Task.CompletedTask;
+                }),
+                cancellation);
+    }
+}

@@ -1,0 +1,56 @@
+using KRaftSharp.Backup.Running;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>Joins the small pieces of each partition, so that the requests of a restore follow its bytes and not the
+/// number of points. Different partitions can add at the same time.</summary>
+internal sealed class JoinedPieces(RestoredPartition[] partitions, BatchHandler handle, BackupServices services)
+{
+    private const int Width = 16;
+
+    // All partitions together hold as much as two data files.
+    private readonly int _share =
+        Math.Min(services.PackedBytes, 2 * services.FileBytes / Math.Max(partitions.Length, 1));
+
+    private readonly Dictionary<RestoredPartition, Held> _held = partitions.ToDictionary(one => one, _ => new Held());
+
+    /// <inheritdoc cref="BatchHandler"/>
+    public async Task AddAsync(RestoredPartition partition, Memory<byte> batches, CancellationToken cancellation)
+    {
+        Held held = _held[partition];
+        if (held.Length + batches.Length > _share)
+        {
+            await FlushAsync(partition, cancellation);
+        }
+
+        if (batches.Length > _share)
+        {
+            await handle(partition, batches, cancellation);
+            return;
+        }
+
+        held.Bytes ??= GC.AllocateUninitializedArray<byte>(_share);
+        batches.CopyTo(held.Bytes.AsMemory(held.Length));
+        held.Length += batches.Length;
+    }
+
+    /// <summary>Hands on all that is still held.</summary>
+    public Task FinishAsync(CancellationToken cancellation) =>
+        TaskGroup.ForEachAsync(partitions, Width, FlushAsync, cancellation);
+
+    private async Task FlushAsync(RestoredPartition partition, CancellationToken cancellation)
+    {
+        if (_held[partition] is { Length: > 0 } held)
+        {
+            await handle(partition, held.Bytes.AsMemory(0, held.Length), cancellation);
+            held.Length = 0;
+        }
+    }
+
+    private sealed class Held
+    {
+        public byte[]? Bytes { get; set; }
+
+        public int Length { get; set; }
+    }
+}

@@ -1,0 +1,94 @@
+using System.Globalization;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>The points of a restore. A run that continues another uses the same ones, also if the backup has newer
+/// points by now.</summary>
+/// <param name="Point">The last point at or before the time.</param>
+/// <param name="Between">The cut between it and the next point, or null for a restore of the point alone.</param>
+/// <param name="Foreign">The topics of the cluster that do not belong to this restore.</param>
+internal sealed record PointChoice(
+    string Id, BackupPoint Point, Cut? Between, bool IsResumed, IReadOnlySet<string> Foreign)
+{
+    private const int SearchWidth = 16;
+
+    /// <summary>The ways in which the chosen topics can differ from their originals at the time.</summary>
+    public IReadOnlyList<PointLack> Lacks { get; private init; } = [];
+
+    /// <summary>Returns a time as <c>--until</c> takes it, to the millisecond.</summary>
+    public static string TextOf(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs)
+        .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    public static async Task<PointChoice> FindAsync(
+        BackupArchive archive, IRestoreTarget target, RestoreOptions options, CancellationToken cancellation)
+    {
+        PointList points = await archive.ListPointsAsync(cancellation);
+        int number = points.Numbers.Count > 0 ? points.Numbers[^1] : throw archive.NoPoint();
+        if (options.Until is { } until && await points.FindAsync(archive, until, cancellation) is { } found)
+        {
+            number = found.Time <= until ? found.Number : throw new BackupException(
+                $"{TextOf(until)} is before the first point, which is from {TextOf(found.Time)}",
+                "'kraftsharp backup list' shows the points");
+        }
+
+        BackupPoint point = await archive.ReadPointAsync(number, cancellation);
+        PointChoice choice = await AskAsync(
+            point, number < points.Numbers[^1] ? await CutAfterAsync(archive, point, options, cancellation) : null);
+        string[] names = [.. point.Topics.Select(one => one.Name).Where(options.Topics.Matches).Select(options.NameOf)];
+        if (choice.IsResumed || (names.Length > 0 && !names.Any(choice.Foreign.Contains)))
+        {
+            return choice;
+        }
+
+        // An earlier run can have begun when another point was the newest.
+        int begun = 0;
+        List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
+        await TaskGroup.ForEachAsync(
+            summaries.FindAll(summary => summary.Number <= number), SearchWidth,
+            async (summary, token) =>
+            {
+                if ((await target.ListUnfinishedAsync(options.IdAt(summary, usesNext: false), token)).Count > 0)
+                {
+                    begun = summary.Number;
+                }
+            },
+            cancellation);
+        return begun == 0 ? choice : await AskAsync(await archive.ReadPointAsync(begun, cancellation), null);
+
+        async Task<PointChoice> AskAsync(BackupPoint at, Cut? between)
+        {
+            string id = options.IdAt(at.Summary, between is not null);
+            IReadOnlyCollection<string> own = await target.ListUnfinishedAsync(id, cancellation);
+            IReadOnlyCollection<string> all = await target.ListTopicsAsync(cancellation);
+            BackupPoint? next = between is not null && Array.Exists(at.Topics, topic => topic.Origin is not null)
+                ? await archive.ReadPointAsync(at.Number + 1, cancellation)
+                : null;
+            IEnumerable<PointLack> lacks = PointLack.Of(at, next, options.Until ?? at.Time);
+            return new(id, at, between, own.Count > 0, all.Except(own).ToHashSet())
+            {
+                Lacks = [.. lacks.Where(lack => options.Topics.Matches(lack.Topic))],
+            };
+        }
+    }
+
+    private static async Task<Cut?> CutAfterAsync(
+        BackupArchive archive, BackupPoint point, RestoreOptions options, CancellationToken cancellation)
+    {
+        try
+        {
+            // No later point can stand in for a missing one, because its records would follow a hole.
+            BackupPoint next = await archive.ReadPointAsync(point.Number + 1, cancellation);
+            return await Cut.BetweenAsync(
+                archive, point, next, options.Until!.Value, options.Topics.Matches, cancellation);
+        }
+        catch (DamagedFileException error) when (options.Until == point.Time)
+        {
+            // The exact time of a point is the way around a damaged later one.
+            archive.Services.Warn($"{error.Message}; the restore ends at the point before it");
+            return null;
+        }
+    }
+}

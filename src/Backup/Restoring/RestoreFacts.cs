@@ -1,0 +1,119 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Registry;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>Describes a point of a backup as the original of a copy.</summary>
+internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, RestoreOptions options)
+{
+    public async Task<Original> ReadAsync(
+        SavedTopic[] topics, RestoredPartition[][] partitions, SavedGroup[] groups, CancellationToken cancellation)
+    {
+        IEnumerable<PlanItem> applications =
+            RestoredApplications.GapsOf([.. partitions.SelectMany(all => all)], groups, choice.Between?.LaterGroups);
+        Original original = new(options.Topics, [.. topics.Zip(partitions, TopicOf)])
+        {
+            Groups = Array.ConvertAll(groups, group => new OriginalGroup(
+                group.Id, group.IsShare, group.Configs is null ? null : EntriesOf(group.Configs))),
+            Acls = Array.ConvertAll(choice.Point.Acls ?? [], acl => acl.ToBinding()),
+            AclChoice = options.RestoresAcls ? AclChoice.All : AclChoice.None,
+            Gaps = [.. GapsOf().Concat(applications).Select(gap =>
+                gap.Kind == PlanKinds.Topic ? gap with { Name = options.NameOf(gap.Name) } : gap)],
+        };
+        try
+        {
+            return original.Topics.Any(topic => topic.NewName == SchemasTopic.Name)
+                ? original
+                : original with { Schemas = await ReadSchemasAsync(cancellation) };
+        }
+        catch (Exception error) when (error is DamagedFileException or KafkaException)
+        {
+            return original with { Gaps = [.. original.Gaps, PlanItem.Unread("the saved schemas", error.Message)] };
+        }
+    }
+
+    private static ConfigEntry[] EntriesOf(SavedConfig[] configs) =>
+        Array.ConvertAll(configs, one => new ConfigEntry(one.Name, one.Value, (sbyte)one.Source, false, false));
+
+    private OriginalTopic TopicOf(SavedTopic topic, RestoredPartition[] partitions) =>
+        new(topic.Name, partitions.Length, topic.Replicas, EntriesOf(topic.Configs))
+        {
+            NewName = options.NameOf(topic.Name),
+            Sizes = Array.ConvertAll(partitions, partition => partition.Bytes),
+        };
+
+    /// <summary>Returns what the backup lacks, with the saved names of the topics.</summary>
+    private List<PlanItem> GapsOf()
+    {
+        BackupPoint point = choice.Point;
+        string earlier = $"For a complete earlier state, use --until {PointChoice.TextOf(point.Time)}";
+        Cut? cut = options.Until > point.Time ? choice.Between : null;
+        List<PlanItem> gaps =
+        [
+            .. options.Gaps,
+            .. (point.Unsaved ?? []).Select(part => PlanItem.LeftOut(
+                PlanKinds.Cluster, "", $"in this point, {part}", "Check if your applications need them")),
+            .. choice.Lacks.Select(lack => lack.IsLoss
+                ? PlanItem.Lost(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)
+                : PlanItem.LeftOut(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)),
+            .. PlanItem.Unmatched(
+                options.Topics, Array.ConvertAll(point.Topics, topic => topic.Name), "Check --topics and --until"),
+            .. (cut?.Broken ?? []).Select(topic => new PlanItem(
+                PlanKinds.Topic, topic, IsRefilled(topic) ? PlanResults.LeftOut : PlanResults.Lost,
+                "the records end at the point, since the next point does not continue them. A transaction after the "
+                + "point can lack its part there", earlier)),
+            .. (cut?.Newer ?? []).Select(topic => PlanItem.Lost(
+                PlanKinds.Topic, topic, "partitions that were created after the point are not restored",
+                "To get them, give --until the time of the next point")),
+            .. (cut?.Compacted ?? []).Select(topic => PlanItem.Lost(
+                PlanKinds.Topic, topic,
+                "compaction removed records before the next point could save them, so keys can be missing or have an "
+                + "older value", earlier)),
+        ];
+        if (options.Until > point.Time && cut is null)
+        {
+            gaps.Add(PlanItem.LeftOut(
+                PlanKinds.Cluster, "", $"the backup ends at {PointChoice.TextOf(point.Time)}, before --until",
+                "If the original still has the later records, add a point first"));
+        }
+
+        if (options.RestoresAcls && point.Unsaved is null && (point.Acls is null || point.Quotas is null))
+        {
+            gaps.Add(PlanItem.Unread(
+                point.Acls is null ? "the ACLs" : "the quotas", "the login of 'backup create' lacked the right"));
+        }
+
+        return gaps;
+    }
+
+    // Its application continues at the offsets of the point, and so writes the later records again.
+    private bool IsRefilled(string topic) => choice.Point.Groups.IntersectBy(StreamsTopics.OwnersOf(topic), g => g.Id)
+        .Any(group => Array.Exists(group.Offsets, offset => offset.Topic == topic));
+
+    private async Task<SchemaIds?> ReadSchemasAsync(CancellationToken cancellation)
+    {
+        // The records after the point can use schemas that only the next point has.
+        BackupPoint point = choice.Between is null
+            ? choice.Point
+            : await archive.ReadPointAsync(choice.Point.Number + 1, cancellation);
+        if (point.Topics.Concat(choice.Point.Topics).FirstOrDefault(one => one.Name == SchemasTopic.Name) is not
+            { Partitions: [var saved, ..] })
+        {
+            return null;
+        }
+
+        TopicPartition name = new(SchemasTopic.Name, 0);
+        RestoredRecords records =
+            await RestoredRecords.FindAsync(archive, [new(name, name, saved)], Cut.At(point), cancellation);
+        SchemaIds ids = new();
+        await records.ReadAsync(
+            static (_, _) => true, (_, batches, _) => Task.FromResult(SchemaReads.Add(ids, batches.Span, saved.Start)),
+            null, cancellation);
+        return ids;
+    }
+}

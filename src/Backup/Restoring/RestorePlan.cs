@@ -1,0 +1,86 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Copying;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>All that a restore writes.</summary>
+/// <param name="Point">The last point at or before the time of the restore.</param>
+/// <param name="IsResumed">True if an earlier run has created topics.</param>
+internal sealed record RestorePlan(
+    string Id, BackupPoint Point, RestoredTopic[] Topics, RestoredRecords Records, bool IsResumed)
+{
+    public required CopyPlan Copy { get; init; }
+
+    /// <inheritdoc cref="RestoreOptions.AcceptsLoss"/>
+    public bool AcceptsLoss { get; init; }
+
+    /// <summary>True if the records continue with those of the next point.</summary>
+    public bool UsesNext { get; init; }
+
+    /// <summary>The groups, with only their offsets in the restored partitions, under the old names.</summary>
+    public SavedGroup[] Groups { get; init; } = [];
+
+    /// <summary>The size of the largest batch that the cluster takes.</summary>
+    public int MaxBatchBytes { get; init; } = int.MaxValue;
+
+    public SavedQuota[] Quotas { get; init; } = [];
+
+    /// <exception cref="BackupException">The copy does not fit, or has a loss that is not accepted.</exception>
+    public void ThrowIfRefused()
+    {
+        if (Copy.With(PlanResults.NoRoom).Any())
+        {
+            throw new BackupException(
+                "the topics do not fit on the disks; nothing was changed", "add disk space, or choose fewer topics");
+        }
+
+        if (!AcceptsLoss && Copy.With(PlanResults.Lost).Any())
+        {
+            throw new BackupException(
+                "the plan names a loss; nothing was changed", "follow its remedy, or add --accept-loss");
+        }
+    }
+}
+
+/// <param name="LiftedRetentionMs">The saved <c>retention.ms</c>, if the topic gets -1 in its place.</param>
+internal sealed record RestoredTopic(
+    string SavedName, NewTopic Creation, RestoredPartition[] Partitions, long? LiftedRetentionMs);
+
+/// <summary>The part of a saved log that a restore writes.</summary>
+internal sealed class RestoredPartition(TopicPartition source, TopicPartition target, SavedPartition saved)
+{
+    public TopicPartition Source => source;
+
+    public TopicPartition Target => target;
+
+    public SavedPartition Saved => saved;
+
+    /// <summary>The offset after the last saved batch that the restore takes.</summary>
+    public long End { get; set; } = saved.End;
+
+    /// <summary>The size of the pieces that the restore reads.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The oldest timestamp in these pieces.</summary>
+    public long MinTimestamp { get; private set; } = long.MaxValue;
+
+    /// <summary>The key of the oldest index with pieces of this log. Older ones can have those of another.</summary>
+    public string? OldestIndex { get; set; }
+
+    public int LargestPiece { get; private set; }
+
+    public bool HasTransactions { get; private set; }
+
+    public void Count(Piece piece)
+    {
+        HasTransactions |= piece.Contents.HasTransactions;
+        Bytes += piece.Size;
+        LargestPiece = Math.Max(LargestPiece, piece.Size);
+        if (piece.Contents.MinTimestamp >= 0)
+        {
+            MinTimestamp = Math.Min(MinTimestamp, piece.Contents.MinTimestamp);
+        }
+    }
+}

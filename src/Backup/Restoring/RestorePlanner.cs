@@ -1,0 +1,140 @@
+using System.Globalization;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Protocol.Scheduling;
+using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>Makes the plan of a restore, and finds the reasons to refuse it before anything is written.</summary>
+internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget target, RestoreOptions options)
+{
+    private const string RetentionKey = "retention.ms";
+    private const int MaxNamedTopics = 20;
+
+    public async Task<RestorePlan> PlanAsync(CancellationToken cancellation)
+    {
+        PointChoice choice = await PointChoice.FindAsync(archive, target, options, cancellation);
+        BackupPoint point = choice.Point;
+        SavedTopic[] saved = Array.FindAll(point.Topics, topic => options.Topics.Matches(topic.Name));
+        CheckNames(saved, choice);
+        Cut cut = choice.Between ?? Cut.At(point);
+        RestoredPartition[][] partitions = Array.ConvertAll(saved, PartitionsOf);
+        RestoredRecords records =
+            await RestoredRecords.FindAsync(archive, [.. partitions.SelectMany(all => all)], cut, cancellation);
+        SavedGroup[] groups =
+        [
+            .. point.Groups.Select(group => group with
+            {
+                Offsets = Array.FindAll(group.Offsets, offset => records.Find(offset) is not null),
+            }).Where(group => group.Offsets.Length > 0),
+        ];
+        Original original =
+            await new RestoreFacts(archive, choice, options).ReadAsync(saved, partitions, groups, cancellation);
+        long?[] lifted = [.. original.Topics.Zip(partitions, RetentionToLift)];
+        original = original with { Topics = [.. original.Topics.Zip(lifted, Lift)] };
+        Destination here = await target.DescribeAsync(original, choice.Foreign, cancellation);
+        CopyPlan copy = CopyPlan.Of(original, here);
+        if (copy.With(PlanResults.NoRoom).Any())
+        {
+            // The records matter more than the original's number of replicas.
+            here = here with { MaxReplicas = 0 };
+            copy = CopyPlan.Of(original, here);
+        }
+
+        NewTopic[] creations =
+        [
+            .. original.Topics.Select(topic => new NewTopic(topic.NewName)
+            {
+                Partitions = topic.Partitions,
+                ReplicationFactor = here.FactorOf(topic),
+                Configs = copy.Configs[ConfigResource.Topic(topic.NewName)],
+            }),
+        ];
+        AcceptedTopics accepted = await target.CheckAsync(choice.Id, creations, copy.Acls.Count > 0, cancellation);
+        await NewOffsetsCopy.CheckSizesAsync(records, accepted.MaxBatchBytes, cancellation);
+        RestoredTopic[] topics =
+            [.. saved.Select((one, i) => new RestoredTopic(one.Name, accepted.Topics[i], partitions[i], lifted[i]))];
+        return new RestorePlan(choice.Id, point, topics, records, choice.IsResumed)
+        {
+            Copy = CopyPlan.Of(original, here with { Gaps = [.. here.Gaps, .. accepted.Gaps] }),
+            MaxBatchBytes = accepted.MaxBatchBytes,
+            AcceptsLoss = options.AcceptsLoss,
+            UsesNext = choice.Between is not null,
+            Groups = groups,
+            Quotas = options.RestoresAcls ? point.Quotas ?? [] : [],
+        };
+    }
+
+    private static OriginalTopic Lift(OriginalTopic topic, long? retentionMs) => retentionMs is null
+        ? topic
+        : topic with
+        {
+            Configs =
+            [
+                new(RetentionKey, "-1", (sbyte)ConfigSource.DynamicTopic, false, false),
+                .. topic.Configs.Where(entry => entry.Name != RetentionKey),
+            ],
+        };
+
+    private RestoredPartition[] PartitionsOf(SavedTopic topic) =>
+    [
+        .. topic.Partitions.Select((saved, i) => new RestoredPartition(
+            new TopicPartition(topic.Name, i), new TopicPartition(options.NameOf(topic.Name), i), saved)),
+    ];
+
+    private void CheckNames(SavedTopic[] saved, PointChoice choice)
+    {
+        IEnumerable<string> known = choice.Point.Topics.Take(MaxNamedTopics).Select(topic => topic.Name);
+        string hint = $"the point has {Amounts.Of(choice.Point.Topics.Length, "topic")} ({string.Join(", ", known)}"
+            + $"{(choice.Point.Topics.Length > MaxNamedTopics ? " and more" : "")}). "
+            + "A topic that was deleted is in an earlier point: choose it with --until";
+        if (saved.Length == 0)
+        {
+            throw new BackupException(
+                options.Topics.Text is { } text ? $"no topic of the point matches '{text}'" : "the point has no topic",
+                hint);
+        }
+
+        if (options.Renames.Keys.Except(saved.Select(topic => topic.Name)).FirstOrDefault() is { } unknown)
+        {
+            throw new BackupException($"--rename names the topic {unknown}, which is not restored", hint);
+        }
+
+        string[] names = Array.ConvertAll(saved, topic => options.NameOf(topic.Name));
+        if (names.GroupBy(name => name).FirstOrDefault(same => same.Count() > 1) is { } twice)
+        {
+            throw new BackupException($"two topics would get the name {twice.Key}", "choose another name");
+        }
+
+        if (Array.Find(names, name => !new TopicPattern(null).Matches(name)) is { } reserved)
+        {
+            throw new BackupException($"the name {reserved} is kept for the cluster itself", "choose another name");
+        }
+
+        if (Array.FindAll(names, choice.Foreign.Contains) is [_, ..] existing)
+        {
+            throw new BackupException(
+                $"the cluster has {(existing.Length == 1 ? "the topic" : "the topics")} "
+                + $"{string.Join(", ", existing)} already; nothing was changed",
+                "choose other topics with --topics, or new names with --rename OLD=NEW. A restore that was stopped "
+                + "continues only with the same --until, --topics, --rename and --new-offsets");
+        }
+    }
+
+    /// <summary>Returns the topic's <c>retention.ms</c> if it would delete restored records.</summary>
+    private long? RetentionToLift(OriginalTopic topic, RestoredPartition[] partitions)
+    {
+        SortedDictionary<string, string> configs = CopiedConfigs.Of(topic.Configs, ClusterDefaults.BuiltIn).Values;
+        return configs["cleanup.policy"].Contains("delete", StringComparison.Ordinal)
+            && long.TryParse(configs[RetentionKey], CultureInfo.InvariantCulture, out long retentionMs)
+            && retentionMs >= 0
+            && partitions.Min(partition => partition.MinTimestamp) < archive.Services.Time.WallClockMs() - retentionMs
+                ? retentionMs
+                : null;
+    }
+}

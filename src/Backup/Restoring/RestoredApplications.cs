@@ -1,0 +1,44 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+using KRaftSharp.Operations.Copying;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>Finds where a restore ends exactly-once: its offsets are read before its records.</summary>
+internal static class RestoredApplications
+{
+    /// <param name="groups">The groups of the point.</param>
+    /// <param name="later">Those of the next point for a time between the two; otherwise null.</param>
+    public static IEnumerable<PlanItem> GapsOf(RestoredPartition[] partitions, SavedGroup[] groups, SavedGroup[]? later)
+    {
+        var ends = partitions.ToLookup(one => one.Source.Topic, one => KeyValuePair.Create(one.Source, one.End));
+        Dictionary<string, SavedGroup> before = groups.ToDictionary(group => group.Id);
+        Dictionary<string, SavedGroup> after = (later ?? []).ToDictionary(group => group.Id);
+        IEnumerable<PlanItem> repeating = before.Keys.Union(after.Keys).Where(CanRepeat).Select(ExactlyOnce.Repeats);
+        return partitions.Any(one => one.HasTransactions)
+            ? repeating.Append(ExactlyOnce.NoTransactionalIds)
+            : repeating;
+
+        bool CanRepeat(string id)
+        {
+            SavedOffset[] restored = before.GetValueOrDefault(id)?.Offsets ?? [];
+            SavedOffset[]? next = after.GetValueOrDefault(id)?.Offsets;
+            HashSet<string> moving = (next, later) switch
+            {
+                (not null, _) => [.. next.Except(restored).Select(offset => offset.Topic)],
+                (_, null) when before[id].IsStopped => [],
+                _ => [.. restored.Select(offset => offset.Topic)],
+            };
+
+            // In a topic that it began to read after the point, the group has no offset yet.
+            Dictionary<TopicPartition, OffsetAndMetadata> offsets =
+                moving.ToDictionary(topic => new TopicPartition(topic, 0), _ => new OffsetAndMetadata(0));
+            foreach (SavedOffset offset in restored.Where(offset => moving.Contains(offset.Topic)))
+            {
+                offsets[new(offset.Topic, offset.Partition)] = new(offset.Offset);
+            }
+
+            return ExactlyOnce.IsBehind(offsets, ends);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Client;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>Writes the batches of a restore as they are, from the end of each log on.</summary>
+internal sealed class SameOffsetsCopy(RestoredRecords records, IRestoreTarget target)
+{
+    private const int MaxRequestBytes = 1 << 20;
+    private const int Width = 16;
+    private const int MaxRounds = 10;
+
+    private readonly Dictionary<RestoredPartition, Position> _positions =
+        records.Partitions.ToDictionary(partition => partition, _ => new Position());
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        // A log can lose its end in an unclean election, so the ends are read again until all are right.
+        for (int round = 1; await ReadEndsAsync(cancellation); round++)
+        {
+            if (round > MaxRounds)
+            {
+                throw new BackupException(
+                    "the cluster keeps losing restored records", "run the command again when the cluster is healthy");
+            }
+
+            try
+            {
+                await records.ReadAsync(
+                    (one, piece) => piece.Contents.To > _positions[one].End, WriteAsync, null, cancellation);
+                await TaskGroup.ForEachAsync(records.Partitions, Width, FillGapAsync, cancellation);
+            }
+            catch (KafkaException error) when (error.Code == ErrorCode.OffsetOutOfRange)
+            {
+                // The next round continues at the new end.
+            }
+        }
+    }
+
+    /// <summary>Returns true if a log is not complete.</summary>
+    private async Task<bool> ReadEndsAsync(CancellationToken cancellation)
+    {
+        await TaskGroup.ForEachAsync(
+            records.Partitions, Width,
+            async (partition, token) => _positions[partition].End =
+                await target.ReadEndAsync(partition.Target, partition.Saved.Start, token) ?? partition.End,
+            cancellation);
+        return Array.Exists(records.Partitions, partition => _positions[partition].End < partition.End);
+    }
+
+    private async Task WriteAsync(RestoredPartition partition, Memory<byte> batches, CancellationToken cancellation)
+    {
+        Position position = _positions[partition];
+        while (!batches.IsEmpty)
+        {
+            (int size, long next) = FirstRequest(batches.Span);
+            if (next > position.End)
+            {
+                position.End = await target.AppendAsync(
+                    partition.Target, partition.Saved.Start, position.End, batches[..size], cancellation);
+            }
+
+            batches = batches[size..];
+        }
+    }
+
+    private static (int Size, long NextOffset) FirstRequest(ReadOnlySpan<byte> bytes)
+    {
+        (int size, long next) = (0, 0);
+        RecordBatchEnumerator batches = new(bytes);
+        while (batches.MoveNext() && (size == 0 || batches.BytesUsed <= MaxRequestBytes))
+        {
+            (size, next) = (batches.BytesUsed, batches.Current.NextOffset);
+        }
+
+        return (size, next);
+    }
+
+    /// <summary>Gives a log whose last records were compacted away its end, with an empty batch.</summary>
+    private async Task FillGapAsync(RestoredPartition partition, CancellationToken cancellation)
+    {
+        if (_positions[partition].End < partition.End)
+        {
+            long last = partition.End - 1;
+            using RecordBatchBuilder empty = new(new RecordBatchOptions { BaseOffset = last, LastOffset = last });
+            await WriteAsync(partition, empty.Build(), cancellation);
+        }
+    }
+
+    private sealed class Position
+    {
+        public long End { get; set; }
+    }
+}

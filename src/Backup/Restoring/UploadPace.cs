@@ -1,0 +1,69 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+
+namespace KRaftSharp.Backup.Restoring;
+
+/// <summary>Lets the restore of a tiered topic wait for the uploads, because its history can be larger than the disks.
+/// It pauses while a disk has less than a quarter of the room that it had at first. Thread-safe.</summary>
+/// <param name="readRoom">Returns the room of each disk that tells it, by a name for the user.</param>
+internal sealed class UploadPace(
+    Func<CancellationToken, Task<Dictionary<string, long>>> readRoom, BackupServices services)
+{
+    private const long MaxStepBytes = 256 << 20;
+
+    // By default, a broker removes uploaded segments every five minutes, and deletes their files a minute later.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, long> _floors = [];
+    private Task _step = Task.CompletedTask;
+    private long _stepBytes;
+    private long _written;
+    private bool _hasWaited;
+
+    /// <summary>Completes when the bytes may be written.</summary>
+    public Task WaitAsync(int bytes, CancellationToken cancellation)
+    {
+        lock (_lock)
+        {
+            if (_step.IsCanceled || (_step.IsCompletedSuccessfully && _written >= _stepBytes))
+            {
+                (_step, _written) = (NextStepAsync(cancellation), 0);
+            }
+
+            _written += bytes;
+            return _step;
+        }
+    }
+
+    /// <summary>Waits for room, and sets the bytes that may be written before the next look.</summary>
+    private async Task NextStepAsync(CancellationToken cancellation)
+    {
+        for (TimeSpan waited = default; ; waited += Pause)
+        {
+            Dictionary<string, long> room = await readRoom(cancellation);
+            room.ToList().ForEach(disk => _floors.TryAdd(disk.Key, disk.Value / 4));
+            if (room.Keys.FirstOrDefault(disk => room[disk] < _floors[disk]) is not { } low)
+            {
+                _stepBytes = room.Values.Select(free => free / 8).Append(MaxStepBytes).Min();
+                return;
+            }
+
+            if (waited >= MaxWait)
+            {
+                throw new BackupException(
+                    $"{low} is nearly full, and tiered storage frees no space",
+                    "check the store with 'kraftsharp cluster health', or lower the topics' local retention");
+            }
+
+            if (!_hasWaited)
+            {
+                _hasWaited = true;
+                services.Warn($"{low} is nearly full, so the restore waits for the uploads to tiered storage");
+            }
+
+            await Task.Delay(Pause, services.Time, cancellation);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using KRaftSharp.Client;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Backup.Running;
+
+/// <summary>Repeats the calls to one store or cluster while their errors can pass. Thread-safe.</summary>
+/// <param name="firstRetryMs">The limit until a call has succeeded, because the address may be wrong.</param>
+internal sealed class Retries(BackupServices services, long firstRetryMs)
+{
+    private const int WarnMs = 5000;
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
+
+    private volatile bool _hasSucceeded;
+    private int _hasWarned;
+
+    /// <param name="isWrite">True for a write to a partition, which waits for room without a limit.</param>
+    public async Task<T> RunAsync<T>(Func<Task<T>> call, CancellationToken cancellation, bool isWrite = false)
+    {
+        long startMs = services.Time.MonotonicMs();
+        long failingSinceMs = startMs;
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                T result = await call();
+                _hasSucceeded = true;
+                if (attempt > 1)
+                {
+                    Volatile.Write(ref _hasWarned, 0);
+                }
+
+                return result;
+            }
+            catch (Exception error) when (CanPass(error)
+                && services.Time.MonotonicMs() - failingSinceMs < (_hasSucceeded ? services.RetryMs : firstRetryMs))
+            {
+                // An operator can need hours to make room, so that time does not count.
+                failingSinceMs = isWrite && IsHeldBack(error) ? services.Time.MonotonicMs() : failingSinceMs;
+                if (services.Time.MonotonicMs() - startMs >= WarnMs && Interlocked.Exchange(ref _hasWarned, 1) == 0)
+                {
+                    services.Warn($"{error.Message.TrimEnd('.')}; trying again");
+                }
+            }
+
+            await Task.Delay(services.Random.Backoff(FirstBackoff, MaxBackoff, attempt), services.Time, cancellation);
+        }
+    }
+
+    public Task RunAsync(Func<Task> call, CancellationToken cancellation) => RunAsync(
+        async () =>
+        {
+            await call();
+            return true;
+        },
+        cancellation);
+
+    // Full followers leave the ISR. A failed disk has the code of a full one, but its replica then stops leading
+    // (KIP-858), so the write moves on or gets an error that counts.
+    private static bool IsHeldBack(Exception error) => error is KafkaException
+    {
+        Code: ErrorCode.KafkaStorageError or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend,
+    };
+
+    private static bool CanPass(Exception error) => error is KafkaException kafka
+        ? ForeignLog.CanPass(kafka.Code)
+        : error is ObjectStoreException { Error: ObjectStoreError.Unavailable };
+}

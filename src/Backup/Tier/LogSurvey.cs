@@ -1,0 +1,113 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Log.Epochs;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+
+namespace KRaftSharp.Backup.Tier;
+
+/// <summary>The segments, the lineage and the start of a stored log, without the catalog of its cluster.</summary>
+internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retries)
+{
+    private const int Width = 8;
+
+    public RemotePartition Partition => log.Partition;
+
+    /// <summary>Null if the store has none, or a damaged one.</summary>
+    public LogDescription? Description { get; private set; }
+
+    /// <summary>The segments of all leaders whose manifest is sound.</summary>
+    public StoredSegment[] Segments { get; private set; } = [];
+
+    /// <summary>The first offset of each other segment, with the error.</summary>
+    public SortedDictionary<long, string> Unreadable { get; } = [];
+
+    /// <summary>The leader epochs of the last leader that the store knows.</summary>
+    public IReadOnlyList<EpochEntry> Epochs { get; private set; } = [];
+
+    public long Start { get; private set; }
+
+    /// <summary>Tells a fault of one object from a failure of the store, which proves no loss.</summary>
+    public static bool IsLoss(ObjectStoreException error) =>
+        error.Error is ObjectStoreError.Missing or ObjectStoreError.Damaged;
+
+    public async Task ReadAsync(OwnObjects own, string prefix, CancellationToken cancellation)
+    {
+        Description = await retries.RunAsync(() => own.ReadDescriptionAsync(Partition, cancellation), cancellation);
+        ObjectName[] names =
+            [.. log.Manifests.Select(one => ObjectNames.TryParse(one.Key, prefix, out var name) ? name : default)];
+        var opened = new StoredSegment?[names.Length];
+        await TaskGroup.ForEachAsync(
+            [.. Enumerable.Range(0, names.Length)], Width,
+            async (i, token) =>
+                opened[i] = await TryAsync(names[i].StartOffset, () => OpenAsync(names[i], token), token),
+            cancellation);
+        Segments = [.. opened.OfType<StoredSegment>()];
+
+        int described = Description?.Epochs is [.., var last] ? last.Epoch : -1;
+        IReadOnlyList<EpochEntry>? newer =
+            await NewestEpochsAsync(one => one.Epochs[^1].Epoch > described, cancellation);
+        Epochs = newer ?? Description?.Epochs ?? [];
+        if (log.IsHeld && newer is [var first, ..])
+        {
+            // The log had forgotten the held segments when it wrote the newer ones.
+            IReadOnlyList<EpochEntry> older =
+                await NewestEpochsAsync(one => one.EndOffset < first.StartOffset, cancellation) ?? [];
+            Epochs = [.. older.Where(entry => entry.Epoch <= first.Epoch).UnionBy(newer, entry => entry.Epoch)];
+        }
+
+        // A segment's epoch file begins at the log start of the time of its upload.
+        Start = Math.Max(
+            Description?.Start ?? names.Select(name => name.StartOffset).DefaultIfEmpty().Min(),
+            newer is null ? 0 : Epochs[0].StartOffset);
+    }
+
+    private async Task<StoredSegment> OpenAsync(ObjectName name, CancellationToken cancellation)
+    {
+        (RemoteSegment segment, string? keyId) = await store.DescribeAsync(name, cancellation);
+        try
+        {
+            return await store.OpenAsync(segment, cancellation);
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Damaged && keyId is not null)
+        {
+            throw new BackupException(
+                $"{segment} is encrypted, and the key pair '{keyId}' is missing or does not fit",
+                "add --store-config with a file that has the rsm.config.encryption keys of the brokers");
+        }
+    }
+
+    private async Task<IReadOnlyList<EpochEntry>?> NewestEpochsAsync(
+        Func<RemoteSegment, bool> counts, CancellationToken cancellation)
+    {
+        foreach (RemoteSegment segment in Segments.Select(one => one.Segment).Where(counts)
+            .OrderByDescending(one => one.Epochs[^1].Epoch).ThenByDescending(one => one.EndOffset))
+        {
+            if (await TryAsync(segment.StartOffset, () => store.ReadEpochsAsync(segment, cancellation), cancellation)
+                is { } epochs)
+            {
+                return epochs;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<T?> TryAsync<T>(long offset, Func<Task<T>> read, CancellationToken cancellation)
+        where T : class
+    {
+        try
+        {
+            return await retries.RunAsync(read, cancellation);
+        }
+        catch (ObjectStoreException error) when (IsLoss(error))
+        {
+            lock (Unreadable)
+            {
+                Unreadable[offset] = error.Message;
+            }
+
+            return null;
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Restoring;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Operations.Copying;
+
+namespace KRaftSharp.Backup.Tier;
+
+/// <summary>The store of tiered storage as a backup with one point, which the ordinary restore reads.</summary>
+/// <param name="Gaps">All that the store lacks of the chosen topics.</param>
+internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
+{
+    private const int Width = 4;
+    private const int MaxNamedTopics = 20;
+
+    /// <summary>Reads and checks all segments of the chosen topics, so that each loss is known before a restore.
+    /// </summary>
+    /// <returns>Null if the store has a backup, or no tiered topic.</returns>
+    public static async Task<TierBackup?> TryOpenAsync(
+        BackupArchive store, LayoutOptions layout, RestoreOptions options, CancellationToken cancellation)
+    {
+        if ((await store.ListPointsAsync(cancellation)).Keys.Count > 0
+            || await TierContents.ListAsync(store, layout.KeyPrefix, cancellation) is not { Topics: [_, ..] } contents)
+        {
+            return null;
+        }
+
+        StoredTopic[] topics = Choose(contents, options, store.Name);
+        (string Topic, StoredLog Log)[] logs =
+            [.. topics.SelectMany(topic => topic.Logs.Select(log => (topic.Label, log)))];
+        BackupServices services = store.Services;
+        Retries retries = new(services, services.RetryMs);
+        SegmentStore segments = new(store.Store, layout);
+        LogSurvey[] surveys = Array.ConvertAll(logs, one => new LogSurvey(one.Log, segments, retries));
+        await TaskGroup.ForEachAsync(
+            surveys, Width, (one, token) => one.ReadAsync(contents.Own, layout.KeyPrefix, token), cancellation);
+
+        services.Progress.Start(surveys.SelectMany(one => one.Segments).Sum(one => (long)one.Segment.SizeBytes));
+        FileBuffers buffers = new(Width, services);
+        var found = new LogPieces[logs.Length];
+        await TaskGroup.ForEachAsync(
+            [.. Enumerable.Range(0, logs.Length)], Width,
+            async (i, token) =>
+            {
+                byte[] buffer = await buffers.RentAsync(0, token);
+                found[i] = await LogPieces.FindAsync(surveys[i], services, retries, buffer, token);
+                buffers.Return(buffer);
+            },
+            cancellation);
+
+        // The time names the restore, so it must be the same in a run that continues another.
+        long time = logs.SelectMany(one => one.Log.Manifests).DefaultIfEmpty(logs[0].Log.Objects[0])
+            .Max(entry => entry.WrittenAt.ToUnixTimeMilliseconds());
+        ILookup<string, LogPieces> read = logs.Zip(found).ToLookup(one => one.First.Topic, one => one.Second);
+        return new TierBackup(
+            new BackupArchive(new PointView(store.Name, contents.Owner ?? "", Math.Max(time, 0), read), services),
+            [.. TierGaps.Of(read, contents.Deleted.Where(options.Topics.Matches))]);
+    }
+
+    private static StoredTopic[] Choose(TierContents contents, RestoreOptions options, string store)
+    {
+        if (options.Until is not null || options.RestoresAcls)
+        {
+            throw new BackupException(
+                $"{store} is a store of tiered storage, which has no earlier points and no ACLs",
+                "leave out --until and --acls");
+        }
+
+        return Array.FindAll(contents.Topics, topic => options.Topics.Matches(topic.Label)) is [_, ..] chosen
+            ? chosen
+            : throw new BackupException(
+                $"no topic of the store matches '{options.Topics.Text}'",
+                $"it has {string.Join(", ", contents.Topics.Take(MaxNamedTopics).Select(topic => topic.Label))}"
+                + (contents.Topics.Length > MaxNamedTopics ? " and more" : ""));
+    }
+}

@@ -1,0 +1,54 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Backup.Tier;
+
+/// <summary>The objects of one partition in the store of tiered storage.</summary>
+/// <param name="IsDeleted">True if the store has the proof of its deletion.</param>
+internal sealed record StoredLog(RemotePartition Partition, ObjectEntry[] Objects, bool IsHeld, bool IsDeleted)
+{
+    public IEnumerable<ObjectEntry> Manifests =>
+        Objects.Where(entry => entry.Key.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal));
+}
+
+/// <summary>The partitions of one topic that have objects.</summary>
+/// <param name="Label">Its name, with its id if the store has several topics of that name.</param>
+internal sealed record StoredTopic(string Label, StoredLog[] Logs)
+{
+    public string Name => Logs[0].Partition.Topic;
+
+    public Uuid Id => Logs[0].Partition.TopicId;
+}
+
+/// <summary>The topics in the store of tiered storage, as the names of its objects show them.</summary>
+/// <param name="Owner">The id of the cluster that has claimed the store. Kafka writes none.</param>
+/// <param name="Deleted">The names of the topics with partitions that only wait for their removal.</param>
+internal sealed record TierContents(OwnObjects Own, string? Owner, StoredTopic[] Topics, string[] Deleted)
+{
+    public static async Task<TierContents> ListAsync(BackupArchive store, string prefix, CancellationToken cancellation)
+    {
+        OwnObjects own = new(store.Store, prefix);
+        List<ObjectEntry> entries = await store.ListAsync(prefix, cancellation);
+        HashSet<string> keys = [.. entries.Select(entry => entry.Key)];
+        StoredLog[] logs =
+        [
+            .. from entry in entries.OrderBy(entry => entry.Key, StringComparer.Ordinal)
+               let partition = own.PartitionOf(entry.Key)
+               where partition is { Index: < LogDescription.MaxPartitions }
+               group entry by partition into log
+               select new StoredLog(
+                   log.Key, [.. log], keys.Contains(own.HoldOf(log.Key)), keys.Overlaps(own.DeletionsOf(log.Key))),
+        ];
+        IEnumerable<StoredTopic> topics =
+            from named in logs.Where(log => !log.IsDeleted).GroupBy(log => log.Partition.Topic)
+            let byId = named.ToLookup(log => log.Partition.TopicId)
+            from topic in byId
+            select new StoredTopic(byId.Count == 1 ? named.Key : $"{named.Key}-{topic.Key}", [.. topic]);
+        return new TierContents(
+            own, keys.Contains(own.ClusterIdKey) ? await own.ReadTextAsync(own.ClusterIdKey, cancellation) : null,
+            [.. topics.OrderBy(topic => topic.Label, StringComparer.Ordinal)],
+            [.. logs.Where(log => log.IsDeleted).Select(log => log.Partition.Topic).Distinct()]);
+    }
+}

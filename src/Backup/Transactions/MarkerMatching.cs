@@ -1,0 +1,83 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+
+namespace KRaftSharp.Backup.Transactions;
+
+/// <summary>Finds the markers of one transaction of a producer that keeps its epoch (before KIP-890).</summary>
+/// <remarks>Nothing in the log links them. But all records of a transaction precede its markers, all its markers
+/// precede those of the next one, and it has one marker in a partition. Where that leaves a choice, this guesses.
+/// </remarks>
+internal static class MarkerMatching
+{
+    /// <summary>The longest time between two markers of one transaction that is expected.</summary>
+    public const int MaxSpreadMs = 30_000;
+
+    // All longer pauses count the same, so that the earliest wins. To abort one transaction more splits none.
+    private const int LongPauseMs = 1000;
+    private const int RoundsToCompare = 3;
+
+    /// <summary>Returns the time of the first marker of the transaction of <paramref name="member"/>.</summary>
+    /// <param name="earlier">Receives the parts of earlier transactions whose markers have that time too.</param>
+    public static long FindStart(IEnumerable<PlacedPart> known, PlacedPart member, List<TransactionPart> earlier)
+    {
+        PlacedPart[] parts =
+        [
+            .. known.Where(one => one.Part is { Marker: not null, IsBumped: false })
+                .Where(one => one.Part.Epoch == member.Part.Epoch)
+                .OrderBy(TimeOf).ThenBy(WrittenAt).ThenBy(one => one.IsOutside),
+        ];
+        int at = Array.IndexOf(parts, member);
+        int earliest = EarliestStart(parts, at);
+        int start = IsSureStart(parts, earliest) ? earliest : Guess(parts, earliest, at);
+        earlier.AddRange(parts[..start].Where(one => TimeOf(one) == TimeOf(parts[start])).Select(one => one.Part));
+        return TimeOf(parts[start]);
+    }
+
+    private static bool IsSureStart(PlacedPart[] parts, int at) => at == 0
+        || TimeOf(parts[at - 1]) < WrittenAt(parts[at])
+        || parts[at - 1].Partition == parts[at].Partition
+        || !parts[at - 1].Part.Marker!.IsCommit;
+
+    /// <summary>Chooses the start after the longest pause. A producer that writes the same partitions each time shows
+    /// it by several rounds together.</summary>
+    private static int Guess(PlacedPart[] parts, int earliest, int latest)
+    {
+        int[] starts = [.. Enumerable.Range(earliest, latest - earliest + 1)];
+        int width = parts.DistinctBy(one => one.Partition).Count();
+        int[] regular = Array.FindAll(starts, start => RoundsOf(start, width).All(one => IsRound(parts, one, width)));
+        return regular.Length > 0
+            ? regular.MaxBy(start => RoundsOf(start, width).Sum(one => PauseBefore(parts, one)))
+            : starts.MaxBy(start => PauseBefore(parts, start));
+    }
+
+    private static int EarliestStart(PlacedPart[] parts, int at)
+    {
+        HashSet<TopicPartition> partitions = [parts[at].Partition];
+        long writtenAt = WrittenAt(parts[at]);
+        int start = at;
+        while (start > 0 && parts[start - 1] is { Part.Marker.IsCommit: true } previous
+            && TimeOf(previous) >= Math.Max(writtenAt, TimeOf(parts[at]) - MaxSpreadMs)
+            && partitions.Add(previous.Partition))
+        {
+            writtenAt = Math.Max(writtenAt, WrittenAt(previous));
+            start--;
+        }
+
+        return start;
+    }
+
+    private static IEnumerable<int> RoundsOf(int start, int width) =>
+        Enumerable.Range(0, RoundsToCompare).Select(round => start - (round * width));
+
+    private static bool IsRound(PlacedPart[] parts, int start, int width) => start >= 0
+        && parts.Skip(start).Take(width).DistinctBy(one => one.Partition).Count() == width;
+
+    private static long PauseBefore(PlacedPart[] parts, int at) =>
+        at == 0 ? LongPauseMs : Math.Clamp(TimeOf(parts[at]) - TimeOf(parts[at - 1]), 0, LongPauseMs);
+
+    private static long TimeOf(PlacedPart one) => one.Part.Marker!.Time;
+
+    // A timestamp after the marker's is from a wrong clock.
+    private static long WrittenAt(PlacedPart one) =>
+        one.Part.LastTimestamp <= TimeOf(one) ? one.Part.LastTimestamp : long.MinValue;
+}

@@ -1,0 +1,220 @@
+using System.Text;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Operations;
+
+namespace KRaftSharp.Backup.Upkeep;
+
+/// <summary>A topic that no point has after a prune.</summary>
+/// <param name="LastTime">The time of its last point.</param>
+/// <param name="IsReplaced">True if a point that stays has a newer topic of this name.</param>
+internal sealed record PrunedTopic(string Name, long LastTime, bool IsReplaced);
+
+/// <summary>The removal of old points, of the data that only they need, and of the files of dead runs.</summary>
+/// <remarks>A kill leaves a mark that hides the removed points, and the next prune finishes the work.</remarks>
+internal sealed class Pruning
+{
+    /// <summary>The time without a new file after which a run on another machine counts as dead.</summary>
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromDays(1);
+
+    private readonly BackupArchive _archive;
+    private readonly PointList _points;
+    private readonly List<PointSummary> _missingSummaries = [];
+    private readonly List<ObjectEntry> _unneeded = [];
+    private readonly List<IGrouping<string, ObjectEntry>> _deadRuns = [];
+    private readonly HashSet<(string Name, string Id)> _keptTopics = [];
+    private readonly Dictionary<(string Name, string Id), PrunedTopic> _endedTopics = [];
+    private readonly int _lastRemoved;
+
+    private Pruning(BackupArchive archive, PointList points, List<PointSummary> removed)
+    {
+        (_archive, _points, Removed) = (archive, points, removed);
+        _lastRemoved = removed.Count > 0 ? removed[^1].Number : points.Numbers.DefaultIfEmpty(1).Min() - 1;
+    }
+
+    public IReadOnlyList<PointSummary> Removed { get; }
+
+    /// <summary>The topics whose last point is removed.</summary>
+    public IEnumerable<PrunedTopic> EndedTopics => _endedTopics.Values.OrderBy(one => one.Name, StringComparer.Ordinal);
+
+    /// <summary>The point that is old enough and stays, because all later ones have no topic; or null.</summary>
+    public PointSummary? Spared { get; private init; }
+
+    public int Kept => _points.Numbers.Count(number => number > _lastRemoved);
+
+    /// <summary>The size of the data files and indexes to remove.</summary>
+    public long Bytes => _unneeded.Concat(_deadRuns.SelectMany(run => run)).Sum(file => file.Size);
+
+    /// <summary>Finds what to remove, and changes nothing.</summary>
+    /// <exception cref="DamagedFileException">A point that stays cannot be read, so its needs are unknown.</exception>
+    public static async Task<Pruning> PlanAsync(BackupArchive archive, long beforeMs, CancellationToken cancellation)
+    {
+        PointList points = await archive.ListPointsAsync(cancellation);
+        List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
+        PointSummary? last = summaries.FindLast(one => one.Topics > 0) ?? summaries.LastOrDefault();
+        Pruning plan = new(archive, points, [.. summaries.TakeWhile(one => one.Time < beforeMs && one != last)])
+        {
+            Spared = last?.Time < beforeMs && last != summaries[^1] ? last : null,
+        };
+        List<ObjectEntry> listing = await archive.ListAsync(BackupKeys.Data, cancellation);
+        HashSet<string> needed = await plan.FindNeededAsync(listing, cancellation);
+        await plan.FindEndedTopicsAsync(cancellation);
+        foreach (IGrouping<string, ObjectEntry> run in listing
+            .Where(file => BackupKeys.RunOf(file.Key) is not null).GroupBy(file => BackupKeys.RunOf(file.Key)!))
+        {
+            // A run whose number has a point is finished, or can never finish.
+            if (BackupKeys.NumberOf(run.Key) < points.Next)
+            {
+                plan._unneeded.AddRange(run.Where(file => !needed.Contains(file.Key)));
+            }
+            else if (await plan.IsDeadAsync(run, cancellation))
+            {
+                plan._deadRuns.Add(run);
+            }
+        }
+
+        return plan;
+    }
+
+    public async Task ApplyAsync(CancellationToken cancellation)
+    {
+        // The claim of a killed run excuses its missing summary, and is removed below.
+        foreach (PointSummary summary in _missingSummaries)
+        {
+            await _archive.WriteSummaryAsync(summary, cancellation);
+        }
+
+        await RemovePointsAsync(cancellation);
+        foreach (string run in _unneeded.Select(file => BackupKeys.RunOf(file.Key)!)
+            .Where((run, i) => _unneeded[i].Key == BackupKeys.Started(run)))
+        {
+            await _archive.AbortWritesAsync(BackupKeys.FolderOf(run), DateTimeOffset.MaxValue, cancellation);
+        }
+
+        HashSet<string> locked = await DeleteUnlockedAsync(_unneeded.ConvertAll(file => file.Key), cancellation);
+        foreach (IGrouping<string, ObjectEntry> run in _deadRuns.ToArray())
+        {
+            if (await MeetsLockAsync(RunClaim.TryRemoveAsync(_archive, run.Key, cancellation)))
+            {
+                locked.UnionWith(run.Select(file => file.Key));
+                _deadRuns.Remove(run);
+            }
+        }
+
+        _unneeded.RemoveAll(file => locked.Contains(file.Key));
+        if (locked.Count(key => !BackupKeys.IsMark(key)) is > 0 and var count)
+        {
+            _archive.Services.Warn(
+                $"the store still locks {Amounts.Of(count, "file")} that no point needs; a later prune removes them");
+        }
+
+        foreach (string folder in (string[])[BackupKeys.Points, BackupKeys.Data])
+        {
+            await _archive.AbortWritesAsync(folder, _archive.Services.Time.GetUtcNow() - MaxSilence, cancellation);
+        }
+    }
+
+    private static async Task<bool> MeetsLockAsync(Task deletion)
+    {
+        try
+        {
+            await deletion;
+            return false;
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Locked)
+        {
+            return true;
+        }
+    }
+
+    private async Task RemovePointsAsync(CancellationToken cancellation)
+    {
+        string mark = BackupKeys.Pruned(_lastRemoved);
+        string[] files = [.. _points.Keys.Where(key => BackupKeys.PointOf(key) <= _lastRemoved)];
+        List<string> marks = [.. files.Where(BackupKeys.IsMark)];
+        string[] points = [.. files.Except(marks)];
+        if (points.Length > 0 && !marks.Contains(mark))
+        {
+            // A missing right or a lock must show before the mark hides any point. Where files are locked, the run of
+            // the last point has left a mark of its age. Elsewhere a name that no file has is enough.
+            string? started = _unneeded.Select(file => file.Key).FirstOrDefault(
+                key => BackupKeys.RunOf(key) is { } run && BackupKeys.NumberOf(run) == _lastRemoved
+                    && key == BackupKeys.Started(run));
+            await _archive.DeleteAsync([started ?? BackupKeys.Pruned(0)], cancellation);
+            await _archive.WriteAsync(mark, "pruned\n"u8.ToArray(), cancellation);
+            marks.Add(mark);
+        }
+
+        await _archive.DeleteAsync(points, cancellation);
+        await DeleteUnlockedAsync(marks, cancellation);
+    }
+
+    /// <summary>Returns the files that stay. An immutable container locks the young ones, such as marks.</summary>
+    private async Task<HashSet<string>> DeleteUnlockedAsync(List<string> keys, CancellationToken cancellation)
+    {
+        bool[] isLocked = new bool[keys.Count];
+        if (await MeetsLockAsync(_archive.DeleteAsync(keys, cancellation)))
+        {
+            await TaskGroup.ForEachAsync(
+                [.. Enumerable.Range(0, keys.Count)], ReadAhead.Width,
+                async (i, token) => isLocked[i] = await MeetsLockAsync(_archive.DeleteAsync([keys[i]], token)),
+                cancellation);
+        }
+
+        return [.. keys.Where((_, i) => isLocked[i])];
+    }
+
+    private async Task FindEndedTopicsAsync(CancellationToken cancellation)
+    {
+        HashSet<string> names = [.. _keptTopics.Select(topic => topic.Name)];
+        await PointList.ReadEachAsync(_archive, [.. Removed.Select(point => point.Number)], Add, cancellation);
+
+        void Add(BackupPoint point)
+        {
+            foreach (SavedTopic topic in point.Topics.Where(one => !_keptTopics.Contains((one.Name, one.Id))))
+            {
+                _endedTopics[(topic.Name, topic.Id)] = new(topic.Name, point.Time, names.Contains(topic.Name));
+            }
+        }
+    }
+
+    private async Task<HashSet<string>> FindNeededAsync(List<ObjectEntry> listing, CancellationToken cancellation)
+    {
+        HashSet<string> needed = [];
+        IndexWalk walk = new(_archive, listing);
+        int[] kept = [.. _points.Numbers.Where(number => number > _lastRemoved).Reverse()];
+        ReadAhead files = new(_archive, kept.Select(BackupKeys.Point));
+        foreach (int number in kept)
+        {
+            BackupPoint point = await files.ReadPointAsync(number, cancellation);
+            _keptTopics.UnionWith(point.Topics.Select(topic => (topic.Name, topic.Id)));
+            if (!_points.Keys.Contains(BackupKeys.Summary(number)))
+            {
+                _missingSummaries.Add(point.Summary);
+            }
+
+            walk.Add(point);
+            await TakeAsync(number);
+        }
+
+        await TakeAsync(0);
+        return needed;
+
+        async Task TakeAsync(int minNumber)
+        {
+            while (await walk.NextAsync(minNumber, cancellation) is { } view)
+            {
+                needed.UnionWith(view.Index.Files.Select(view.KeyOf).Append(view.Key));
+            }
+        }
+    }
+
+    /// <summary>A run without the file of its start has finished. Its point is missing, and can come back from a copy.
+    /// </summary>
+    private async Task<bool> IsDeadAsync(IGrouping<string, ObjectEntry> run, CancellationToken cancellation) =>
+        await _archive.TryReadAllAsync(BackupKeys.Started(run.Key), cancellation) is { } process
+        && (_archive.Services.HasEnded(Encoding.UTF8.GetString(process).TrimEnd())
+            || run.All(file => file.WrittenAt < _archive.Services.Time.GetUtcNow() - MaxSilence));
+}

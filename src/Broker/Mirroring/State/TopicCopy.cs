@@ -1,6 +1,0 @@
-using KRaftSharp.Quorum.Metadata;
-
-namespace KRaftSharp.Broker.Mirroring.State;
-
-/// <summary>A topic of a mirror or a restore with its stored state, from one image.</summary>
-internal sealed record TopicCopy(TopicImage Topic, CopiedTopic Copy);

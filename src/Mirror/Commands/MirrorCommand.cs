@@ -1,0 +1,54 @@
+using KRaftSharp.Mirror.Connections;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Mirror.Commands;
+
+/// <summary>An operation on mirrors, as the tool, a route or another broker gives it to a node.</summary>
+/// <param name="Name">The mirror. Null asks for the status of all.</param>
+internal sealed record MirrorCommand(MirrorAction Action, string? Name)
+{
+    public const int DefaultTimeoutMs = 10_000;
+    public const int MaxTimeoutMs = 3_600_000;
+
+    /// <summary>The time that a node may need beyond the timeout, to finish a change or to word its error.</summary>
+    public const int GraceMs = 30_000;
+
+    /// <summary>The bootstrap servers of the source.</summary>
+    public string? Source { get; init; }
+
+    public SourceLogin? Login { get; init; }
+
+    /// <summary>A regular expression. Null selects all topics.</summary>
+    public string? Topics { get; init; }
+
+    public bool CopiesAcls { get; init; }
+
+    /// <summary>True if an alteration sets <see cref="CopiesAcls"/>. It keeps each other member that is null.</summary>
+    public bool ChangesAcls { get; init; }
+
+    public int TimeoutMs { get; init; } = DefaultTimeoutMs;
+
+    /// <summary>True to continue although the plan names a loss.</summary>
+    public bool AcceptsLoss { get; init; }
+
+    public bool IsDryRun { get; init; }
+
+    /// <summary>True if a dry run only makes the plan, and does not wait for the last records.</summary>
+    public bool IsPlanOnly { get; init; }
+
+    internal OwnMessage<byte[], byte[]> Message =>
+        Action == MirrorAction.Status ? OwnMessages.MirrorStatus : OwnMessages.MirrorCommand;
+
+    /// <summary>The time after which a sender stops waiting for the result.</summary>
+    internal TimeSpan Limit => TimeSpan.FromMilliseconds(TimeoutMs + GraceMs);
+}
+
+internal enum MirrorAction
+{
+    Status,
+    Create,
+    Promote,
+    Failover,
+    Delete,
+    Alter,
+}

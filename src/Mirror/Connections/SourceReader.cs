@@ -1,0 +1,177 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Network;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Registry;
+using GroupOffsets = System.Collections.Generic.Dictionary<
+    KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
+using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
+
+namespace KRaftSharp.Mirror.Connections;
+
+/// <summary>Reads a source. This is the only user of its admin client, so that nothing can change the source.</summary>
+/// <remarks>All calls throw <see cref="MirrorException"/>, without secrets.</remarks>
+internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = null) : IAsyncDisposable
+{
+    private const int TopicsPerRequest = 500;
+
+    private readonly KafkaAdmin _admin = KafkaAdmin.Create(
+        options.Client with { ApiTimeout = timeout ?? options.Client.ApiTimeout },
+        options.Runtime ?? SocketRuntime.Create(options.Client));
+
+    // A group can commit for the first time as it stops, and be missing from the next list.
+    private string[] _lastGroups = [];
+
+    /// <summary>The addresses without the schemes, slashes and spaces that the client allows.</summary>
+    public string Servers => string.Join(',', options.Client.ParseBootstrap());
+
+    /// <summary>Returns the cluster id and the topics from one response.</summary>
+    /// <param name="names">Null for all topics.</param>
+    public Task<MetadataResponse> DescribeAsync(IEnumerable<string>? names, CancellationToken cancellation) =>
+        CallAsync("reach the source", _admin.Topics.MetadataAsync(names, withRights: false, cancellation));
+
+    /// <summary>Like <see cref="DescribeAsync"/>, with the rights on each topic if the source reports them (KIP-430).
+    /// </summary>
+    public async Task<MetadataResponse> DescribeRightsAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await CallAsync("log in to the source", _admin.Topics.MetadataAsync(null, true, cancellation));
+        }
+        catch (MirrorException error) when (error.Error == ErrorCode.UnsupportedVersion)
+        {
+            return await DescribeAsync(null, cancellation);
+        }
+    }
+
+    /// <summary>Returns the right that the login lacks for a topic of <see cref="DescribeRightsAsync"/>, or null.
+    /// </summary>
+    public static string? FindMissingRight(SourceTopic topic)
+    {
+        // Each listed topic allows DESCRIBE, so a source that leaves it out reports no rights.
+        return (Allows(AclOperation.Describe), Allows(AclOperation.Read), Allows(AclOperation.DescribeConfigs)) switch
+        {
+            (true, false, false) => "READ and DESCRIBE_CONFIGS",
+            (true, false, true) => "READ",
+            (true, true, false) => "DESCRIBE_CONFIGS",
+            _ => null,
+        };
+
+        bool Allows(AclOperation operation) => (topic.TopicAuthorizedOperations & (1 << (int)operation)) != 0;
+    }
+
+    /// <summary>Returns the configs, or the error, for each topic.</summary>
+    public async Task<Dictionary<string, Outcome<IReadOnlyList<ConfigEntry>>>> ConfigsAsync(
+        IEnumerable<string> topics, CancellationToken cancellation)
+    {
+        Dictionary<string, Outcome<IReadOnlyList<ConfigEntry>>> configs = [];
+        foreach (ConfigResource[] some in topics.Select(ConfigResource.Topic).Chunk(TopicsPerRequest))
+        {
+            foreach ((ConfigResource topic, Outcome<IReadOnlyList<ConfigEntry>> result) in
+                await _admin.Configs.DescribeAsync(some, new ConfigDetail(), cancellation))
+            {
+                if (result.Error is ErrorCode.NetworkException or ErrorCode.RequestTimedOut
+                    or ErrorCode.SaslAuthenticationFailed)
+                {
+                    throw ErrorOf("read the source's configs", result.Error, result.Text);
+                }
+
+                configs[topic.Name] = result.IsOk
+                    ? result
+                    : Outcome.Failed<IReadOnlyList<ConfigEntry>>(result.Error, options.Hide(result.Text));
+            }
+        }
+
+        return configs;
+    }
+
+    /// <inheritdoc cref="GroupReads.OffsetsAsync"/>
+    public async Task<SourceGroups> OffsetsAsync(
+        IEnumerable<string> known, Func<string, bool> selects, bool isStable, CancellationToken cancellation)
+    {
+        SourceGroups groups = await CallAsync(
+            "list the source's groups",
+            GroupReads.OffsetsAsync(_admin, known.Concat(_lastGroups), selects, isStable, cancellation));
+        _lastGroups = [.. groups.Offsets.Where(one => !Refusals.Has(one.Value.Error)).Select(one => one.Key.Id)];
+        return new(
+            groups.Offsets.ToDictionary(one => one.Key, one => one.Value.IsOk
+                ? one.Value
+                : Outcome.Failed<GroupOffsets>(one.Value.Error, options.Hide(one.Value.Text))),
+            groups.ListError is { } error ? options.Hide(error) : null);
+    }
+
+    /// <summary>Returns the offsets of one group. Unlike a list, it fails if the login may not see one.</summary>
+    public async Task<GroupOffsets> OffsetsAsync(
+        string group, TopicPartition[] partitions, CancellationToken cancellation)
+    {
+        try
+        {
+            return new(await CallAsync(
+                $"read the offsets of the source's group {group}",
+                _admin.Groups.ListOffsetsAsync(group, partitions, cancellation: cancellation)));
+        }
+        catch (MirrorException error) when (error.Error == ErrorCode.GroupIdNotFound)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns the high watermark, or the error, for each partition.</summary>
+    public async Task<Dictionary<TopicPartition, Outcome<long>>> EndsAsync(
+        IEnumerable<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        var ends = await CallAsync(
+            "read the source's ends", _admin.Logs.ListOffsetsAsync(partitions, OffsetSpec.Latest, false, cancellation));
+        return ends.ToDictionary(end => end.Key, end => end.Value.IsOk
+            ? Outcome.Of(end.Value.Value.Offset)
+            : Outcome.Failed<long>(end.Value.Error, options.Hide(end.Value.Text)));
+    }
+
+    /// <inheritdoc cref="GroupReads.DescribeAsync"/>
+    public Task<List<OriginalGroup>> GroupsAsync(IEnumerable<GroupListing> groups, CancellationToken cancellation) =>
+        CallAsync("read the configs of the source's groups", GroupReads.DescribeAsync(_admin, groups, cancellation));
+
+    public Task<SchemaIds> SchemasAsync(CancellationToken cancellation) =>
+        CallAsync("read the topic _schemas", SchemaReads.ReadAsync(_admin, cancellation));
+
+    /// <summary>Returns the bytes of the partitions on the disks of their brokers.</summary>
+    public async Task<Dictionary<TopicPartition, long>> SizesAsync(
+        IEnumerable<SourceTopic> topics, CancellationToken cancellation)
+    {
+        IEnumerable<int> leaders =
+            topics.SelectMany(topic => topic.Partitions).Select(one => one.LeaderId).Where(id => id >= 0).Distinct();
+        return (await _admin.Logs.DescribeDirsAsync(leaders, cancellation)).Values
+            .SelectMany(dirs => dirs.IsOk ? dirs.Value : throw ErrorOf("ask the brokers", dirs.Error, dirs.Text))
+            .SelectMany(dir => dir.Replicas).GroupBy(replica => replica.Partition)
+            .ToDictionary(same => same.Key, same => same.Max(replica => replica.SizeBytes));
+    }
+
+    public Task<IReadOnlyList<AclBinding>> AclsAsync(AclFilter filter, CancellationToken cancellation) =>
+        CallAsync("read the source's ACLs", _admin.Acls.DescribeAsync(filter, cancellation));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _admin.DisposeAsync();
+        options.Dispose();
+    }
+
+    private async Task<T> CallAsync<T>(string purpose, Task<T> call)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (KafkaException error)
+        {
+            throw ErrorOf(purpose, error.Code, error.Message);
+        }
+    }
+
+    private MirrorException ErrorOf(string purpose, ErrorCode error, string message) => new(
+        error,
+        $"Cannot {purpose} ({options.Client.BootstrapServers}): {options.Hide(message).TrimEnd('.')} "
+        + $"({ErrorCodes.KafkaName(error)})");
+}

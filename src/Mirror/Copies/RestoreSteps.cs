@@ -1,0 +1,84 @@
+using System.Runtime.InteropServices;
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Mirror.Writing;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Mirror.Copies;
+
+/// <summary>Runs one <see cref="RestoreStep"/> on a broker.</summary>
+internal sealed class RestoreSteps(RestoreData request, MirrorLeaders broker)
+{
+    private const int MaxTimeoutMs = 120_000;
+
+    private readonly MirrorServices _services = broker.Services;
+    private readonly CopyOwner _owner = new(request.RestoreId, IsRestore: true);
+    private readonly int _timeoutMs = Math.Clamp(request.TimeoutMs, 0, MaxTimeoutMs);
+
+    public async Task<RestoreResultData> RunAsync()
+    {
+        CreateTopicsRequest creation = new();
+        try
+        {
+            return (RestoreStep)request.Step switch
+            {
+                RestoreStep.Describe => await BeginAsync(creation),
+                RestoreStep.Begin when VersionPrefixCodec.TryDecode(request.Creation, creation, out _, out _) =>
+                    await BeginAsync(creation),
+                RestoreStep.Append => new() { Appends = [.. await Task.WhenAll(request.Appends.Select(AppendAsync))] },
+                RestoreStep.Finish => await FinishAsync(),
+                _ => new() { ErrorCode = ErrorCode.InvalidRequest, ErrorMessage = "The request is malformed." },
+            };
+        }
+        catch (MirrorException error)
+        {
+            return new() { ErrorCode = error.Error, ErrorMessage = error.Message };
+        }
+    }
+
+    private RestoreResultData Describe() => new()
+    {
+        Topics = _services.TopicsOf(_owner)
+            .ConvertAll(static one => new RestoreResultData.Topic { Name = one.Topic.Name, TopicId = one.Topic.Id }),
+    };
+
+    private async Task<RestoreResultData> BeginAsync(CreateTopicsRequest creation)
+    {
+        await _services.Store.CreateTopicsAsync(_owner, creation, sourceIds: []);
+        return Describe();
+    }
+
+    private async Task<RestoreResultData> FinishAsync()
+    {
+        await _services.Store.CatchUpAsync(_owner);
+        RestoreResultData result = Describe();
+        SwitchResult finished = await new Failover(_owner, _services, new(_services)).RunAsync(_ => true, _timeoutMs);
+        return finished.Error is { } error ? throw new MirrorException(ErrorCode.RequestTimedOut, error) : result;
+    }
+
+    private async Task<RestoreResultData.AppendResult> AppendAsync(RestoreData.Append piece)
+    {
+        if (broker.Replicas.Get(piece.TopicId, piece.PartitionIndex) is not { } partition)
+        {
+            bool isKnown = _services.Image.Topics.Partition(piece.TopicId, piece.PartitionIndex) is not null;
+            return new() { ErrorCode = isKnown ? ErrorCode.NotLeaderOrFollower : ErrorCode.UnknownTopicId };
+        }
+
+        CopyAppend append = new(
+            _owner, partition.View.LeaderEpoch, piece.FromOffset, piece.LogStartOffset,
+            MemoryMarshal.AsMemory(piece.Batches));
+        Backoff backoff = new(_services.Time, 1, 20) { TimeoutMs = _timeoutMs };
+        CopyResult result = await broker.Writer.AppendAsync(partition, append);
+        while (result is { Error: ErrorCode.None, IsReplicated: false })
+        {
+            // The log start moves only below the high watermark, so the step is repeated without its batches.
+            result = await backoff.WaitAsync()
+                ? await broker.Writer.AppendAsync(partition, append with { Batches = default })
+                : result with { Error = ErrorCode.RequestTimedOut };
+        }
+
+        return new() { ErrorCode = result.Error, ErrorMessage = result.Message, EndOffset = result.EndOffset };
+    }
+}

@@ -1,0 +1,64 @@
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Mirror.Copies;
+
+/// <summary>Combines the stored state of a topic and the reports of its leaders into its status.</summary>
+internal static class TopicStatusRules
+{
+    private const int UnreachableMs = 15_000;
+
+    private const string TombstoneWarning =
+        "The source compacted records while this topic lagged for longer than delete.retention.ms, so tombstones may "
+        + "be missing and deleted keys may still be here.";
+
+    private const string CopyAgain = " To be sure, delete the topic here; it is copied again.";
+
+    /// <param name="missing">The number of partitions without a report.</param>
+    public static MirroredTopicStatus Of(
+        string topic, CopiedTopic copy, IReadOnlyList<CopyReportData.Report> reports, int missing)
+    {
+        MirroredTopicStatus status = new(copy.Owner.Name, topic, MirrorState.Writable);
+        if (!copy.IsClosed)
+        {
+            return status with { Reason = copy.MayLackTombstones ? TombstoneWarning : null };
+        }
+
+        (MirrorState state, string? reason) = StateOf(copy, reports, missing);
+        return status with
+        {
+            State = state,
+            Reason = reason,
+            Lag = reports.Sum(static report => Math.Max(0, report.SourceEnd - report.HighWatermark)),
+            IsLagKnown = state == MirrorState.Mirroring
+                && missing == 0 && reports.All(static report => report.SourceEnd >= 0),
+            SilentMs = reports.Select(static report => report.SilentMs).DefaultIfEmpty().Max(),
+            LagAgeMs = reports.Select(static report => report.LagAgeMs).DefaultIfEmpty().Max(),
+            Copied = reports.Sum(static report => report.HighWatermark - report.StartOffset),
+        };
+    }
+
+    private static (MirrorState, string?) StateOf(
+        CopiedTopic copy, IReadOnlyList<CopyReportData.Report> reports, int missing)
+    {
+        if (!copy.IsFollowing)
+        {
+            return (MirrorState.Stopped, copy.Reason ?? "A failover has begun and not finished. Run it again.");
+        }
+
+        if (reports.FirstOrDefault(static report => report.IsStopped) is { } stopped)
+        {
+            return (MirrorState.Stopped, stopped.Reason);
+        }
+
+        if (reports.FirstOrDefault(static report => report.SilentMs >= UnreachableMs) is { } silent)
+        {
+            return (MirrorState.Unreachable, silent.Reason ?? $"The source is silent for {silent.SilentMs / 1000} s.");
+        }
+
+        string? reason = reports.FirstOrDefault(static report => report.Reason is not null)?.Reason;
+        reason ??= missing > 0 ? $"{missing} partition(s) have no leader here that responds." : null;
+        return (MirrorState.Mirroring, reason ?? (copy.MayLackTombstones ? TombstoneWarning + CopyAgain : null));
+    }
+}

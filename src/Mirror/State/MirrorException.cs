@@ -1,0 +1,9 @@
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Mirror.State;
+
+/// <summary>An operation of a mirror or a restore was refused or has failed. The message is for users.</summary>
+internal sealed class MirrorException(ErrorCode error, string message) : Exception(message)
+{
+    public ErrorCode Error => error;
+}

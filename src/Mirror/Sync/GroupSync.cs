@@ -1,0 +1,209 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Protocol;
+using GroupOffsets = System.Collections.Generic.Dictionary<
+    KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
+
+namespace KRaftSharp.Mirror.Sync;
+
+/// <summary>Brings the offsets and configs of a source's groups here, once. The coordinator rejects the offsets of a
+/// group that has members here or has committed on the topic here, so no check can come too late.</summary>
+internal sealed class GroupSync(SyncRound round)
+{
+    private const int ParallelGroups = 32;
+    private const int MaxNamedGroups = 50;
+
+    private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, GroupListing> _listed = [];
+    private readonly HashSet<string> _unread = [];
+    private MirrorException? _firstError;
+
+    /// <summary>Returns a warning about the groups that are left alone, or null.</summary>
+    /// <exception cref="MirrorException">The offsets of a group are not copied. Those of the others are.</exception>
+    public async Task<string?> RunAsync()
+    {
+        HashSet<string> topics =
+        [
+            .. round.Topics.Own.Where(one => one.State.IsFollowing && round.Promoted?.Invoke(one.Name) != false)
+                .Select(one => one.Name),
+        ];
+        List<CopiedGroup> copied = await CopiedGroup.ReadAsync(round.Local, topics, one => one.Type != GroupType.Share);
+        Dictionary<string, GroupOffsets> source = await ReadSourceAsync(topics, copied);
+        Dictionary<string, int> coordinators = await round.Local.FindCoordinatorsAsync(source.Keys);
+        Dictionary<string, GroupOffsets> here =
+            await round.Local.CommittedAsync(coordinators.Where(one => !IsShare(one.Key)).ToDictionary());
+        TopicPartition[] changed =
+        [
+            .. (from one in source
+                from offset in one.Value
+                where !Has(here, one.Key, offset.Key, CopiedOffsets.Of(offset.Value, long.MaxValue))
+                select offset.Key).Distinct(),
+        ];
+        HashSet<string> confirmed = await round.ConfirmAsync([.. changed.Select(one => one.Topic).Distinct()]);
+        Dictionary<TopicPartition, long> ends =
+            await round.Local.EndsAsync(changed.Where(one => confirmed.Contains(one.Topic)));
+        if (round.Promoted is not null && changed.Where(one => !ends.ContainsKey(one)).ToArray() is [var unknown, ..])
+        {
+            Fail(ErrorCode.LeaderNotAvailable, $"Cannot copy the offsets of {unknown}: it has no leader here yet");
+        }
+
+        foreach (KeyValuePair<string, GroupOffsets>[] some in source.Chunk(ParallelGroups))
+        {
+            round.Cancellation.ThrowIfCancellationRequested();
+            ErrorCode[] errors = await Task.WhenAll(some.Select(one => IsShare(one.Key)
+                ? ShareSync.RunAsync(round.Local, one.Key, coordinators[one.Key], one.Value, ends)
+                : CommitAsync(
+                    one.Key, coordinators[one.Key],
+                    [
+                        .. from offset in one.Value
+                           where ends.ContainsKey(offset.Key)
+                           let copy = CopiedOffsets.Of(offset.Value, ends[offset.Key])
+                           where !Has(here, one.Key, offset.Key, copy)
+                           select KeyValuePair.Create(offset.Key, copy),
+                    ])));
+            foreach ((KeyValuePair<string, GroupOffsets> group, ErrorCode error) in some.Zip(errors))
+            {
+                Count(group.Key, error);
+            }
+        }
+
+        await CopyConfigsAsync();
+        await RemoveDeletedAsync(copied, source);
+        return _firstError is null ? DescribeMoved() : throw _firstError;
+    }
+
+    private static bool Has(
+        Dictionary<string, GroupOffsets> groups, string id, TopicPartition partition, OffsetAndMetadata offset) =>
+        groups.TryGetValue(id, out GroupOffsets? offsets) && offsets.TryGetValue(partition, out OffsetAndMetadata found)
+        && (found.Offset, found.Metadata) == (offset.Offset, offset.Metadata);
+
+    private bool IsShare(string id) => _listed.GetValueOrDefault(id)?.Type == GroupType.Share;
+
+    private async Task<ErrorCode> CommitAsync(
+        string id, int coordinator, KeyValuePair<TopicPartition, OffsetAndMetadata>[] offsets)
+    {
+        ErrorCode error = await round.Local.CommitAsync(id, coordinator, offsets);
+        if (error != ErrorCode.PolicyViolation || offsets.ToLookup(one => one.Key.Topic) is not { Count: > 1 } topics)
+        {
+            return error;
+        }
+
+        // The group has moved for some of these topics, and the others still follow.
+        ErrorCode[] errors =
+            await Task.WhenAll(topics.Select(topic => round.Local.CommitAsync(id, coordinator, [.. topic])));
+        return errors.FirstOrDefault(one => one != ErrorCode.None && one != error, error);
+    }
+
+    /// <summary>Commits "no offset" as a copy, so that the coordinator protects a group that has moved.</summary>
+    private async Task RemoveDeletedAsync(List<CopiedGroup> copied, Dictionary<string, GroupOffsets> source)
+    {
+        foreach ((string id, int coordinator, GroupOffsets offsets) in copied.ExceptBy(_unread, one => one.Id))
+        {
+            try
+            {
+                TopicPartition[] deleted = await DeletedOffsets.ProveAsync(
+                    round, id, [.. offsets.Keys.Except(source.GetValueOrDefault(id, []).Keys)]);
+                Count(id, await CommitAsync(
+                    id, coordinator, [.. deleted.Select(one => KeyValuePair.Create(one, new OffsetAndMetadata(-1)))]));
+            }
+            catch (MirrorException error) when (!ErrorCodes.IsRetriable(error.Error))
+            {
+                _firstError ??= new(error.Error, $"{error.Message}. If the group is gone there, delete it here");
+            }
+        }
+    }
+
+    private async Task CopyConfigsAsync()
+    {
+        List<OriginalGroup> groups =
+            await round.Source.GroupsAsync(_listed.Values.Where(SourceGroups.IsListed), round.Cancellation);
+        (FollowedConfigs followed, ClusterDefaults defaults) = (round.Configs(), round.Local.Defaults());
+        (ConfigResource, List<ConfigChange>)[] changed =
+        [
+            .. from one in groups
+               where one.Configs is not null
+               let resource = ConfigResource.Group(one.Id)
+               let changes = followed.Follow(resource, CopiedConfigs.OfGroup(one.Configs!, defaults).Values)
+               where changes.Count > 0
+               select (resource, changes),
+        ];
+        await (changed.Length > 0 ? round.ReadSourceAsync([]) : Task.CompletedTask);
+        await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Set, followed.Notes);
+        foreach ((string id, string error) in await round.Local.AlterConfigsAsync(changed))
+        {
+            Fail(ErrorCode.InvalidConfig, $"Cannot set the configs of group {id} here: {error.TrimEnd('.')}");
+        }
+    }
+
+    private async Task<Dictionary<string, GroupOffsets>> ReadSourceAsync(
+        HashSet<string> topics, List<CopiedGroup> copied)
+    {
+        Dictionary<string, GroupOffsets> groups = [];
+        if (topics.Count == 0)
+        {
+            return groups;
+        }
+
+        SourceGroups source = await round.Source.OffsetsAsync(
+            copied.Select(one => one.Id), topics.Contains, round.Promoted is not null, round.Cancellation);
+        if (source.ListError is { } refusal && round.Promoted is null)
+        {
+            // A promotion has this as a loss in its plan, which the user can accept.
+            _firstError = new(ErrorCode.PolicyViolation, $"Cannot find the source's groups: {refusal}");
+        }
+
+        foreach ((GroupListing group, var result) in source.Offsets)
+        {
+            string id = group.Id;
+            _unread.UnionWith(result.IsOk ? [] : [id]);
+            if (result.Error == ErrorCode.UnsupportedVersion && group.Type == GroupType.Share)
+            {
+                continue; // Kafka 4.0 does not tell its start offsets, and the plan says so
+            }
+
+            if (result.Error == ErrorCode.GroupAuthorizationFailed)
+            {
+                Fail(result.Error, $"The login is not authorized: it needs DESCRIBE on the source's group {id}"
+                    + (SourceGroups.IsListed(group) ? "" : ". If the group is gone there, delete it here"));
+            }
+            else if (!result.IsOk)
+            {
+                Fail(result.Error, $"Cannot read the offsets of the source's group {id}: {result.Text.TrimEnd('.')}");
+            }
+            else if (result.Value.Count > 0)
+            {
+                (groups[id], _listed[id]) = (result.Value, group);
+            }
+        }
+
+        return groups;
+    }
+
+    private void Count(string id, ErrorCode error)
+    {
+        if (error is ErrorCode.UnknownMemberId or ErrorCode.PolicyViolation or ErrorCode.GroupIdNotFound
+            or ErrorCode.NonEmptyGroup)
+        {
+            _moved.Add(id);
+        }
+        else if (error == ErrorCode.UnsupportedVersion && IsShare(id))
+        {
+            _moved.Add($"{id} (share groups are turned off here)");
+        }
+        else if (error != ErrorCode.None)
+        {
+            Fail(error, $"Cannot commit the offsets of group {id} here: {ErrorCodes.Message(error).TrimEnd('.')}");
+        }
+    }
+
+    private void Fail(ErrorCode error, string message) =>
+        _firstError ??= new MirrorException(error, $"{message} ({ErrorCodes.KafkaName(error)})");
+
+    private string? DescribeMoved() => _moved.Count == 0
+        ? null
+        : "These groups have members or commits in this cluster, so their offsets are not copied: "
+            + string.Join(", ", _moved.Take(MaxNamedGroups)) + (_moved.Count > MaxNamedGroups ? " and others" : "");
+}

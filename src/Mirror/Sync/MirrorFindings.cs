@@ -1,0 +1,95 @@
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Mirror.Sync;
+
+/// <summary>The defects of a mirror that no waiting mends. They count until an operator accepts them, so the health,
+/// the status and the plan all read them here.</summary>
+internal sealed class MirrorFindings(MetadataImage image, string mirror)
+{
+    private const string SharedIdsNote = "accepted-ids";
+
+    private readonly MirroredTopics _topics = new(image, mirror);
+
+    private string Accept => $"run 'kraftsharp mirror alter {mirror} --accept-loss'";
+
+    /// <summary>Returns what a topic has missed. An accepted loss is only left out.</summary>
+    public IEnumerable<PlanItem> HolesOf(string topic, CopiedTopic state)
+    {
+        CopyHoles holes = CopyHoles.Of(image.Mirrors, state);
+        if (holes.Lost > 0)
+        {
+            yield return Item(
+                $"the source deleted {Amounts.Of(holes.Lost, "offset")} before a mirror could copy them",
+                "Only a backup can have them");
+        }
+
+        if (holes.MayLackTombstones)
+        {
+            yield return Item(
+                "tombstones may be missing, so deleted keys may still be here",
+                state.IsClosed
+                    ? "To be sure, delete the topic here before the switch; it is copied again"
+                    : "Delete such keys again");
+        }
+
+        PlanItem Item(string detail, string remedy) => holes.IsAccepted
+            ? PlanItem.LeftOut(PlanKinds.Topic, topic, detail, remedy)
+            : PlanItem.Lost(PlanKinds.Topic, topic, detail, $"{remedy}. To continue as it is, {Accept}");
+    }
+
+    /// <summary>Returns the findings that nobody has accepted.</summary>
+    public IEnumerable<string> Open()
+    {
+        IEnumerable<string> holes =
+            from topic in _topics.Own
+            from hole in HolesOf(topic.Name, topic.State)
+            where hole.Result == PlanResults.Lost
+            select $"Topic {hole.Name}: {hole.Detail}. {hole.Remedy}";
+        return MirrorsWithSameIds() is { } others && others != image.Mirrors.NoteOf(mirror, SharedIdsNote)
+            ? holes.Append($"It shares producer ids with mirror {others}, so the restore of a backup of both can abort "
+                + "committed transactions. Upgrade all brokers, and delete all topics of one mirror in one command; "
+                + $"they are copied again. Or keep a separate backup for each mirror, and {Accept}")
+            : holes;
+    }
+
+    /// <summary>Returns the open findings, and all else that keeps the mirror from being a whole copy.</summary>
+    public List<string> Errors()
+    {
+        MirrorNotes notes = new(image.Mirrors, mirror);
+        List<string> errors = notes.HasEnded ? [] : [.. notes.Errors, .. Open()];
+        return errors.Count > 0 || notes.HasEnded || _topics.Own.Any()
+            ? errors
+            : ["It has no topic: none matches, or the source hides them from the login"];
+    }
+
+    /// <summary>Accepts the findings of this image, and no later ones.</summary>
+    public async Task AcceptAsync(MirrorStore store)
+    {
+        IEnumerable<(string, string)> marks =
+            from topic in _topics.Own
+            let holes = CopyHoles.Of(image.Mirrors, topic.State)
+            where !holes.IsEmpty
+            select ($"{topic.State.TopicId}", holes.Mark);
+        await new MirrorNotes(image.Mirrors, mirror).ReplaceAsync(store, CopyHoles.AcceptedNote, marks.ToDictionary());
+        await store.SetNotesAsync(mirror, [new(SharedIdsNote, MirrorsWithSameIds())]);
+    }
+
+    // Release 0.2 gave all mirrors one range, and the ids in a log cannot be changed afterwards.
+    private string? MirrorsWithSameIds()
+    {
+        string[] others =
+        [
+            .. from other in image.Mirrors.Definitions.Values
+               where other.SourceClusterId != image.Mirrors.Definitions.GetValueOrDefault(mirror)?.SourceClusterId
+               where ShiftOf(other.Name) is { } shift && shift == ShiftOf(mirror)
+               select other.Name,
+        ];
+        return others.Length > 0 ? string.Join(", ", others) : null;
+    }
+
+    private long? ShiftOf(string name) => new MirroredTopics(image, name).Own.Where(topic => topic.State.IsFollowing)
+        .Select(topic => (long?)image.Mirrors.ProducerIdShift(topic.State.TopicId)).FirstOrDefault();
+}

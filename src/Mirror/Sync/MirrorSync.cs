@@ -1,0 +1,251 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Mirror.Connections;
+using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Metadata;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Mirror.Sync;
+
+/// <summary>Copies all that belongs to the records of one mirror, in rounds. It keeps nothing between them but its
+/// connections, so another broker can take over at any moment. Thread-safe.</summary>
+/// <param name="readLogin">May open files.</param>
+internal sealed partial class MirrorSync(
+    KafkaNode node, MirrorDefinition mirror, Func<SourceOptions> readLogin, TimeProvider time, ILogger logger)
+    : IDisposable
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PlanInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TurnPoll = TimeSpan.FromMilliseconds(10);
+
+    private readonly TaskCompletionSource _firstRound = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly LocalCluster _local = new(node);
+    private readonly Dictionary<string, MirrorException> _errors = [];
+    private TopicPattern? _pattern;
+    private SourceReader? _source;
+    private volatile MirrorException? _lastError;
+
+    public MirrorDefinition Mirror => mirror;
+
+    public Task FirstRound => _firstRound.Task;
+
+    /// <summary>The error of the last round, unless waiting can mend it.</summary>
+    public MirrorException? Obstacle => _lastError is { } error && !ErrorCodes.IsRetriable(error.Error) ? error : null;
+
+    /// <summary>Runs rounds until this is disposed or the mirror has ended.</summary>
+    public async Task RunAsync()
+    {
+        await Task.Yield();
+        long planned = time.GetTimestamp();
+        try
+        {
+            while ((await RoundAsync(null, _stopping.Token)).HasRun)
+            {
+                _firstRound.TrySetResult();
+                if (time.GetElapsedTime(planned) >= PlanInterval && _lastError is null)
+                {
+                    planned = time.GetTimestamp();
+                    await TryAsync(StorePlanAsync);
+                }
+
+                await Task.Delay(Pause, time, _stopping.Token);
+            }
+        }
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        {
+            // Another broker continues, or the mirror is deleted.
+        }
+
+        _firstRound.TrySetResult();
+        await _turn.WaitAsync();
+        await CloseAsync();
+        _turn.Release();
+    }
+
+    /// <summary>Runs a round for a promotion. No earlier round can then overwrite its offsets.</summary>
+    /// <exception cref="MirrorException">The round is incomplete. Only POLICY_VIOLATION is final.</exception>
+    public async Task CompleteAsync(Func<string, bool> promoted, CancellationToken cancellation)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _stopping.Token);
+        try
+        {
+            if (await RoundAsync(promoted, either.Token) is (true, { } error))
+            {
+                throw ErrorCodes.IsRetriable(error.Error)
+                    ? error
+                    : new MirrorException(ErrorCode.PolicyViolation, $"No topic was promoted. {error.Message}");
+            }
+        }
+        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        {
+            throw TimedOut();
+        }
+    }
+
+    /// <summary>Reads both clusters for a plan. It does not wait for a round.</summary>
+    /// <param name="promoted">Null for all topics.</param>
+    /// <exception cref="MirrorException">A cluster does not respond.</exception>
+    public async Task<(Original Original, Destination Here)> SurveyAsync(
+        Func<string, bool>? promoted, CancellationToken cancellation)
+    {
+        await using SourceReader source = new(readLogin());
+        try
+        {
+            SyncRound round = SyncRound.Of(node, mirror, source, cancellation) with { Promoted = promoted };
+            return await new MirrorSurvey(round).ReadAsync(isNew: false);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            throw TimedOut();
+        }
+    }
+
+    // The round may be on another thread, and must not continue on the caller's.
+    public void Dispose() => _ = _stopping.CancelAsync();
+
+    [LoggerMessage(5150, LogLevel.Warning, "mirror {Mirror}: {Warning}")]
+    private static partial void LogWarning(ILogger logger, string mirror, string warning);
+
+    [LoggerMessage(5151, LogLevel.Error, "mirror {Mirror}: a round failed")]
+    private static partial void LogFailed(ILogger logger, string mirror, Exception error);
+
+    private MirrorException TimedOut() => _lastError ?? new MirrorException(
+        ErrorCode.RequestTimedOut,
+        $"The source ({mirror.Servers}) did not respond in time. A distant one can need a longer --timeout-ms");
+
+    private async Task StorePlanAsync()
+    {
+        (Original original, Destination here) = await SurveyAsync(null, _stopping.Token);
+        await MirrorGaps.StoreAsync(CopyPlan.Of(original, here), node, mirror.Name);
+    }
+
+    /// <summary>Runs no round if the mirror has ended.</summary>
+    private async Task<(bool HasRun, MirrorException? Error)> RoundAsync(
+        Func<string, bool>? promoted, CancellationToken cancellation)
+    {
+        // A wait of the semaphore with a token resumes through the thread pool, which a simulation cannot follow.
+        while (!await _turn.WaitAsync(0, cancellation))
+        {
+            await Task.Delay(TurnPoll, time, cancellation);
+        }
+
+        try
+        {
+            MirrorNotes notes = new(node.Image.Mirrors, mirror.Name);
+            if (notes.HasEnded)
+            {
+                return (false, null);
+            }
+
+            Dictionary<string, string> warnings = [];
+            _lastError = await StepsAsync(notes, promoted, warnings, cancellation);
+            await TryAsync(() => PublishAsync(notes, warnings));
+            if (_lastError?.Error is ErrorCode.SaslAuthenticationFailed)
+            {
+                await CloseAsync(); // a provider of the node may have a new password
+            }
+
+            return (true, _lastError);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <summary>Returns the first error.</summary>
+    private async Task<MirrorException?> StepsAsync(
+        MirrorNotes notes, Func<string, bool>? promoted, Dictionary<string, string> warnings,
+        CancellationToken cancellation)
+    {
+        MirrorException? topics = await StepAsync("topics", round => new TopicSync(round).RunAsync());
+        if (topics is not null && ErrorCodes.IsRetriable(topics.Error))
+        {
+            return topics; // the other steps would wait for the same outage
+        }
+
+        MirrorException? groups = await StepAsync("groups", async round =>
+        {
+            if (await new GroupSync(round).RunAsync() is { } moved)
+            {
+                warnings[MirrorNotes.MovedGroups] = moved;
+            }
+        });
+        MirrorException? acls = mirror.CopiesAcls ? await StepAsync("acls", AclSync.RunAsync) : null;
+        MirrorException? purges = await StepAsync("purges", PurgeSync.RunAsync);
+        return topics ?? groups ?? acls ?? purges;
+
+        async Task<MirrorException?> StepAsync(string name, Func<SyncRound, Task> step)
+        {
+            MirrorException? error = await TryAsync(() => step(NewRound(notes, promoted, cancellation)));
+            if (error is null)
+            {
+                _errors.Remove(name);
+                return null;
+            }
+
+            // Each change of a warning is a record of the metadata log. So an outage gets one only in its second
+            // round, and keeps its words.
+            MirrorException? earlier = _errors.GetValueOrDefault(name);
+            bool isOutage = ErrorCodes.IsRetriable(error.Error);
+            _errors[name] = isOutage && earlier?.Error == error.Error ? earlier : error;
+            if (!isOutage || earlier is not null)
+            {
+                warnings[name] = _errors[name].Message;
+            }
+
+            return error;
+        }
+    }
+
+    private SyncRound NewRound(MirrorNotes notes, Func<string, bool>? promoted, CancellationToken cancellation) => new(
+        node, mirror, _pattern ??= new TopicPattern(mirror.TopicPattern), _source ??= new SourceReader(readLogin()),
+        _local, notes, cancellation)
+    {
+        Promoted = promoted,
+    };
+
+    private async Task PublishAsync(MirrorNotes notes, Dictionary<string, string> warnings)
+    {
+        string[] before = [.. notes.Of(MirrorNotes.Warning).Values];
+        await notes.ReplaceAsync(node.Mirrors().Store, MirrorNotes.Warning, warnings);
+        foreach (string warning in notes.Of(MirrorNotes.Warning).Values.Except(before))
+        {
+            LogWarning(logger, mirror.Name, warning);
+        }
+    }
+
+    private async Task<MirrorException?> TryAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+            return null;
+        }
+        catch (MirrorException error)
+        {
+            return error;
+        }
+        catch (Exception error) when (error is ArgumentException or InvalidDataException)
+        {
+            return new MirrorException(ErrorCode.InvalidConfig, $"Broker {node.Config.NodeId}: {error.Message}");
+        }
+        catch (Exception error) when (error is not (OperationCanceledException or InvariantViolationException))
+        {
+            LogFailed(logger, mirror.Name, error);
+            return new MirrorException(ErrorCode.UnknownServerError, $"See the log of broker {node.Config.NodeId}");
+        }
+    }
+
+    private async Task CloseAsync()
+    {
+        await (_source?.DisposeAsync() ?? default);
+        _source = null;
+    }
+}

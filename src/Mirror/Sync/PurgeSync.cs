@@ -1,0 +1,35 @@
+using KRaftSharp.Client;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Mirror.Sync;
+
+/// <summary>Notes, once, the skipped offsets that are no loss: see <see cref="StreamsTopics"/>. It judges by the group
+/// offsets that the round has copied.</summary>
+internal static class PurgeSync
+{
+    public static async Task RunAsync(SyncRound round)
+    {
+        MetadataImage image = round.Node.Image;
+        foreach ((string name, CopiedTopic copy) in new MirroredTopics(image, round.Mirror.Name).Own
+            .Where(topic => topic.State.IsFollowing && CopyHoles.Of(image.Mirrors, topic.State).Lost > 0))
+        {
+            var owners = await round.Local.CommittedAsync(
+                await round.Local.FindCoordinatorsAsync(StreamsTopics.OwnersOf(name)));
+            (TopicPartition Partition, long End)[] skips =
+            [
+                .. from index in image.Topics.ById[copy.TopicId].Partitions.Keys
+                   let end = image.Mirrors.Partition(copy.TopicId, index)?.SkippedTo ?? 0
+                   where end > 0
+                   select (new TopicPartition(name, index), end),
+            ];
+            if (skips.Length > 0 && owners.Values.Any(
+                offsets => skips.All(skip => offsets.GetValueOrDefault(skip.Partition).Offset >= skip.End)))
+            {
+                await round.Store.SetNotesAsync(
+                    round.Mirror.Name, [new(CopyHoles.PurgedNote + copy.TopicId, $"{copy.Lost}")]);
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using KRaftSharp.Quorum.Placement;
+
+namespace KRaftSharp.Operations.Balancing.Execution;
+
+/// <summary>The owner and the progress of a run. A higher term takes the run over.</summary>
+/// <param name="Rate">The throttle in bytes per second.</param>
+internal sealed record RunHead(long Term, string Owner, long Rate)
+{
+    /// <summary>The active controller, by its own decision.</summary>
+    public const string Automatic = "automatic";
+
+    /// <summary>The active controller, for a caller of the admin endpoint.</summary>
+    public const string Request = "request";
+
+    /// <summary>No process: the last one could not finish the work.</summary>
+    public const string Released = "released";
+
+    /// <summary>The start of the name of a command-line process.</summary>
+    public const string Tool = "tool";
+
+    public RunPlan Plan { get; init; } = new(0, 0, 0, 0, BalanceCause.None, "");
+
+    /// <summary>The moves that are running or pending.</summary>
+    public long MovesLeft { get; init; }
+
+    /// <summary>The bytes of these moves, including the part that is already copied.</summary>
+    public long BytesLeft { get; init; }
+
+    public bool IsOfTool => Owner.StartsWith(Tool, StringComparison.Ordinal);
+
+    /// <summary>Returns the head with which a new owner takes over the run, or starts one.</summary>
+    public static RunHead After(RunHead? previous, string owner, long rate) => previous is null
+        ? new(1, owner, rate)
+        : previous with { Term = previous.Term + 1, Owner = owner, Rate = rate };
+
+    /// <summary>True if this owner overrides another. The name decides between two that start together.</summary>
+    public bool Replaces(RunHead? other) => other is null || Term > other.Term
+        || (Term == other.Term && string.CompareOrdinal(Owner, other.Owner) > 0);
+}
+
+/// <summary>The newest plan of a run.</summary>
+/// <param name="Number">Counts from 1; 0 before the first plan.</param>
+/// <param name="TimeMs">The time of the plan, since the Unix epoch.</param>
+internal sealed record RunPlan(long Number, long TimeMs, long Moves, long Bytes, BalanceCause Cause, string Summary);

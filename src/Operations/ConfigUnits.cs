@@ -1,0 +1,93 @@
+using System.Globalization;
+using KRaftSharp.Quorum.Configs;
+
+namespace KRaftSharp.Operations;
+
+/// <summary>Converts between the numbers of Kafka's configs and values with units. A key's name gives its unit.
+/// </summary>
+public static class ConfigUnits
+{
+    private const string NoLimit = "no limit";
+    private const string PerSecond = "/s";
+
+    private static readonly Unit Size = new("bytes", Ms: 0);
+    private static readonly Unit Rate = new("bytes per second", Ms: 0);
+
+    /// <summary>Returns a value as brokers take it. Plain numbers and values without a number are left to them.
+    /// </summary>
+    /// <exception cref="FormatException">The unit is unknown or does not fit the key.</exception>
+    public static string Resolve(string key, string value)
+    {
+        string text = value.Trim();
+        if (UnitOf(key) is not { } unit || text.All(char.IsAsciiDigit))
+        {
+            return value;
+        }
+
+        if (IsRetention(key) && text.ToLowerInvariant() is "forever" or "unlimited" or NoLimit)
+        {
+            return "-1";
+        }
+
+        if (!char.IsAsciiDigit(text[0]) && text[0] != '.')
+        {
+            return value;
+        }
+
+        decimal? number = unit.Ms > 0 ? Amounts.ParseDuration(text) / unit.Ms : ParseSize(text, unit);
+        string examples = unit.Ms > 0 ? "a duration such as 90s, 15m, 12h or 30d" : "a size such as 500MB or 10GiB";
+        return number switch
+        {
+            null => throw Invalid($"write {examples}, or a whole number of {unit.Name}"),
+            > long.MaxValue => throw Invalid("it is too large"),
+            _ when number % 1 != 0 => throw Invalid($"it is not a whole number of {unit.Name}"),
+            _ => ((long)number.Value).ToString(CultureInfo.InvariantCulture),
+        };
+
+        FormatException Invalid(string reason) => new($"Invalid value {text} for {key}: {reason}");
+    }
+
+    /// <summary>Returns a value such as "30 days" or "1 GiB"; null if it is no duration or size.</summary>
+    public static string? InWords(string key, string? value)
+    {
+        if (UnitOf(key) is not { } unit || !JavaNumbers.TryParseInteger(value?.Trim() ?? "", out long number))
+        {
+            return null;
+        }
+
+        return number switch
+        {
+            -1 when IsRetention(key) => NoLimit,
+            < 0 => null,
+            _ when number >= long.MaxValue / Math.Max(unit.Ms, 1) => NoLimit,
+            _ when unit.Ms > 0 => Amounts.DurationInWords(number * unit.Ms),
+            _ => Amounts.SizeInWords(number) + (unit == Rate ? PerSecond : ""),
+        };
+    }
+
+    // 1.1 GiB is no whole number of bytes, but the rounding cannot matter.
+    private static decimal? ParseSize(string text, Unit unit) =>
+        Amounts.ParseSize(unit == Rate && text.EndsWith(PerSecond, StringComparison.Ordinal) ? text[..^2] : text) switch
+        {
+            > 1000 and { } large => Math.Round(large),
+            var small => small,
+        };
+
+    // These are the keys for which -1 means no limit.
+    private static bool IsRetention(string key) => key.Split('.') is ["retention", _] or ["log", "retention", _]
+        or [.., "local", "retention", _];
+
+    private static Unit? UnitOf(string key) => key.Split('.', '_', '-') switch
+    {
+        [.., "ms" or "millis"] => new("milliseconds", 1),
+        [.., "seconds"] => new("seconds", 1000),
+        [.., "minutes"] => new("minutes", 60_000),
+        [.., "hours"] => new("hours", 3_600_000),
+        [.., "bytes", "per", "second"] or [.., "byte" or "throttled", "rate"] => Rate,
+        [.., "bytes"] or [.., "bytes", "between", _] or [.., "buffer" or "receive" or "batch", "size"] => Size,
+        _ => null,
+    };
+
+    /// <param name="Ms">The length of a unit of time; 0 for bytes.</param>
+    private sealed record Unit(string Name, long Ms);
+}

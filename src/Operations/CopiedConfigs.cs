@@ -1,0 +1,160 @@
+using System.Globalization;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Quorum.Configs;
+using ConfigEntry = KRaftSharp.Client.Admin.ConfigEntry;
+
+namespace KRaftSharp.Operations;
+
+/// <summary>The configs that the copy of a topic or a group takes from its original in another cluster.</summary>
+public sealed class CopiedConfigs
+{
+    private const string MinInSync = "min.insync.replicas";
+    private const string OldTimestampLimit = "message.timestamp.difference.max.ms";
+
+    // Our defaults must not delete what the original keeps. These values stand in for one that it does not report.
+    private static readonly Dictionary<string, string> AlwaysSet = new(StringComparer.Ordinal)
+    {
+        ["retention.ms"] = "-1",
+        ["retention.bytes"] = "-1",
+        ["cleanup.policy"] = "delete",
+        ["message.timestamp.type"] = "CreateTime",
+    };
+
+    private static readonly string[] TimestampLimits =
+        ["message.timestamp.after.max.ms", "message.timestamp.before.max.ms"];
+
+    // An inherited limit is copied if ours would reject records that the original accepts.
+    private static readonly string[] Limits =
+        ["max.message.bytes", "max.decompressed.message.bytes", .. TimestampLimits];
+
+    // An inherited value of these is copied if ours differs, because it decides which records stay.
+    private static readonly string[] Compaction =
+        ["delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms"];
+
+    private static readonly string[] Tiering = [TieredTopics.EnableKey, "local.retention.ms", "local.retention.bytes"];
+
+    /// <summary>The configs to set on the copy.</summary>
+    public SortedDictionary<string, string> Values { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The values of the original in whose place the copy has those of its own cluster.</summary>
+    public SortedDictionary<string, string> Differing { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The configs of the original that we do not know or accept, as <c>key=value</c>.</summary>
+    public List<string> Skipped { get; } = [];
+
+    /// <summary>True if the original is tiered, and the copy cannot be.</summary>
+    public bool LacksStore { get; private init; }
+
+    /// <summary>Chooses from the configs of a topic, as DescribeConfigs lists them.</summary>
+    /// <param name="maxInSync">The highest <c>min.insync.replicas</c> that the copy's replicas can serve.</param>
+    public static CopiedConfigs Of(IEnumerable<ConfigEntry> original, ClusterDefaults here, int maxInSync = 0)
+    {
+        Dictionary<string, ConfigEntry> entries = Completed(original);
+        bool isTiered = entries.GetValueOrDefault(TieredTopics.EnableKey)?.Value == "true";
+        CopiedConfigs copy = new() { LacksStore = isTiered && !here.HasStore };
+        AlwaysSet.ToList().ForEach(one => copy.Values.Add(one.Key, one.Value));
+        foreach (ConfigEntry entry in entries.Values.Where(one => !IsTiering(one.Name) || (isTiered && here.HasStore)))
+        {
+            copy.Add(entry, here.Of(ConfigResourceType.Topic, entry.Name), maxInSync);
+        }
+
+        return copy;
+    }
+
+    /// <summary>Chooses from the configs of a group that are not built in.</summary>
+    public static CopiedConfigs OfGroup(IEnumerable<ConfigEntry> original, ClusterDefaults here)
+    {
+        CopiedConfigs copy = new();
+        foreach (ConfigEntry entry in original)
+        {
+            (entry.Source == (sbyte)ConfigSource.Group ? copy.Values : copy.Differing)[entry.Name] = entry.Value!;
+        }
+
+        // Some keys are valid only together, so they are tried one by one only after a refusal.
+        if (copy.Values.Count > 0 && !here.AllowsForGroup(copy.Values))
+        {
+            KeyValuePair<string, string>[] all = [.. copy.Values];
+            copy.Values.Clear();
+            foreach ((string key, string value) in all)
+            {
+                copy.Values[key] = value;
+                if (!here.AllowsForGroup(copy.Values))
+                {
+                    copy.Values.Remove(key);
+                    copy.Skipped.Add($"{key}={value}");
+                }
+            }
+        }
+
+        return copy;
+    }
+
+    /// <summary>True for a key whose value a copy can need also if it is built in.</summary>
+    public static bool Decides(string key) =>
+        AlwaysSet.ContainsKey(key) || Limits.Contains(key) || Compaction.Contains(key) || key == OldTimestampLimit;
+
+    public static bool IsCompaction(string key) => Compaction.Contains(key);
+
+    public static bool IsTiering(string key) => Tiering.Contains(key);
+
+    /// <summary>True for a key of durability or placement, which depends on the brokers of a cluster.</summary>
+    public static bool IsOwn(string key) =>
+        key is MinInSync or "unclean.leader.election.enable" or "replication.factor"
+        || IsThrottle(key) || (key.StartsWith("remote.", StringComparison.Ordinal) && !IsTiering(key));
+
+    // Its value names the brokers of a running reassignment.
+    private static bool IsThrottle(string key) =>
+        key.EndsWith(".replication.throttled.replicas", StringComparison.Ordinal);
+
+    private static bool IsAbove(string value, string ours) =>
+        long.TryParse(value, CultureInfo.InvariantCulture, out long theirs)
+        && long.TryParse(ours, CultureInfo.InvariantCulture, out long limit) && theirs > limit;
+
+    /// <summary>Adds the deciding values that the original has under an older name, or has built in.</summary>
+    private static Dictionary<string, ConfigEntry> Completed(IEnumerable<ConfigEntry> original)
+    {
+        Dictionary<string, ConfigEntry> entries = original.Where(entry => entry.Value is not null)
+            .DistinctBy(entry => entry.Name).ToDictionary(entry => entry.Name);
+        if (entries.Remove(OldTimestampLimit, out ConfigEntry? old))
+        {
+            // KIP-937 has split this key in two.
+            foreach (string key in TimestampLimits.Where(key => entries.GetValueOrDefault(key)?.IsDefault != false))
+            {
+                entries[key] = old with { Name = key };
+            }
+        }
+
+        foreach (string key in Limits.Concat(Compaction))
+        {
+            entries.TryAdd(key, new(key, TopicConfigs.All[key].Default, (sbyte)ConfigSource.Default, false, false));
+        }
+
+        return entries;
+    }
+
+    private void Add(ConfigEntry entry, string? ours, int maxInSync)
+    {
+        (string name, string value) = (entry.Name, entry.Value!);
+        bool differs = ours is not null && ours != value;
+        bool isWanted = name switch
+        {
+            MinInSync => differs && IsAbove(value, ours!) && !IsAbove(value, $"{maxInSync}"),
+            _ when IsOwn(name) => false,
+            _ when entry.Source == (sbyte)ConfigSource.DynamicTopic || AlwaysSet.ContainsKey(name) => true,
+            _ when Limits.Contains(name) => differs && IsAbove(value, ours!),
+            _ => differs && (Compaction.Contains(name) || IsTiering(name)),
+        };
+        if (isWanted && TopicConfigs.All.TryGet(name, out ConfigKey? key) && key.Check(value) is null)
+        {
+            Values[name] = value;
+        }
+        else if (isWanted)
+        {
+            Skipped.Add($"{name}={value}");
+        }
+        else if (differs && !entry.IsDefault && !IsThrottle(name))
+        {
+            Differing[name] = value;
+        }
+    }
+}

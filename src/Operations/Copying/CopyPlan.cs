@@ -1,0 +1,163 @@
+using System.Globalization;
+using KRaftSharp.Client.Admin;
+
+namespace KRaftSharp.Operations.Copying;
+
+/// <summary>All that belongs to the chosen topics of a mirror or a restore. Each item is copied, or is named with its
+/// remedy. The plan depends only on its two arguments.</summary>
+internal sealed class CopyPlan
+{
+    private readonly Destination _here;
+    private readonly List<PlanItem> _items = [];
+
+    private CopyPlan(Destination here) => _here = here;
+
+    public IReadOnlyList<PlanItem> Items => _items;
+
+    /// <summary>The items that are not copied.</summary>
+    public IEnumerable<PlanItem> Named => _items.Where(item => item.Result != PlanResults.Copied);
+
+    /// <summary>The configs to set on each new topic and on each group.</summary>
+    public Dictionary<ConfigResource, Dictionary<string, string>> Configs { get; } = [];
+
+    public List<AclBinding> Acls { get; } = [];
+
+    public static CopyPlan Of(Original original, Destination here)
+    {
+        CopyPlan plan = new(here);
+        plan._items.AddRange(original.Gaps.Union(here.Gaps));
+        foreach (OriginalTopic topic in original.Topics)
+        {
+            plan.AddTopic(topic);
+        }
+
+        ILookup<string, GroupListing> groups = here.Groups.ToLookup(group => group.Id);
+        foreach (OriginalGroup group in original.Groups)
+        {
+            plan.AddGroup(group, groups[group.Id].FirstOrDefault());
+        }
+
+        plan.AddSchemas(original);
+        plan.AddAcls(original);
+        plan._items.AddRange(DiskRoom.Check(original.Topics, plan.Configs, here));
+        return plan;
+    }
+
+    public IEnumerable<PlanItem> With(string result) => _items.Where(item => item.Result == result);
+
+    private void AddTopic(OriginalTopic topic)
+    {
+        string name = topic.NewName;
+        int replicas = _here.ReplicasOf(topic);
+        string each = replicas > 0 ? $", with {Amounts.Of(replicas, "replica")}" : "";
+        _items.Add(
+            PlanItem.Copied(PlanKinds.Topic, name, $"records of {Amounts.Of(topic.Partitions, "partition")}{each}"));
+        CopiedConfigs configs = _here.ConfigsOf(topic);
+        AddConfigs(PlanKinds.Topic, ConfigResource.Topic(name), configs);
+        if (configs.LacksStore)
+        {
+            string size = topic.Sizes.Count > 0 ? $", at least {Amounts.Bytes(topic.Sizes.Sum())}," : "";
+            _items.Add(PlanItem.LeftOut(
+                PlanKinds.Topic, name,
+                $"it is tiered, but this cluster has no store, so its whole history{size} stays on the disks",
+                "Set up tiered storage, and give the topic remote.storage.enable=true and a local retention"));
+        }
+
+        if (replicas > 0 && replicas < topic.Replicas)
+        {
+            _items.Add(PlanItem.LeftOut(
+                PlanKinds.Topic, name, $"{Amounts.Of(replicas, "replica")} here, and {topic.Replicas} in the original",
+                "With enough brokers and room, use 'kraftsharp partitions reassign --replication-factor "
+                + $"{topic.Replicas}'"));
+        }
+    }
+
+    private void AddGroup(OriginalGroup group, GroupListing? ours)
+    {
+        string offsets = group.IsShare ? "start offsets" : "offsets";
+        string result = _here.GroupsMayMoveFirst ? PlanResults.LeftOut : PlanResults.Lost;
+        _items.Add(ours switch
+        {
+            not null when ours.Type == GroupType.Share != group.IsShare => new(
+                PlanKinds.Group, group.Id, result,
+                $"a group of another type has this name here, so the {offsets} are not copied", "Delete that group"),
+            { State: not ("Empty" or "Dead" or "") } => new(
+                PlanKinds.Group, group.Id, result, $"it has members here, so the {offsets} are not copied",
+                "To get them, stop its members first"),
+            _ => PlanItem.Copied(PlanKinds.Group, group.Id, offsets),
+        });
+        if (group.Configs is null)
+        {
+            _items.Add(PlanItem.LeftOut(
+                PlanKinds.Group, group.Id, "its configs, such as streams.num.standby.replicas, were not read",
+                "Give the login DESCRIBE_CONFIGS on the group, or set them with 'kraftsharp configs alter group'"));
+        }
+
+        AddConfigs(
+            PlanKinds.Group, ConfigResource.Group(group.Id),
+            CopiedConfigs.OfGroup(group.Configs ?? [], _here.Defaults));
+    }
+
+    private void AddConfigs(string kind, ConfigResource resource, CopiedConfigs configs)
+    {
+        Dictionary<string, string> own = _here.OwnConfigs.GetValueOrDefault(resource, []);
+        Dictionary<string, string> set = configs.Values.Where(one => !own.ContainsKey(one.Key)).ToDictionary();
+        Configs[resource] = set;
+        if (set.Count > 0)
+        {
+            _items.Add(PlanItem.Copied(
+                kind, resource.Name, string.Join(", ", set.Select(one => $"{one.Key}={one.Value}"))));
+        }
+
+        _items.AddRange(
+            from one in configs.Values.Except(set).Concat(configs.Differing)
+            let ours = own.GetValueOrDefault(one.Key) ?? _here.Defaults.Of(resource.Type, one.Key)
+            where ours != one.Value
+            select PlanItem.LeftOut(
+                kind, resource.Name, $"{one.Key} is '{ours}' here, and '{one.Value}' in the original",
+                $"To keep that: kraftsharp configs alter {kind} NAME --set {one.Key}={one.Value}"));
+        _items.AddRange(configs.Skipped.Select(config => PlanItem.LeftOut(
+            kind, resource.Name, $"the config {config} is unknown or invalid here",
+            "Check that your applications work without it")));
+    }
+
+    private void AddSchemas(Original original)
+    {
+        if (original.Schemas is null || _here.Schemas is null)
+        {
+            return;
+        }
+
+        foreach ((int id, string subject, bool isTaken) in original.Schemas.Except(_here.Schemas))
+        {
+            string name = string.Create(CultureInfo.InvariantCulture, $"{id} ({subject})");
+            _items.Add(isTaken
+                ? PlanItem.Lost(
+                    PlanKinds.Schema, name, "the id means another schema here, so records with it are decoded wrongly",
+                    "Copy into a cluster without schemas, together with the topic _schemas. Or make sure that the "
+                    + "chosen topics do not use these ids")
+                : PlanItem.LeftOut(
+                    PlanKinds.Schema, name, "the registry here lacks the id, and may give it to another schema",
+                    "Copy the topic _schemas too, or run 'kraftsharp schemas copy --source URL'"));
+        }
+    }
+
+    private void AddAcls(Original original)
+    {
+        CopiedAcls acls = CopiedAcls.Of(original.Acls, _here.Acls, new AclScope(
+            original.Pattern, original.Topics.ToDictionary(topic => topic.Name, topic => topic.NewName),
+            _here.OtherTopics, original.AclChoice == AclChoice.All));
+        if (original.AclChoice != AclChoice.None)
+        {
+            Acls.AddRange(acls.Wanted);
+            _items.AddRange(acls.Wanted.Select(acl => PlanItem.Copied(PlanKinds.Acl, CopiedAcls.TextOf(acl), "")));
+            _items.AddRange(acls.Named);
+        }
+        else if (acls.Wanted.Except(_here.Acls).Count() is > 0 and var count)
+        {
+            _items.Add(PlanItem.LeftOut(
+                PlanKinds.Cluster, "", $"it lacks {Amounts.Of(count, "ACL")} of the original, so other rights apply",
+                "Copy them with --acls, or add your own"));
+        }
+    }
+}

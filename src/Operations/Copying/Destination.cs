@@ -1,0 +1,53 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Registry;
+
+namespace KRaftSharp.Operations.Copying;
+
+/// <summary>The cluster that gets a copy.</summary>
+internal sealed record Destination
+{
+    public ClusterDefaults Defaults { get; init; } = ClusterDefaults.BuiltIn;
+
+    /// <summary>The default replication factor; below 1 if it is unknown.</summary>
+    public int Replicas { get; init; }
+
+    /// <summary>The number of replicas that the running brokers can take of a new topic; 0 if it is unknown.</summary>
+    public int MaxReplicas { get; init; }
+
+    /// <summary>The replication factors of the topics that have theirs already.</summary>
+    public Dictionary<string, int> TopicReplicas { get; init; } = [];
+
+    /// <summary>The configs of copies and groups that were decided here. They stay.</summary>
+    public Dictionary<ConfigResource, Dictionary<string, string>> OwnConfigs { get; init; } = [];
+
+    /// <summary>The topics that do not belong to the copy.</summary>
+    public IReadOnlySet<string> OtherTopics { get; init; } = new HashSet<string>();
+
+    public IReadOnlyList<GroupListing> Groups { get; init; } = [];
+
+    /// <summary>True if a group with members here has moved on purpose, as it can under a mirror.</summary>
+    public bool GroupsMayMoveFirst { get; init; }
+
+    public IReadOnlyList<AclBinding> Acls { get; init; } = [];
+
+    /// <summary>Null if the registry was not read.</summary>
+    public SchemaIds? Schemas { get; init; }
+
+    /// <summary>For each disk, the bytes that are free or that the copy has already. Empty if one is unknown.</summary>
+    public IReadOnlyList<long> Room { get; init; } = [];
+
+    /// <summary>The parts that could not be read.</summary>
+    public IReadOnlyList<PlanItem> Gaps { get; init; } = [];
+
+    /// <summary>Returns the original's replication factor, as far as the brokers allow, and never less than the
+    /// default.</summary>
+    public int ReplicasOf(OriginalTopic topic) =>
+        TopicReplicas.GetValueOrDefault(topic.NewName, Math.Max(Replicas, Math.Min(topic.Replicas, MaxReplicas)));
+
+    /// <summary>Returns the replication factor for CreateTopics, in which -1 stands for the default.</summary>
+    public short FactorOf(OriginalTopic topic) => (short)(ReplicasOf(topic) > Replicas ? ReplicasOf(topic) : -1);
+
+    /// <remarks>A copy with fewer replicas than its original must still take writes while a broker restarts.</remarks>
+    public CopiedConfigs ConfigsOf(OriginalTopic topic) => CopiedConfigs.Of(
+        topic.Configs, Defaults, maxInSync: ReplicasOf(topic) - (ReplicasOf(topic) < topic.Replicas ? 1 : 0));
+}

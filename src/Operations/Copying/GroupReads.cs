@@ -1,0 +1,108 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
+using GroupOffsets = System.Collections.Generic.Dictionary<
+    KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
+
+namespace KRaftSharp.Operations.Copying;
+
+/// <summary>Reads what a group of any type takes along to a copy.</summary>
+/// <remarks>The calls throw <see cref="KafkaException"/>.</remarks>
+internal static class GroupReads
+{
+    private const int GroupsPerRequest = 500;
+
+    /// <summary>Returns the committed offsets, and the start offsets of share groups (KIP-932).</summary>
+    /// <param name="known">Groups to read also if they are not listed. Event Hubs lists only running ones.</param>
+    /// <param name="isStable">True to wait for the offsets of open transactions (KIP-447).</param>
+    public static async Task<SourceGroups> OffsetsAsync(
+        KafkaAdmin admin, IEnumerable<string> known, Func<string, bool> selects, bool isStable,
+        CancellationToken cancellation)
+    {
+        var list = await Refusals.CatchAsync(admin.Groups.ListAsync(cancellation: cancellation));
+        ILookup<bool, GroupListing> byShare = (list.IsOk ? list.Value : [])
+            .UnionBy(known.Select(GroupRequests.Unlisted), group => group.Id)
+            .ToLookup(group => group.Type == GroupType.Share);
+        Dictionary<GroupListing, Outcome<GroupOffsets>> offsets = [];
+        foreach (GroupListing[] some in byShare[false].Chunk(GroupsPerRequest))
+        {
+            var all = (await admin.Groups.OffsetsOfAsync(some, _ => null, false, cancellation))
+                .ToDictionary(one => one.Key, one => Choose(one.Value, selects));
+
+            // The open transactions of other topics must not delay this.
+            var stable = await admin.Groups.OffsetsOfAsync(
+                Array.FindAll(some, group => isStable && all[group.Id] is { IsOk: true, Value.Count: > 0 }),
+                id => all[id].Value.Keys, requireStable: true, cancellation);
+            foreach ((string id, var result) in stable.Where(one => one.Value.Error != ErrorCode.UnsupportedVersion))
+            {
+                all[id] = Choose(result, selects);
+            }
+
+            Array.ForEach(some, group => offsets[group] = all[group.Id]);
+        }
+
+        foreach (GroupListing[] some in byShare[true].Chunk(GroupsPerRequest))
+        {
+            var all = await admin.ShareGroups.OffsetsOfAsync(some, cancellation);
+            Array.ForEach(some, group => offsets[group] = ChooseStarts(all[group.Id], selects));
+        }
+
+        return new(
+            offsets.Where(one => one.Value.Error != ErrorCode.GroupIdNotFound
+                && (SourceGroups.IsListed(one.Key) || one.Value is not { IsOk: true, Value.Count: 0 })).ToDictionary(),
+            list.IsOk ? null : Refusals.TextOf(ApiKey.ListGroups, list));
+    }
+
+    /// <summary>Returns the groups with their configs.</summary>
+    public static async Task<List<OriginalGroup>> DescribeAsync(
+        KafkaAdmin admin, IEnumerable<GroupListing> groups, CancellationToken cancellation)
+    {
+        List<OriginalGroup> found = [];
+        foreach (GroupListing[] some in groups.Chunk(GroupsPerRequest))
+        {
+            // A broker that tells no types is from before KIP-848, and does not know a group as a resource.
+            var results = await admin.Configs.DescribeAsync(
+                some.Where(group => group.Type != GroupType.Unknown).Select(ResourceOf), new(), cancellation);
+            found.AddRange(some.Select(group => new OriginalGroup(
+                group.Id, group.Type == GroupType.Share,
+                group.Type == GroupType.Unknown ? [] : ConfigsOf(group, results[ResourceOf(group)]))));
+        }
+
+        return found;
+    }
+
+    private static Outcome<GroupOffsets> Choose(
+        Outcome<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> all, Func<string, bool> selects) => all.IsOk
+        ? Outcome.Of(all.Value.Where(one => selects(one.Key.Topic)).ToDictionary())
+        : Outcome.Failed<GroupOffsets>(all.Error, all.Message);
+
+    private static Outcome<GroupOffsets> ChooseStarts(
+        Outcome<IReadOnlyDictionary<TopicPartition, Outcome<ShareOffset>>> all, Func<string, bool> selects)
+    {
+        var chosen = all.IsOk
+            ? all.Value.Where(one => selects(one.Key.Topic) && one.Value.Error != ErrorCode.UnknownTopicOrPartition)
+            : [];
+        return chosen.Select(Outcome (one) => one.Value).Prepend(all).FirstOrDefault(one => !one.IsOk) is { } failed
+            ? Outcome.Failed<GroupOffsets>(failed.Error, failed.Message)
+            : Outcome.Of(chosen.Where(one => one.Value.Value.StartOffset >= 0)
+                .ToDictionary(one => one.Key, one => new OffsetAndMetadata(one.Value.Value.StartOffset)));
+    }
+
+    private static ConfigResource ResourceOf(GroupListing group) => ConfigResource.Group(group.Id);
+
+    private static List<ConfigEntry>? ConfigsOf(GroupListing group, Outcome<IReadOnlyList<ConfigEntry>> result) =>
+        result.Error switch
+        {
+            ErrorCode.InvalidRequest or ErrorCode.UnsupportedVersion => [],
+            _ when Refusals.Has(result.Error) => null,
+
+            // The brokers' values for the other types of group have no effect on this one.
+            _ =>
+            [
+                .. result.Value.Where(entry => entry is { Value: not null, IsDefault: false }
+                    && (entry.Source == (sbyte)ConfigSource.Group
+                        || entry.Name.StartsWith($"{group.Type}.", StringComparison.OrdinalIgnoreCase))),
+            ],
+        };
+}

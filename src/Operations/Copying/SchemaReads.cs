@@ -1,0 +1,84 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Admin.Calls;
+using KRaftSharp.Client.Network;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Registry;
+using KRaftSharp.Registry.State;
+
+namespace KRaftSharp.Operations.Copying;
+
+/// <summary>Reads the schema ids from the topic <c>_schemas</c> of another cluster.</summary>
+internal static class SchemaReads
+{
+    private const int FetchBytes = 1 << 20;
+
+    private static readonly TopicPartition Partition = new(SchemasTopic.Name, 0);
+    private static readonly VersionRange WithNames = new(4, 12);
+
+    /// <summary>The item for a source without that topic.</summary>
+    public static PlanItem NoTopic { get; } = PlanItem.LeftOut(
+        PlanKinds.Cluster, "", "the source shows no topic _schemas, so no schemas are copied",
+        "If the records use a registry, run 'kraftsharp schemas copy --source URL'");
+
+    /// <exception cref="KafkaException">The topic cannot be read to its end.</exception>
+    public static async Task<SchemaIds> ReadAsync(KafkaAdmin admin, CancellationToken cancellation)
+    {
+        ReadPosition at = new(await OffsetAsync(OffsetSpec.Earliest)) { IsStart = true };
+        long end = await OffsetAsync(OffsetSpec.Latest);
+        ItemCall<TopicPartition, byte[], FetchResponse> fetch = new(
+            new LeaderRoute(admin.Calls.Cluster), _ => RequestAt(at.Offset),
+            (response, _) => [(Partition, BatchesOf(response, at))])
+        {
+            Versions = WithNames,
+        };
+        SchemaIds ids = new();
+        while (at.Offset < end)
+        {
+            byte[] batches = await admin.Calls.EachAsync([Partition], fetch, cancellation).SingleValueAsync();
+            at = new(Add(ids, batches, at.Offset));
+        }
+
+        return ids;
+
+        async Task<long> OffsetAsync(OffsetSpec spec) =>
+            (await admin.Logs.ListOffsetsAsync([Partition], spec, cancellation: cancellation))[Partition].Value.Offset;
+    }
+
+    /// <summary>Adds the records from an offset on, and returns the offset after them.</summary>
+    /// <exception cref="KafkaException">A batch is damaged.</exception>
+    public static long Add(SchemaIds ids, ReadOnlySpan<byte> batches, long offset)
+    {
+        try
+        {
+            ids.Add(SchemaBatches.RecordsOf(batches, ref offset));
+            return offset;
+        }
+        catch (Exception error) when (error is IOException or RegistryException)
+        {
+            throw new KafkaException(ErrorCode.InvalidRecord, error.Message);
+        }
+    }
+
+    private static FetchRequest RequestAt(long offset)
+    {
+        FetchRequest.FetchPartition wanted = new() { FetchOffset = offset, PartitionMaxBytes = FetchBytes };
+        return new() { Topics = [new() { Topic = Partition.Topic, Partitions = [wanted] }] };
+    }
+
+    private static Outcome<byte[]> BatchesOf(FetchResponse response, ReadPosition at)
+    {
+        // A quota gives a response without the partition.
+        FetchResponse.PartitionData data = response.Responses.SelectMany(topic => topic.Partitions).FirstOrDefault()
+            ?? new() { ErrorCode = response.ErrorCode };
+        ForeignRead read = new(at, data.Records ?? default, data.HighWatermark, checksCrc: true);
+        return data.ErrorCode != ErrorCode.None || !read.Batches.IsEmpty
+            ? Outcome.Of(data.ErrorCode, null, read.Batches.ToArray())
+            : Outcome.Failed<byte[]>(
+                read.End == ReadEnd.Exhausted ? ErrorCode.OffsetNotAvailable : ErrorCode.InvalidRecord,
+                $"{Partition} has no valid batch at offset {at.Offset}");
+    }
+}

@@ -1,0 +1,22 @@
+namespace KRaftSharp.Operations.Copying;
+
+/// <summary>The internal topics from which Kafka Streams deletes the records that it has processed (KIP-220). A copy
+/// that misses those records has lost nothing.</summary>
+internal static class StreamsTopics
+{
+    // Many topics of users end with "-topic" too, so those of foreign-key joins are known by these parts.
+    private static readonly string[] JoinParts = ["-subscription-registration-", "-subscription-response-"];
+
+    /// <summary>Returns the ids of the groups that can own a topic, by its name GROUP-OPERATOR-ENDING.</summary>
+    public static IEnumerable<string> OwnersOf(string topic) =>
+        from ending in EndingsFor(topic)
+        where topic.EndsWith(ending, StringComparison.Ordinal)
+        from length in Enumerable.Range(0, topic.Length - ending.Length)
+        where length > 0 && topic[length] == '-'
+        select topic[..length];
+
+    private static string[] EndingsFor(string topic) =>
+        JoinParts.Any(part => topic.Contains(part, StringComparison.OrdinalIgnoreCase))
+            ? ["-repartition", "-topic"]
+            : ["-repartition"];
+}

@@ -1,0 +1,52 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
+
+namespace KRaftSharp.Operations;
+
+/// <summary>The replay of one dead letter (KIP-1191).</summary>
+/// <param name="IsReference">True if it has no key and no value, so that its record must be read at the origin.</param>
+internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool IsReference)
+{
+    /// <summary>Returns null if the headers name no topic, partition and offset.</summary>
+    public static DeadLetter? Parse(ConsumerRecord record) =>
+        DeadLetterHeaders.Read(record, DeadLetterHeaders.Topic) is { Length: > 0 and < 250 } topic
+        && int.TryParse(DeadLetterHeaders.Read(record, DeadLetterHeaders.Partition), out int index) && index >= 0
+        && long.TryParse(DeadLetterHeaders.Read(record, DeadLetterHeaders.Offset), out long offset) && offset >= 0
+            ? new DeadLetter(new TopicPartition(topic, index), offset, record is { Key: null, Value: null })
+            : null;
+
+    /// <summary>True if a write of this record alone would fail again. Its dead letter is skipped, so that it does not
+    /// block the later ones. Any other error stops the replay before it.</summary>
+    public static bool IsPermanent(ErrorCode error) =>
+        IsTooLarge(error) || error is ErrorCode.InvalidTopic or ErrorCode.InvalidRecord;
+
+    /// <summary>Returns the codec for the next write after an error, or null. The original can have fitted its topic
+    /// only with compression. Gzip comes first, because every consumer reads it.</summary>
+    public static CompressionCodec? NextCodec(ErrorCode error, CompressionCodec tried) => tried switch
+    {
+        CompressionCodec.None when IsTooLarge(error) => CompressionCodec.Gzip,
+        CompressionCodec.Gzip when IsTooLarge(error) => CompressionCodec.Zstd,
+        _ => null,
+    };
+
+    /// <summary>True if the dead letter is skipped when its original partition does not exist.</summary>
+    /// <param name="target">The topic to write to; null for the original partition.</param>
+    public bool NeedsOrigin(string? target) => IsReference || target is null;
+
+    /// <summary>Returns the record to write. In another topic it keeps the headers that name its origin.</summary>
+    /// <param name="content">The dead letter, or the record that it refers to.</param>
+    public ProducerRecord Restore(ConsumerRecord content, string? target) => new()
+    {
+        Topic = target ?? Origin.Topic,
+        Partition = target is null ? Origin.Partition : null,
+        Key = content.Key,
+        Value = content.Value,
+        Headers = [.. DeadLetterHeaders.Strip(content, keepsOrigin: target is not null)],
+    };
+
+    private static bool IsTooLarge(ErrorCode error) =>
+        error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;
+}

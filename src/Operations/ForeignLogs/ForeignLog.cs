@@ -1,0 +1,50 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+
+namespace KRaftSharp.Operations.ForeignLogs;
+
+/// <summary>The rules by which mirrors and backups judge another cluster's responses about a log.</summary>
+internal static class ForeignLog
+{
+    /// <summary>The time for which a missing topic means nothing. A broker's metadata can be old, and with ZooKeeper
+    /// a broker serves clients before it has any.</summary>
+    public const int DoubtMs = 4000;
+
+    /// <summary>No tombstone or marker expires this fast, because the cleaner must visit it twice.</summary>
+    public const int MinExpiryMs = 2000;
+
+    /// <summary>True if waiting can help. A failed read of the tier is an UNKNOWN_SERVER_ERROR.</summary>
+    public static bool CanPass(ErrorCode error) => ErrorCodes.IsRetriable(error)
+        || error is ErrorCode.UnknownServerError or ErrorCode.BrokerNotAvailable;
+
+    /// <summary>True if both ids are known and differ. A topic gets its id in the upgrade to Kafka 2.8.</summary>
+    public static bool IsOtherTopic(Uuid known, Uuid found) => !known.IsZero && !found.IsZero && known != found;
+
+    /// <summary>True for an error of OffsetForLeaderEpoch that only means <see cref="EpochVerdict.Unknown"/>. Kafka 2.1
+    /// and 2.2 respond only to brokers, and some servers lack the request.</summary>
+    public static bool HidesEpochs(ErrorCode error) =>
+        error is ErrorCode.ClusterAuthorizationFailed or ErrorCode.UnsupportedVersion;
+
+    public static EpochVerdict CompareEpochs(int copiedEpoch, long copiedEnd, int foundEpoch, long foundEnd) =>
+        foundEnd switch
+        {
+            < 0 => EpochVerdict.Unknown,
+            _ when foundEnd < copiedEnd => EpochVerdict.Lost,
+            _ when foundEpoch >= 0 && foundEpoch < copiedEpoch => EpochVerdict.Absent,
+            _ => EpochVerdict.Kept,
+        };
+
+    /// <summary>Returns the number by which a batch is recognized later, or null if compaction has changed it. The
+    /// checksum would not do, because a copy has other producer ids.</summary>
+    public static long? MarkOf(RecordBatchView batch) => IsWhole(batch) ? batch.MaxTimestamp : null;
+
+    /// <summary>True if compaction has removed a record from an offset up to the end of the next batch.</summary>
+    public static bool HasGap(long offset, RecordBatchView next) => next.BaseOffset > offset || !IsWhole(next);
+
+    /// <summary>True if the cleaner can have removed a tombstone or a marker that a reader has not seen.</summary>
+    /// <param name="awayMs">The time since the reader last knew the log.</param>
+    public static bool CanHaveExpired(long awayMs, long deleteRetentionMs) =>
+        awayMs > Math.Max(deleteRetentionMs, MinExpiryMs);
+
+    private static bool IsWhole(RecordBatchView batch) => batch.RecordCount > batch.LastOffsetDelta;
+}

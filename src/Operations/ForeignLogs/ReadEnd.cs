@@ -1,0 +1,21 @@
+namespace KRaftSharp.Operations.ForeignLogs;
+
+/// <summary>The cause for which a <see cref="ForeignRead"/> has taken no further batch.</summary>
+internal enum ReadEnd
+{
+    /// <summary>The response has no more.</summary>
+    Exhausted,
+
+    /// <summary>The response proves that the log does not continue the copy.</summary>
+    OtherLog,
+
+    /// <summary>The next batch has an epoch that must be checked first. Kafka 2.1 does not fence the epoch of a fetch
+    /// session, and a former leader can send a batch of its successor (KAFKA-18723).</summary>
+    NewEpoch,
+
+    /// <summary>The next batch lies beyond the high watermark, with a gap before it. No checksum covers an offset.
+    /// </summary>
+    BeyondEnd,
+
+    Damaged,
+}

@@ -1,0 +1,27 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Operations;
+
+/// <summary>The way of a front end to read the facts for a <see cref="RetentionChange"/>, with its caller's rights.
+/// Items that fail or are not allowed are left out.</summary>
+public interface IRetentionCluster
+{
+    /// <summary>Returns the brokers of each partition of a topic, or of all topics for null.</summary>
+    Task<IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>>> ListReplicasAsync(string? topic);
+
+    /// <summary>Returns configs of topics or brokers, with their synonyms.</summary>
+    Task<IReadOnlyDictionary<string, IReadOnlyList<ConfigEntry>>> DescribeConfigsAsync(
+        ConfigResourceType type, IReadOnlyCollection<string> names, IReadOnlyCollection<string> keys);
+
+    /// <summary>Looks up offsets. The result is -1 for a time after the last record.</summary>
+    Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
+        IReadOnlyDictionary<TopicPartition, OffsetSpec> specs);
+
+    /// <summary>Returns the local bytes of one replica of each partition.</summary>
+    Task<IReadOnlyDictionary<TopicPartition, long>> ListSizesAsync(IReadOnlyCollection<TopicPartition> partitions);
+
+    /// <summary>Returns the sizes of the tiered partitions of a topic, or of all topics for null.</summary>
+    Task<IReadOnlyDictionary<TopicPartition, TierSizes>> ListTiersAsync(string? topic);
+}

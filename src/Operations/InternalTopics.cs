@@ -1,0 +1,23 @@
+using KRaftSharp.Quorum.Topics;
+
+namespace KRaftSharp.Operations;
+
+/// <summary>The topics in which the cluster keeps its own state.</summary>
+/// <remarks>On the wire the registry's topic is an ordinary one, as in Kafka, so that it can be copied.</remarks>
+public static class InternalTopics
+{
+    public static bool Contains(string topic) => LossOf(topic) is not null;
+
+    /// <summary>Returns the effect of deleting or emptying a topic; null for a user's topic.</summary>
+    public static string? LossOf(string topic) => topic switch
+    {
+        SchemasTopic.Name => "All schemas are lost: records that were written with them can no longer be decoded, "
+            + "and their ids are given to new schemas.",
+        TopicNames.ConsumerOffsets => "All groups lose their committed offsets.",
+        TopicNames.TransactionState =>
+            "The state of all transactions is lost: open ones never end, and they block read_committed consumers.",
+        TopicNames.ShareGroupState => "All share groups lose their progress.",
+        TopicNames.RemoteLogMetadata => "The list of remote segments is lost, and with it all tiered records.",
+        _ => null,
+    };
+}

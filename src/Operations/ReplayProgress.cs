@@ -1,0 +1,21 @@
+namespace KRaftSharp.Operations;
+
+/// <summary>The position of a replay in one partition of dead letters.</summary>
+/// <param name="stored">The offset that the progress group has committed, or 0.</param>
+/// <param name="end">The end when the replay began. Records that fail again return after it, and must wait.</param>
+internal sealed class ReplayProgress(long start, long stored, long end, bool fromBeginning = false)
+{
+    public const string DefaultGroup = "kraftsharp-replay";
+
+    public long Next { get; private set; } = fromBeginning ? start : Math.Max(start, stored);
+
+    /// <summary>The offset to commit. A replay from the beginning never moves it back.</summary>
+    public long ToStore => Math.Max(Next, stored);
+
+    public long Remaining => Math.Max(0, end - Next);
+
+    public bool Includes(long offset) => offset < end;
+
+    /// <summary>Records that every dead letter below an offset was written or skipped.</summary>
+    public void Advance(long offset) => Next = Math.Max(Next, Math.Min(offset, end));
+}

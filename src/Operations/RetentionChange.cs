@@ -1,0 +1,180 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
+
+namespace KRaftSharp.Operations;
+
+/// <summary>Estimates the records that a shorter retention, another cleanup policy or the end of tiering deletes.
+/// </summary>
+public static class RetentionChange
+{
+    private const int MaxListedTopics = 10;
+
+    /// <summary>Returns null if the changes do none of these.</summary>
+    /// <param name="resource">A topic, a broker, or the defaults of all brokers.</param>
+    /// <param name="changes">Changes that the cluster has validated.</param>
+    public static async Task<DataLoss?> EstimateAsync(
+        IRetentionCluster cluster, ConfigResource resource, IReadOnlyList<ConfigChange> changes, DateTimeOffset now)
+    {
+        string[] keys = resource.Type switch
+        {
+            ConfigResourceType.Topic => RetentionPolicy.TopicKeys,
+            ConfigResourceType.Broker => RetentionPolicy.BrokerKeys,
+            _ => [],
+        };
+        ConfigChange[] relevant = [.. changes.Where(change => keys.Contains(change.Name))];
+        if (relevant.Length == 0 || await FindAsync(cluster, resource, relevant) is not { Count: > 0 } affected)
+        {
+            return null;
+        }
+
+        PartitionLoss[] losses = await MeasureAsync(cluster, affected, now);
+        IGrouping<string, PartitionLoss>[] topics =
+        [
+            .. losses.GroupBy(loss => loss.Topic).OrderByDescending(topic => InternalTopics.Contains(topic.Key))
+                .ThenByDescending(topic => topic.Sum(loss => loss.Records))
+                .ThenBy(topic => topic.Key, StringComparer.Ordinal),
+        ];
+        List<string> sentences = [.. topics.Take(MaxListedTopics).Select(Describe)];
+        if (topics.Length > 1)
+        {
+            sentences.Add($"The change affects {Amounts.Of(topics.Length, "topic")}. {Effect(losses)}");
+        }
+
+        return new(sentences, Sum(losses, loss => loss.Records), Sum(losses, loss => loss.Bytes));
+    }
+
+    /// <summary>Returns the partitions for which the change needs a warning on at least one broker.</summary>
+    private static async Task<Dictionary<TopicPartition, PolicyChange>> FindAsync(
+        IRetentionCluster cluster, ConfigResource resource, ConfigChange[] changes)
+    {
+        bool isTopic = resource.Type == ConfigResourceType.Topic;
+        var replicas = await cluster.ListReplicasAsync(isTopic ? resource.Name : null);
+        if (isTopic && replicas.Count == 0)
+        {
+            // The right to alter configs does not include the right to see partitions.
+            replicas = new Dictionary<TopicPartition, IReadOnlyList<int>> { [new(resource.Name, 0)] = [-1] };
+        }
+
+        ConfigSource source = resource switch
+        {
+            _ when isTopic => ConfigSource.DynamicTopic,
+            { Name: "" } => ConfigSource.DynamicDefaultBroker,
+            _ => ConfigSource.DynamicBroker,
+        };
+        HashSet<int> brokers = [.. replicas.Values.SelectMany(ids => ids)];
+        brokers.RemoveWhere(id => source == ConfigSource.DynamicBroker && ConfigResource.Broker(id) != resource);
+        var ofTopics = await cluster.DescribeConfigsAsync(
+            ConfigResourceType.Topic, [.. replicas.Keys.Select(one => one.Topic).Distinct()],
+            RetentionPolicy.TopicKeys);
+        var ofBrokers = await cluster.DescribeConfigsAsync(
+            ConfigResourceType.Broker, [.. brokers.Where(id => id >= 0).Select(id => $"{id}")],
+            RetentionPolicy.BrokerKeys);
+        Dictionary<TopicPartition, PolicyChange> affected = [];
+        foreach (var topic in replicas.GroupBy(pair => pair.Key.Topic))
+        {
+            int[] holders = [.. topic.SelectMany(pair => pair.Value).Intersect(brokers)];
+            bool isAnyRead = holders.Any(id => ofBrokers.ContainsKey($"{id}"));
+            var policies = holders.ToDictionary(id => id, id => PolicyChange.Of(
+                ofTopics.GetValueOrDefault(topic.Key, []), ofBrokers.GetValueOrDefault($"{id}"), source, changes));
+            foreach ((TopicPartition partition, IReadOnlyList<int> ids) in topic)
+            {
+                // A broker that is down probably has the default of the others.
+                if (ids.Where(brokers.Contains).Select(id => policies[id])
+                    .Where(one => one.NeedsWarning && !(one.IsAgeUnknown && isAnyRead))
+                    .MinBy(one => one.After.MaxAgeMs) is { } change)
+                {
+                    affected[partition] = change;
+                }
+            }
+        }
+
+        return affected;
+    }
+
+    private static async Task<PartitionLoss[]> MeasureAsync(
+        IRetentionCluster cluster, Dictionary<TopicPartition, PolicyChange> affected, DateTimeOffset now)
+    {
+        Dictionary<TopicPartition, long> sizes = await ListWholeSizesAsync(cluster, affected);
+        var localStarts = await cluster.ListOffsetsAsync(
+            affected.Where(one => one.Value.EndsTiering).ToDictionary(one => one.Key, _ => OffsetSpec.EarliestLocal));
+        var starts = await cluster.ListOffsetsAsync(affected.ToDictionary(one => one.Key, _ => OffsetSpec.Earliest));
+        var kept = await cluster.ListOffsetsAsync(affected.Where(one => one.Value.LowersAge).ToDictionary(
+            one => one.Key, one => OffsetSpec.At(DateTimeOffset.FromUnixTimeMilliseconds(
+                Math.Max(now.ToUnixTimeMilliseconds() - one.Value.After.MaxAgeMs, 0)))));
+        var ends = await cluster.ListOffsetsAsync(affected.ToDictionary(one => one.Key, _ => OffsetSpec.Latest));
+        return [.. affected.Select(one => Measure(one.Key, one.Value))];
+
+        PartitionLoss Measure(TopicPartition partition, PolicyChange change)
+        {
+            long? Find(IReadOnlyDictionary<TopicPartition, long> found) =>
+                found.TryGetValue(partition, out long number) ? number : null;
+
+            (long? stored, long? size) = (Find(ends) - Find(starts), Find(sizes));
+            long? tooOld = Find(kept) < 0 ? stored : Find(kept) - Find(starts);
+            long? tooLarge = size > 0 ? Share(stored, Math.Max(size.Value - change.After.MaxBytes, 0), size) : size;
+            long?[] bounds =
+            [
+                change.LowersAge ? tooOld : 0, change.LowersSize ? tooLarge : 0,
+                change.EndsTiering ? Find(localStarts) - Find(starts) : 0,
+            ];
+            long? records = change switch
+            {
+                _ when stored == 0 || change.StartsCompaction => stored,
+                // Every record of an internal topic is needed, and reaches any limit one day.
+                { LowersAge: true } or { LowersSize: true } when InternalTopics.Contains(partition.Topic) => stored,
+                _ when change.IsAgeUnknown || bounds.Contains(null) => null,
+                _ => bounds.Max(),
+            };
+            return new(partition.Topic, change, stored, records, records == 0 ? 0 : Share(size, records, stored));
+        }
+    }
+
+    /// <summary>The retention applies to the whole log, of which a tiered partition has only the end on its disk.
+    /// </summary>
+    private static async Task<Dictionary<TopicPartition, long>> ListWholeSizesAsync(
+        IRetentionCluster cluster, Dictionary<TopicPartition, PolicyChange> affected)
+    {
+        TopicPartition[] tiered = [.. affected.Keys.Where(one => affected[one].Before.IsTiered)];
+        Dictionary<TopicPartition, long> sizes = new(await cluster.ListSizesAsync([.. affected.Keys.Except(tiered)]));
+        if (tiered.Select(one => one.Topic).Distinct().ToArray() is [var first, ..] topics)
+        {
+            foreach ((TopicPartition key, var tier) in await cluster.ListTiersAsync(topics.Length == 1 ? first : null))
+            {
+                sizes[key] = tier.TotalBytes;
+            }
+        }
+
+        return sizes;
+    }
+
+    private static long? Share(long? amount, long? part, long? whole) =>
+        (amount, part, whole) is ({ } all, { } some, > 0 and { } total)
+            ? (long)Math.Ceiling(all * ((decimal)some / total))
+            : null;
+
+    private static string Describe(IGrouping<string, PartitionLoss> topic)
+    {
+        string? loss = topic.Any(one => one.Records != 0) ? InternalTopics.LossOf(topic.Key) : null;
+        return $"In topic '{topic.Key}', {topic.First().Change} {Effect([.. topic])} {loss}".TrimEnd();
+    }
+
+    private static string Effect(PartitionLoss[] losses)
+    {
+        string size = Sum(losses, loss => loss.Bytes) is { } bytes ? $" (about {Amounts.Bytes(bytes)})" : "";
+        return (Sum(losses, loss => loss.Records), Sum(losses, loss => loss.Stored)) switch
+        {
+            (0, _) => "This deletes no records now.",
+            ({ } records, { } stored) => $"This deletes up to {Amounts.Of(records, "record")}{size}, "
+                + $"{Math.Min(Share(100, records, stored) ?? 100, 100)}% of those stored.",
+            (_, { } stored) => $"This can delete any of {Amounts.Of(stored, "record")}.",
+            _ => "This can delete any record: the partitions could not be measured.",
+        };
+    }
+
+    private static long? Sum(PartitionLoss[] losses, Func<PartitionLoss, long?> value) =>
+        losses.All(loss => value(loss) is not null) ? losses.Sum(value) : null;
+
+    /// <summary>The records that a partition has, and those that it loses. An unknown number is null.</summary>
+    private sealed record PartitionLoss(string Topic, PolicyChange Change, long? Stored, long? Records, long? Bytes);
+}

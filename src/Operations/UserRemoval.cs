@@ -1,0 +1,115 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Security;
+
+namespace KRaftSharp.Operations;
+
+/// <summary>The rule that cuts a user off: its SCRAM credentials and delegation tokens are removed, and then every
+/// broker ends its logins. It can be repeated until nothing is left.</summary>
+public sealed class UserRemoval(IUserCluster cluster, string user)
+{
+    private const int MaxRounds = 3;
+
+    private readonly RemovalFindings _findings = new(user);
+
+    /// <exception cref="KafkaException">The user must not be removed, or the controller rejects the request.
+    /// </exception>
+    public async Task<RemovedUser> RunAsync(bool isDryRun)
+    {
+        UserRemovalData? removal = await CallControllerAsync(isDryRun: true);
+        await CallBrokersAsync(removal, isDryRun: true);
+        if (_findings.IsNodeLogin)
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidRequest, $"User {user} cannot be removed, because the nodes themselves use it");
+        }
+
+        removal = isDryRun ? removal : await CallControllerAsync(isDryRun: false);
+        _findings.AddController(removal);
+        if (removal is null)
+        {
+            _findings.AddMechanisms(await (isDryRun ? DescribeCredentialsAsync() : DeleteCredentialsAsync()));
+        }
+
+        if (!isDryRun)
+        {
+            await EndLoginsAsync(removal);
+        }
+
+        return _findings.ToResult(isDryRun);
+    }
+
+    /// <summary>Until its connections are closed, the user may have had the right to set a password, and a new
+    /// controller does not know the removal. So the controller is asked again until it finds nothing.</summary>
+    private async Task EndLoginsAsync(UserRemovalData? removal)
+    {
+        for (int round = 0; round < MaxRounds; round++)
+        {
+            await CallBrokersAsync(removal, isDryRun: false);
+            removal = await CallControllerAsync(isDryRun: false);
+            _findings.AddController(removal);
+            if (removal is null or { Mechanisms: [], TokenIds: [] })
+            {
+                return;
+            }
+        }
+
+        _findings.IsRecreated = true;
+    }
+
+    /// <summary>Returns null if the controller does not know the request.</summary>
+    private Task<UserRemovalData?> CallControllerAsync(bool isDryRun) => cluster.CallControllerAsync(
+        OwnRequests.UserRemoval(new() { User = user, IsDryRun = isDryRun }),
+        (AlterUserScramCredentialsResponse response) =>
+            ResultOf(response, ErrorCode.UnsupportedSaslMechanism, OwnMessages.UserRemoval.Read(response.UnknownTags)));
+
+    // A front end does not see the brokers that lack its listener. The controller names them too.
+    private async Task CallBrokersAsync(UserRemovalData? removal, bool isDryRun)
+    {
+        int[] brokers = [.. (await cluster.ListBrokersAsync()).Union(removal?.BrokerIds ?? [])];
+        UserLoginsData logins = new()
+        {
+            User = user,
+            IsDryRun = isDryRun,
+            MetadataOffset = removal?.MetadataOffset ?? 0,
+        };
+        _findings.AddBrokers(brokers, await Task.WhenAll(brokers.Select(broker => cluster.CallBrokerAsync(
+            broker, OwnRequests.UserLogins(logins), (DescribeUserScramCredentialsResponse response) => Outcome.Of(
+                response.ErrorCode, response.ErrorMessage,
+                OwnMessages.UserLogins.Response.Read(response.UnknownTags))))));
+    }
+
+    private Task<List<string>> DescribeCredentialsAsync() => cluster.CallControllerAsync(
+        new DescribeUserScramCredentialsRequest { Users = [new() { Name = user }] },
+        (DescribeUserScramCredentialsResponse response) => Outcome.Of(
+            response.ErrorCode, response.ErrorMessage,
+            response.Results.SelectMany(result => result.CredentialInfos)
+                .Select(credential => ScramAlgorithm.Find(credential.Mechanism)?.Name).OfType<string>().ToList()));
+
+    // One request may change only one credential of a user.
+    private async Task<List<string>> DeleteCredentialsAsync()
+    {
+        List<string> deleted = [];
+        foreach (ScramAlgorithm algorithm in new[] { ScramAlgorithm.Sha256, ScramAlgorithm.Sha512 })
+        {
+            AlterUserScramCredentialsRequest request = new()
+            {
+                Deletions = [new() { Name = user, Mechanism = algorithm.Number }],
+            };
+            if (await cluster.CallControllerAsync(request, (AlterUserScramCredentialsResponse response) =>
+                ResultOf(response, ErrorCode.ResourceNotFound, response.Results[0].ErrorCode == ErrorCode.None)))
+            {
+                deleted.Add(algorithm.Name);
+            }
+        }
+
+        return deleted;
+    }
+
+    private static Outcome<T> ResultOf<T>(AlterUserScramCredentialsResponse response, ErrorCode expected, T value) =>
+        response.Results[0].ErrorCode == expected
+            ? Outcome.Of(value)
+            : Outcome.Of(response.Results[0].ErrorCode, response.Results[0].ErrorMessage, value);
+}

@@ -1,0 +1,204 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Client;
+using KRaftSharp.Operations.Balancing.Execution;
+using KRaftSharp.Operations.Balancing.Planning;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Placement;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Balancing;
+
+/// <summary>The balancer of the active controller, for one epoch. It checks the cluster, runs what the admin endpoint
+/// has asked for, and finishes what an earlier controller or a killed tool has left. Thread-safe.</summary>
+internal sealed class AutoBalancer : IDisposable
+{
+    private const long WatchMs = 1000;
+
+    /// <summary>A tool that runs reacts to the end of a move or a fence in much less time.</summary>
+    private const long AbandonedMs = 30_000;
+
+    private readonly KafkaNode _node;
+    private readonly BalanceBoard _board;
+    private readonly NodeCluster _cluster;
+    private readonly ILogger _logger;
+    private readonly ITimer _timer;
+    private readonly Lock _lock = new();
+    private volatile bool _isDisposed;
+    private bool _isChecking;
+    private bool _isDue;
+    private HashSet<string> _said = [];
+    private (RunHead? Head, long SinceMs) _waitingTool;
+
+    public AutoBalancer(KafkaNode node, BalanceBoard board, int epoch, ILogger logger)
+    {
+        (_node, _board, _logger, Epoch) = (node, board, logger, epoch);
+        _cluster = new NodeCluster(node, board, () => IsActive);
+        _timer = Time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    public int Epoch { get; }
+
+    /// <summary>The result of the newest survey.</summary>
+    public Finding? Newest { get; private set; }
+
+    /// <summary>The reason why the last check started no move, or null.</summary>
+    public Rest? Rest { get; private set; }
+
+    /// <summary>Receives an exception that only a bug can cause.</summary>
+    public Action<Exception>? Faulted { get; init; }
+
+    private TimeProvider Time => _node.Environment.Time;
+
+    private bool IsActive => !_isDisposed && _node.Quorum.Leader.Epoch == Epoch;
+
+    /// <summary>Checks the cluster now, or after the current check.</summary>
+    public void Wake() => Schedule(0);
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _timer.Dispose();
+        }
+    }
+
+    private void Schedule(long delayMs)
+    {
+        lock (_lock)
+        {
+            _isDue = _isChecking;
+            if (!_isDisposed && !_isChecking)
+            {
+                _timer.Change(TimeExtensions.TimerDelay(delayMs), Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    private void OnTimer()
+    {
+        lock (_lock)
+        {
+            if (_isChecking)
+            {
+                return;
+            }
+
+            _isChecking = true;
+        }
+
+        _ = CheckAndScheduleAsync();
+    }
+
+    private async Task CheckAndScheduleAsync()
+    {
+        try
+        {
+            await CheckAsync();
+        }
+        catch (OperationCanceledException)
+        {
+            // Another node is the active controller now, and continues.
+        }
+        catch (KafkaException error)
+        {
+            BalanceLogMessages.Found(_logger, $"{error.Message}; the next check tries again");
+        }
+        catch (Exception error)
+        {
+            BalanceLogMessages.Failed(_logger, error);
+            Faulted?.Invoke(error);
+        }
+
+        lock (_lock)
+        {
+            _isChecking = false;
+            Schedule(_isDue ? 0 : _board.Options.IntervalMs);
+            if (_board.Record.Head is not null)
+            {
+                Schedule(WatchMs);
+            }
+        }
+    }
+
+    private async Task CheckAsync()
+    {
+        RunRecord record = _board.Record;
+        RunHead? head = record.Head;
+        if (!IsActive || (head is { IsOfTool: true } && !await IsAbandonedAsync(record)))
+        {
+            return;
+        }
+
+        bool isRequested = head?.Owner == RunHead.Request;
+        long rate = head?.Rate ?? _board.Options.ThrottleBytes;
+        RunServices services = new(
+            _cluster, Time, state => Permit(state, isRequested, rate), text => BalanceLogMessages.Found(_logger, text))
+        {
+            Planned = OnPlan,
+        };
+        string owner = isRequested ? RunHead.Request : RunHead.Automatic;
+        BalanceRun run = new(services, RunHead.After(head, owner, rate), drained: []);
+        await run.RunAsync(new CancellationToken(canceled: head is not null && record.StoppedTerm >= head.Term));
+        if (run.FinishedMoves is > 0 and int moves)
+        {
+            BalanceLogMessages.Ended(_logger, moves);
+        }
+
+        Rests(run.Rest);
+    }
+
+    private RunPermit Permit(ClusterState state, bool isRequested, long rate)
+    {
+        if (!IsActive)
+        {
+            throw new OperationCanceledException();
+        }
+
+        RunPermit permit = isRequested ? new(rate) : _board.Permit(state);
+        return permit.Rest == Rest.Off ? permit with { Rate = rate } : permit;
+    }
+
+    /// <summary>True if the tool that owns a run has not reacted for long, although its moves need it.</summary>
+    private async Task<bool> IsAbandonedAsync(RunRecord record)
+    {
+        ClusterState state = await _cluster.DescribeAsync(topics: []);
+        bool isCopying = record.Moves.Count > 0 && record.StoppedTerm < record.Head!.Term
+            && record.Moves.Values.All(move => record.Owns(move.Partition, state) && move.Replicas.All(state.IsLive));
+        if (isCopying || _waitingTool.Head != record.Head)
+        {
+            _waitingTool = (record.Head, Time.MonotonicMs());
+        }
+
+        return Time.MonotonicMs() - _waitingTool.SinceMs >= AbandonedMs;
+    }
+
+    private void Rests(Rest? rest)
+    {
+        if (rest is { Text: var text } && rest != Rest && rest != Rest.Off)
+        {
+            LogLevel level = rest.Cause == Rest.TooManyDead ? LogLevel.Warning : LogLevel.Information;
+            BalanceLogMessages.Rests(_logger, level, text);
+        }
+
+        Rest = rest;
+    }
+
+    private void OnPlan(PlanReport report)
+    {
+        (Rest, Newest) = (null, new(report.Plan.Before, report.Survey.Disks.Values.Sum(disks => disks.StrayBytes)));
+        HashSet<string> subjects = [];
+        foreach ((string subject, string text) in report.Notes())
+        {
+            if (subjects.Add(subject) && !_said.Contains(subject))
+            {
+                BalanceLogMessages.Found(_logger, text);
+            }
+        }
+
+        _said = subjects;
+    }
+
+    /// <summary>The loads and the stray logs of the brokers at one check.</summary>
+    internal sealed record Finding(IReadOnlyList<BrokerLoad> Loads, long StrayBytes);
+}

@@ -1,0 +1,58 @@
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Balancing.Execution;
+using KRaftSharp.Operations.Balancing.Planning;
+using KRaftSharp.Quorum.Placement;
+
+namespace KRaftSharp.Server.Balancing;
+
+/// <summary>Decides whether the automatic mode may start moves, and which brokers it takes for dead.</summary>
+internal static class AutoRules
+{
+    private const int UsualZones = 3;
+
+    /// <param name="fencedMsOf">Returns the time for which a broker has been fenced.</param>
+    public static RunPermit Decide(
+        IReadOnlyList<PlacementBroker> brokers, BalanceOptions options, Func<int, long> fencedMsOf)
+    {
+        // A drained broker is stopped on purpose.
+        PlacementBroker[] members = [.. brokers.Where(broker => !broker.IsCordoned)];
+        int[] fenced = [.. members.Where(broker => broker.IsFenced).Select(broker => broker.Id)];
+        RunPermit permit = new(options.ThrottleBytes);
+        if (!options.IsEnabled)
+        {
+            return permit with { Rest = Rest.Off };
+        }
+
+        int[] awaited = Array.FindAll(fenced, id => options.HealAfterMs < 0 || fencedMsOf(id) < options.HealAfterMs);
+        if (awaited.Length > 0)
+        {
+            string until = options.HealAfterMs < 0
+                ? "healing is off"
+                : $"it counts as dead only after {Amounts.DurationInWords(options.HealAfterMs)}";
+            return permit with { Rest = new(Rest.Fenced, $"broker {awaited[0]} is fenced, and {until}") };
+        }
+
+        return LossOf(members, fenced.Length) is { } loss
+            ? permit with
+            {
+                Rest = new(Rest.TooManyDead, $"{loss}, and healing would fill up the others: start the dead ones, "
+                    + $"or replace their replicas with 'kraftsharp balance --drain {string.Join(',', fenced)}'"),
+            }
+            : permit with { Dead = fenced };
+    }
+
+    private static string? LossOf(PlacementBroker[] members, int dead)
+    {
+        if (dead > 0 && 2 * dead >= members.Length)
+        {
+            return $"{dead} of {members.Length} brokers are dead";
+        }
+
+        // If each of many brokers has a rack of its own, the loss of a rack is only that of a broker.
+        IGrouping<string?, PlacementBroker>[] racks = [.. members.GroupBy(broker => broker.Rack)];
+        return (racks.Length < members.Length || racks.Length <= UsualZones)
+            && Array.Find(racks, rack => rack.Key is not null && rack.All(broker => broker.IsFenced)) is { } lost
+                ? $"all brokers of rack {lost.Key} are dead"
+                : null;
+    }
+}

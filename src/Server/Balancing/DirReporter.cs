@@ -1,0 +1,43 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Operations.Balancing.Planning;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Server.Balancing;
+
+/// <summary>Sends this broker's sizes to a dedicated controller, which may be unable to ask. Thread-safe.</summary>
+internal sealed class DirReporter : IDisposable
+{
+    public const long MaxPeriodMs = 5000;
+
+    private readonly KafkaNode _node;
+    private readonly ITimer _timer;
+
+    public DirReporter(KafkaNode node, long periodMs)
+    {
+        _node = node;
+        _timer = node.Environment.Time.CreateTimer(
+            _ => Send(), null, TimeSpan.Zero, TimeSpan.FromMilliseconds(periodMs));
+    }
+
+    public void Dispose() => _timer.Dispose();
+
+    private void Send()
+    {
+        int id = _node.Config.NodeId;
+        long epoch = _node.Image.Cluster.Broker(id)?.Epoch ?? -1;
+        DescribeLogDirsRequest request = BrokerDisks.Request(null);
+        NodeCluster.RequestsOf(_node).Send<DescribeLogDirsResponse>(id, request, short.MaxValue, dirs =>
+        {
+            // The next report makes up for a failure.
+            if (dirs is not null)
+            {
+                AssignReplicasToDirsRequest carrier =
+                    new() { BrokerId = id, BrokerEpoch = epoch, UnknownTags = OwnMessages.DirReport.ToFields(dirs) };
+                _node.ToController.Send(
+                    carrier, AssignReplicasToDirsRequest.HighestVersion,
+                    TimeSpan.FromMilliseconds(MaxPeriodMs), static result => result.Dispose());
+            }
+        });
+    }
+}

@@ -1,0 +1,106 @@
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Tiering.Catalog;
+
+/// <summary>The file with a node's <see cref="CatalogSnapshot"/>. Thread-safe.</summary>
+/// <remarks>The file only saves time, so it is not flushed, and no failure of it stops the node.</remarks>
+internal sealed class SnapshotFile(CatalogServices services, CatalogState state)
+{
+    public const string Name = "remote-segments.snapshot";
+
+    private const int MinRecordsBetween = 1000;
+
+    private readonly Lock _lock = new();
+    private readonly string _path = $"{services.Directory}/{Name}";
+    private long _savedAtRecord;
+    private bool _isClosed;
+
+    /// <summary>Returns the snapshot if it is intact and of this topic, otherwise null.</summary>
+    public CatalogSnapshot? Read(Uuid topicId)
+    {
+        lock (_lock)
+        {
+            try
+            {
+                if (_isClosed || !services.Storage.FileExists(_path))
+                {
+                    return null;
+                }
+
+                CatalogSnapshot? snapshot = CatalogSnapshot.Decode(services.Storage.ReadAllBytes(_path));
+                if (snapshot?.TopicId == topicId && snapshot.Positions.Count == state.PartitionCount)
+                {
+                    return snapshot;
+                }
+
+                CatalogLogMessages.SnapshotIgnored(
+                    services.Logger, _path, snapshot is null ? "it is damaged" : "it was made from another topic");
+            }
+            catch (StorageException error)
+            {
+                CatalogLogMessages.SnapshotIgnored(services.Logger, _path, error.Message);
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>Saves if the new records are a tenth of the segments, so that each record costs the same.</summary>
+    public void SaveIfDue()
+    {
+        if (IsDue() && _lock.TryEnter())
+        {
+            try
+            {
+                Save();
+            }
+            finally
+            {
+                _lock.Exit();
+            }
+        }
+
+        bool IsDue() => state.RecordCount - Interlocked.Read(ref _savedAtRecord)
+            >= Math.Max(MinRecordsBetween, state.SegmentCount / 10);
+    }
+
+    /// <summary>Saves for the last time. No disk access follows.</summary>
+    public void Close()
+    {
+        lock (_lock)
+        {
+            Save();
+            _isClosed = true;
+        }
+    }
+
+    private void Save()
+    {
+        long records = state.RecordCount;
+        if (_isClosed || Interlocked.Exchange(ref _savedAtRecord, records) == records)
+        {
+            return;
+        }
+
+        try
+        {
+            string temporary = _path + ".tmp";
+            using (IStorageFile file = services.Storage.Open(temporary, StorageOpenMode.CreateOrTruncate))
+            {
+                long position = 0;
+                state.Capture().Encode(piece =>
+                {
+                    file.Write(piece.Span, position);
+                    position += piece.Length;
+                });
+            }
+
+            services.Storage.Rename(temporary, _path);
+        }
+        catch (StorageException error)
+        {
+            CatalogLogMessages.SnapshotNotSaved(services.Logger, _path, error.Message);
+        }
+    }
+}

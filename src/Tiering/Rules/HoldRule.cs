@@ -1,0 +1,33 @@
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Tiering.Rules;
+
+/// <summary>Decides whether a topic's configs are a user's wish to delete, or the result of lost metadata.</summary>
+internal static class HoldRule
+{
+    private const string EnableKey = "remote.storage.enable";
+
+    private static readonly string[] DeletingKeys = [EnableKey, "retention.ms", "retention.bytes", "cleanup.policy"];
+
+    public static TieringState StateOf(ConfigsImage configs, string topic)
+    {
+        if (IsTrue(EnableKey))
+        {
+            return TieringState.On;
+        }
+
+        return IsTrue("remote.log.delete.on.disable") ? TieringState.SwitchedOff : TieringState.Lost;
+
+        bool IsTrue(string key) =>
+            bool.TryParse(configs.For(ConfigResource.Topic(topic)).GetValueOrDefault(key), out bool value) && value;
+    }
+
+    /// <summary>Tests that a description is from metadata that is lost, and had other rules for deleting.</summary>
+    /// <remarks>A broker's epoch is the offset of its registration. If the described metadata reaches past that offset
+    /// and lacks the epoch, the cluster has continued from an older copy.</remarks>
+    public static bool HasLostConfigs(LogDescription stored, long? brokerEpoch, IEnumerable<DescribedConfig> configs) =>
+        brokerEpoch is { } epoch && epoch < stored.MetadataEnd && stored.BrokerEpochs?.Contains(epoch) == false
+        && configs.Any(now => DeletingKeys.Contains(now.Name)
+            && Array.Exists(stored.Configs, old => old.Name == now.Name && old.Value != now.Value));
+}

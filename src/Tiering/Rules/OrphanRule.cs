@@ -1,0 +1,37 @@
+using KRaftSharp.Log.Remote;
+
+namespace KRaftSharp.Tiering.Rules;
+
+/// <summary>Decides whether objects that the catalog does not list may be deleted.</summary>
+/// <remarks>Being unlisted is no proof: the catalog may have lost records, or the objects may be another cluster's.
+/// </remarks>
+internal static class OrphanRule
+{
+    /// <summary>The time after which no upload is still running.</summary>
+    public static readonly TimeSpan MaxUploadTime = TimeSpan.FromDays(1);
+
+    /// <summary>The time for which the mark of a deletion stays, so that late uploads are deleted too.</summary>
+    public static readonly TimeSpan MarkLifetime = TimeSpan.FromDays(7);
+
+    private const int ObjectsPerSegment = 3;
+
+    /// <summary>Tests that the objects of one segment are the old remains of an upload, which no node can read.
+    /// </summary>
+    /// <param name="age">The time since the last of them was written.</param>
+    public static bool IsFragment(int objectCount, TimeSpan age) =>
+        objectCount < ObjectsPerSegment && age > MaxUploadTime;
+
+    /// <summary>Tests that each record of a whole segment was deleted, or has a listed copy of the same lineage.
+    /// </summary>
+    public static bool IsReplaced(RemoteSegment segment, RemoteSegmentList listed, long logStartOffset) =>
+        listed.In(segment.Epochs, segment.EndOffset + 1).ReadableEnd(Math.Max(segment.StartOffset, logStartOffset))
+        > segment.EndOffset;
+
+    /// <summary>Tests that the first live offset of an unfinished upload has another copy.</summary>
+    public static bool IsReplaced(long startOffset, RemoteSegmentList listed, long logStartOffset)
+    {
+        long offset = Math.Max(startOffset, logStartOffset);
+        return listed.All.Any(segment => segment.State == RemoteSegmentState.CopyFinished
+            && segment.StartOffset <= offset && offset <= segment.EndOffset);
+    }
+}

@@ -1,0 +1,13 @@
+namespace KRaftSharp.Tiering.Rules;
+
+/// <summary>The meaning of a topic's configs for its objects in the store.</summary>
+internal enum TieringState
+{
+    On,
+
+    /// <summary>A user has asked to delete the objects (KIP-950).</summary>
+    SwitchedOff,
+
+    /// <summary>The topic is not tiered, and nothing shows that a user has switched it off.</summary>
+    Lost,
+}

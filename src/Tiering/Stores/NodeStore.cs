@@ -1,0 +1,148 @@
+using System.Text;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Log.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Tiering.Stores;
+
+/// <summary>The store of a node, with its trial at the start.</summary>
+/// <remarks>A store that has never passed the trial on this node must pass it before the node joins: its config is
+/// probably wrong. One that has passed is not waited for, so a node restarts and takes writes while it is down.
+/// </remarks>
+internal sealed class NodeStore : IDisposable
+{
+    /// <summary>The file in the metadata directory that names the store which has passed.</summary>
+    public const string MarkerFile = "kraftsharp-remote-store";
+
+    private static readonly TimeSpan FirstTrialTimeout = TimeSpan.FromSeconds(60);
+
+    private readonly CancellationTokenSource _stopped = new();
+    private readonly StoreServices _services;
+    private readonly string _marker;
+    private readonly string _trialKey;
+    private readonly string? _place;
+    private readonly string? _provenPlace;
+
+    /// <exception cref="NodeConfigException">The driver cannot use the config.</exception>
+    public NodeStore(NodeConfig node, StoreConfig config, StoreServices services)
+    {
+        (_services, Layout) = (services, config.Layout);
+        _marker = $"{node.MetadataDirectory}/{MarkerFile}";
+        _trialKey = $"{Layout.KeyPrefix}kraftsharp/trial-{node.NodeId}";
+        _place = config.Address is null ? null : $"{config.Address}/{Layout.KeyPrefix}".TrimEnd('/');
+        _provenPlace = services.Storage.FileExists(_marker)
+            ? Encoding.UTF8.GetString(services.Storage.ReadAllBytes(_marker)).Trim()
+            : null;
+        try
+        {
+            Store = new WatchedStore(services.Open(config.Address, _place != _provenPlace), services.Time);
+        }
+        catch (FormatException error)
+        {
+            throw new NodeConfigException($"The store of tiered storage cannot be opened: {error.Message}.");
+        }
+    }
+
+    public WatchedStore Store { get; }
+
+    public LayoutOptions Layout { get; }
+
+    /// <summary>False for a store that the host has supplied, which cannot be wrong or out of reach.</summary>
+    public bool IsConfigured => _place is not null;
+
+    /// <summary>Ends when the store is disposed.</summary>
+    public CancellationToken Stopped => _stopped.Token;
+
+    /// <summary>Completes when the node may join its cluster.</summary>
+    /// <exception cref="NodeConfigException">The store is new to this node, and has failed the trial.</exception>
+    public async Task StartAsync()
+    {
+        if (_place is null)
+        {
+            return;
+        }
+
+        if (_place == _provenPlace)
+        {
+            _ = TryKnownAsync();
+            return;
+        }
+
+        try
+        {
+            await TryAsync().WaitAsync(FirstTrialTimeout, _services.Time);
+        }
+        catch (Exception error) when (error is ObjectStoreException or TimeoutException)
+        {
+            string cause = error is TimeoutException ? $"{Store.Name} does not respond" : error.Message;
+            throw new NodeConfigException($"The store of tiered storage has failed its trial. {cause}. Check its URL, "
+                + "its login, and the rights to write, read, list and delete. Once a store has passed, this node "
+                + "also starts while it is down.");
+        }
+
+        if (_provenPlace is not null)
+        {
+            StoreLogMessages.Moved(_services.Logger, _provenPlace, _place);
+        }
+
+        _services.Storage.WriteAtomically(_marker, Encoding.UTF8.GetBytes(_place + "\n"));
+        StoreLogMessages.Passed(_services.Logger, Store.Name);
+    }
+
+    /// <summary>Makes calls whose results <see cref="Store"/> judges: one of every kind, or only a read.</summary>
+    public async Task ProbeAsync(bool isFull)
+    {
+        try
+        {
+            if (isFull)
+            {
+                await TryAsync();
+                await Store.AbortWritesAsync(_trialKey, DateTimeOffset.UnixEpoch, Stopped);
+            }
+            else
+            {
+                await Store.ReadAsync(_trialKey, 0, new byte[1], Stopped);
+            }
+        }
+        catch (ObjectStoreException)
+        {
+            // The store has noted it.
+        }
+    }
+
+    /// <param name="node">The node that uses this store.</param>
+    public StoreMonitor MonitorFor(KafkaNode node) =>
+        new(this, node, node.TierStats()!, _services.Time, _services.Logger);
+
+    public void Dispose()
+    {
+        _stopped.Cancel();
+        Store.Dispose();
+    }
+
+    private Task TryAsync() => StoreTrial.RunAsync(Store, _trialKey, (ulong)Random.Shared.NextInt64(), Stopped);
+
+    private async Task TryKnownAsync()
+    {
+        try
+        {
+            await TryAsync();
+            StoreLogMessages.Passed(_services.Logger, Store.Name);
+        }
+        catch (ObjectStoreException error)
+        {
+            StoreLogMessages.Failed(_services.Logger, error.Message);
+        }
+    }
+}
+
+/// <summary>The objects that a <see cref="NodeStore"/> works with.</summary>
+/// <param name="Open">Opens the store of an address, and may create its folder. No address means the host's store.
+/// </param>
+/// <param name="Storage">The file system of the node's directories.</param>
+internal sealed record StoreServices(
+    Func<StoreAddress?, bool, IObjectStore> Open, IStorage Storage, TimeProvider Time, ILogger Logger);

@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Tiering.Stores;
+
+/// <summary>Log messages about the store of tiered storage.</summary>
+internal static partial class StoreLogMessages
+{
+    [LoggerMessage(4860, LogLevel.Information, "the store {Store} has passed its trial: write, read, list and delete")]
+    public static partial void Passed(ILogger logger, string store);
+
+    [LoggerMessage(4861, LogLevel.Warning,
+        "the store has failed its trial; the node starts, because this store has passed before: {Cause}")]
+    public static partial void Failed(ILogger logger, string cause);
+
+    [LoggerMessage(4862, LogLevel.Warning,
+        "the store was {Old} and is now {New}; remote records are unreadable unless their objects were moved too")]
+    public static partial void Moved(ILogger logger, string old, string @new);
+
+    [LoggerMessage(4863, LogLevel.Warning, "tiered storage has a fault, and records stay on the local disks: {Cause}")]
+    public static partial void Faulty(ILogger logger, string? cause);
+
+    [LoggerMessage(4864, LogLevel.Information, "the store {Store} works again")]
+    public static partial void Recovered(ILogger logger, string store);
+}

@@ -1,0 +1,149 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
+
+namespace KRaftSharp.Tiering.Tasks;
+
+/// <summary>Handles the partitions in the store that the metadata lacks: deletes those with a proof of their deletion,
+/// and reports the others as strays. One run at a time.</summary>
+/// <remarks>The catalog is the list of this work, so it needs no replica and survives every crash. The leader of the
+/// catalog's partition does it.</remarks>
+internal sealed class DeletedTopics(TierServices services, SegmentRemover remover, DeletionProofs proofs)
+{
+    // That leader can be a Kafka broker, which does not do this work.
+    private const long TakeOverMs = 5 * 60_000;
+
+    private readonly ConcurrentQueue<RemotePartition> _reported = [];
+
+    // The partitions that a listing of the store has shown, and the catalog has not.
+    private readonly HashSet<RemotePartition> _unlisted = [];
+
+    // The time at which current metadata first lacked each partition.
+    private Dictionary<RemotePartition, long> _goneMs = [];
+    private long _searchedProofs;
+    private volatile RemotePartition[] _strays = [];
+
+    /// <summary>The partitions without a proof at the last run. Any thread.</summary>
+    public IReadOnlyList<RemotePartition> Strays => _strays;
+
+    public static bool IsGone(RemotePartition partition, MetadataImage image) =>
+        image.Topics.Partition(partition.TopicId, partition.Index) is null;
+
+    /// <summary>Gives the next run a partition that has objects. Any thread.</summary>
+    public void Report(RemotePartition partition) => _reported.Enqueue(partition);
+
+    public async Task RunAsync()
+    {
+        List<RemotePartition> gone = await FindGoneAsync();
+        List<RemotePartition> proven = gone.Count == 0 ? [] : await proofs.ProveAsync(gone);
+
+        // Only from the second run on, because another node may be about to write the mark.
+        await KeepAsync([.. gone.Except(proven).Where(_goneMs.ContainsKey)]);
+        if (!gone.TrueForAll(_goneMs.ContainsKey))
+        {
+            // The topic may be newer than this node's image.
+            await services.CurrentImageAsync();
+        }
+
+        (MetadataImage image, long nowMs) = (services.Image(), services.Time.MonotonicMs());
+        _goneMs = gone.Where(one => IsGone(one, image))
+            .ToDictionary(static one => one, one => _goneMs.GetValueOrDefault(one, nowMs));
+        foreach (RemotePartition[] some in proven.Where(_goneMs.ContainsKey)
+            .Where(one => _unlisted.Contains(one) || LeadsCatalogOf(one, image) || nowMs - _goneMs[one] >= TakeOverMs)
+            .Chunk(services.Options().MaxExpirations))
+        {
+            await Task.WhenAll(some.Select(RemoveAsync));
+            _unlisted.ExceptWith(some);
+        }
+    }
+
+    private async Task<List<RemotePartition>> FindGoneAsync()
+    {
+        // A deleted topic without segments has only its descriptions.
+        if (proofs.Count is var count && count != _searchedProofs && services.Image().Provenance.EndOffset > 0)
+        {
+            await foreach (ObjectEntry entry in services.Objects.ListAsync(services.Own.Topics, services.Stopping))
+            {
+                if (services.Own.PartitionOf(entry.Key) is { } described)
+                {
+                    Report(described);
+                }
+            }
+
+            _searchedProofs = count;
+        }
+
+        while (_reported.TryDequeue(out RemotePartition? reported))
+        {
+            _unlisted.Add(reported);
+        }
+
+        (MetadataImage image, IReadOnlyList<RemotePartition> listed) = (services.Image(), services.Catalog.Partitions);
+        _unlisted.ExceptWith(listed);
+        _unlisted.RemoveWhere(partition => !IsGone(partition, image));
+        return [.. listed.Where(partition => IsGone(partition, image)), .. _unlisted];
+    }
+
+    private async Task KeepAsync(RemotePartition[] strays)
+    {
+        foreach (IGrouping<string, RemotePartition> topic in strays.Except(_strays).GroupBy(static one => one.Topic))
+        {
+            // If the topic gets this partition again, its new log must not expire the old segments.
+            foreach (RemotePartition lost in topic.Where(one => services.Image().Topics.ById.ContainsKey(one.TopicId)))
+            {
+                await services.Own.MarkAsync(services.Own.HoldOf(lost), services.Stopping);
+            }
+
+            TierLogMessages.KeepsStrays(services.Logger, topic.Key);
+        }
+
+        _strays = strays;
+    }
+
+    private bool LeadsCatalogOf(RemotePartition partition, MetadataImage image) =>
+        image.Topics.TryGet(TopicNames.RemoteLogMetadata, out TopicImage? topic)
+        && topic.Partitions.GetValueOrDefault(
+            CoordinatorPartition.OfRemoteLog(partition.TopicId, partition.Index, topic.Partitions.Count))?.Leader
+        == services.BrokerId;
+
+    private async Task RemoveAsync(RemotePartition partition)
+    {
+        RemoteSegmentList listed =
+            await services.Catalog.CatchUpAsync(partition.TopicId, partition.Index, services.Stopping);
+        if (listed.All is not [.., var last])
+        {
+            await EmptyFolderAsync(partition);
+            return;
+        }
+
+        foreach (RemoteSegment[] batch in listed.All.SkipLast(1).Chunk(SegmentRemover.BatchSize))
+        {
+            await remover.RemoveAsync(batch, services.Stopping);
+        }
+
+        // The last record keeps the partition on the list of work, so it goes after all objects.
+        await services.Catalog.RecordAsync(last with { State = RemoteSegmentState.DeleteStarted }, services.Stopping);
+        await EmptyFolderAsync(partition);
+        await remover.RemoveAsync([last with { State = RemoteSegmentState.DeleteStarted }], services.Stopping);
+    }
+
+    private async Task EmptyFolderAsync(RemotePartition partition)
+    {
+        string folder = ObjectNames.FolderOf(services.KeyPrefix, partition.Topic, partition.TopicId, partition.Index);
+        await remover.AbortWritesAsync(folder, DateTimeOffset.MaxValue, services.Stopping);
+        List<string> keys = [services.Own.DescriptionOf(partition), services.Own.HoldOf(partition)];
+        await foreach (ObjectEntry entry in services.Objects.ListAsync(folder, services.Stopping))
+        {
+            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out _))
+            {
+                keys.Add(entry.Key);
+            }
+        }
+
+        await services.Objects.DeleteAsync(keys, services.Stopping);
+    }
+}

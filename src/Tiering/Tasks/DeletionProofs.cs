@@ -1,0 +1,56 @@
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Tiering.Tasks;
+
+/// <summary>The proofs that somebody has deleted a topic. Thread-safe.</summary>
+/// <remarks>Its absence from the metadata is none, because the metadata can be an older copy. The proof is its
+/// RemoveTopicRecord. A snapshot drops that record, so a node that has read it leaves a mark in the store. The tool
+/// writes such marks for strays.</remarks>
+internal sealed class DeletionProofs(TierServices services, PrefixClaim claim)
+{
+    private const int MaxRemembered = 100_000;
+
+    private readonly Lock _lock = new();
+    private readonly Queue<Uuid> _removed = [];
+    private long _count;
+
+    /// <summary>The number of records that this node has read since its start.</summary>
+    public long Count => Interlocked.Read(ref _count);
+
+    public void OnTopicRemoved(Uuid topicId)
+    {
+        lock (_lock)
+        {
+            _removed.Enqueue(topicId);
+            if (Interlocked.Increment(ref _count) > MaxRemembered)
+            {
+                _removed.Dequeue();
+            }
+        }
+    }
+
+    /// <summary>Returns the partitions with a proof. Each has a mark in the store afterwards.</summary>
+    public async Task<List<RemotePartition>> ProveAsync(List<RemotePartition> partitions)
+    {
+        await claim.VerifyAsync();
+        HashSet<string> marks = [];
+        await foreach (ObjectEntry entry in services.Objects.ListAsync(services.Own.Deletions, services.Stopping))
+        {
+            marks.Add(entry.Key);
+        }
+
+        Uuid[] read;
+        lock (_lock)
+        {
+            read = [.. _removed.Intersect(partitions.Select(static partition => partition.TopicId))];
+        }
+
+        foreach (string key in read.Select(topicId => services.Own.DeletionOf(topicId)).Where(marks.Add))
+        {
+            await services.Own.MarkAsync(key, services.Stopping);
+        }
+
+        return partitions.FindAll(partition => marks.Overlaps(services.Own.DeletionsOf(partition)));
+    }
+}

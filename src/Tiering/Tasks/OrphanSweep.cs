@@ -1,0 +1,155 @@
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Tiering.Rules;
+
+namespace KRaftSharp.Tiering.Tasks;
+
+/// <summary>Compares the store with the catalog, and deletes what late writes of failed copies have left.</summary>
+/// <remarks>It leaves the partitions that the metadata lacks to <see cref="DeletedTopics"/>.</remarks>
+internal sealed class OrphanSweep(
+    TierServices services, PrefixClaim claim, SegmentRemover remover, DeletedTopics deleted)
+{
+    private volatile string[] _unlistedTopics = [];
+
+    /// <summary>The topics with records that the catalog lacks, at the last run. Any thread.</summary>
+    public IReadOnlyList<string> UnlistedTopics => _unlistedTopics;
+
+    private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(services.Time.ExpiryClockMs());
+
+    public async Task RunAsync()
+    {
+        claim.Doubt();
+        await claim.VerifyAsync();
+        await services.Catalog.CatchUpAllAsync(services.Stopping);
+        List<StoredObject> unlisted = [];
+        HashSet<RemotePartition> gone = [];
+        List<string> oldMarks = [];
+        await foreach (ObjectEntry entry in services.Objects.ListAsync(services.KeyPrefix, services.Stopping))
+        {
+            if (services.Own.PartitionOf(entry.Key) is { } owner && DeletedTopics.IsGone(owner, services.Image()))
+            {
+                gone.Add(owner);
+            }
+            else if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name) && IsUnlisted(name))
+            {
+                unlisted.Add(new StoredObject(name, entry.Key, Now - entry.WrittenAt));
+            }
+            else if (entry.Key.StartsWith(services.Own.Deletions, StringComparison.Ordinal)
+                && Now - entry.WrittenAt > OrphanRule.MarkLifetime)
+            {
+                oldMarks.Add(entry.Key);
+            }
+        }
+
+        gone.ToList().ForEach(deleted.Report);
+
+        // A copy is recorded before its first write, so the catalog now has each one that ran during the listing.
+        await services.Catalog.CatchUpAllAsync(services.Stopping);
+        await DeleteOrphansAsync(unlisted.Where(one => IsUnlisted(one.Name))
+            .GroupBy(static one => one.Key[..one.Key.LastIndexOf('.')], StringComparer.Ordinal));
+        gone.UnionWith(services.Catalog.Partitions.Where(one => DeletedTopics.IsGone(one, services.Image())));
+        if (oldMarks.Except(gone.SelectMany(services.Own.DeletionsOf)).ToArray() is [_, ..] spent)
+        {
+            await services.Objects.DeleteAsync(spent, services.Stopping);
+        }
+
+        DateTimeOffset before = Now - OrphanRule.MaxUploadTime;
+        foreach (RemotePartition partition in services.Catalog.Partitions)
+        {
+            await remover.AbortWritesAsync(
+                ObjectNames.FolderOf(services.KeyPrefix, partition.Topic, partition.TopicId, partition.Index), before,
+                services.Stopping);
+        }
+    }
+
+    private bool IsUnlisted(ObjectName name) =>
+        services.Catalog.SegmentsOf(name.TopicId, name.Partition) is { } listed && listed.Find(name.SegmentId) is null;
+
+    private async Task DeleteOrphansAsync(IEnumerable<IEnumerable<StoredObject>> segments)
+    {
+        (List<string> orphans, List<StoredObject> kept) = ([], []);
+        foreach (IEnumerable<StoredObject> objects in segments)
+        {
+            // An upload writes the manifest last. With it and the log, a restore can read the records.
+            StoredObject last = objects.MinBy(static one => one.Age.Ticks)!;
+            bool hasRecords = objects.Any(static one => one.Key.EndsWith(ObjectNames.Log, StringComparison.Ordinal));
+            bool isWhole = hasRecords
+                && objects.Any(static one => one.Key.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal));
+            if (isWhole ? await IsReplacedAsync(last.Name) : await IsFailedUploadAsync(last, objects.Count()))
+            {
+                orphans.AddRange(objects.Select(static one => one.Key));
+            }
+            else if (isWhole || (hasRecords && last.Age > OrphanRule.MaxUploadTime))
+            {
+                kept.AddRange(objects);
+            }
+        }
+
+        _unlistedTopics = [.. kept.Select(static one => one.Name.Topic).Distinct()];
+        if (kept.Count > 0)
+        {
+            TierLogMessages.UnknownObjects(services.Logger, kept.Count, kept[0].Key);
+        }
+
+        if (orphans.Count > 0)
+        {
+            await services.Objects.DeleteAsync(orphans, services.Stopping);
+            TierLogMessages.Swept(services.Logger, orphans.Count);
+        }
+    }
+
+    private RemoteSegmentList ListOf(ObjectName name) =>
+        services.Catalog.SegmentsOf(name.TopicId, name.Partition) ?? RemoteSegmentList.Empty;
+
+    // Under a hold, a log without its manifest can be the only copy of its records, however old it is.
+    private async Task<bool> IsFailedUploadAsync(StoredObject last, int count) => services.Catalog.IsComplete
+        && await LogStartAsync(last.Name) is { } start
+        && (OrphanRule.IsFragment(count, last.Age)
+            || OrphanRule.IsReplaced(last.Name.StartOffset, ListOf(last.Name), start));
+
+    // If this node has missed records, other nodes may use the segment. Then only the log start counts.
+    private async Task<bool> IsReplacedAsync(ObjectName name) => await LogStartAsync(name) is { } start
+        && await services.Segments.TryDescribeAsync(name, services.Stopping) is { } segment
+        && OrphanRule.IsReplaced(segment, services.Catalog.IsComplete ? ListOf(name) : RemoteSegmentList.Empty, start);
+
+    /// <summary>Returns null if the start is unknown, or proves no deletion.</summary>
+    private async Task<long?> LogStartAsync(ObjectName name)
+    {
+        MetadataImage image = services.Image();
+        RemotePartition owner = new(name.Topic, name.TopicId, name.Partition);
+        if (HoldRule.StateOf(image.Configs, name.Topic) == TieringState.Lost)
+        {
+            await HoldIfLostAsync(owner);
+            return null;
+        }
+
+        if (image.Topics.Partition(name.TopicId, name.Partition) is not { } partition
+            || await services.Own.IsHeldAsync(owner, services.Stopping))
+        {
+            return null;
+        }
+
+        var response = await services.Brokers.SendAsync<ListOffsetsResponse>(
+            partition.Leader, PeerMessages.ListOffsets([(name.Topic, name.Partition)], PeerMessages.Earliest));
+        return response is { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } start] }] }
+            ? start.Offset
+            : null;
+    }
+
+    // The leader cannot do it, because the catalog shows it no segments.
+    private async Task HoldIfLostAsync(RemotePartition partition)
+    {
+        if (!await services.Own.IsHeldAsync(partition, services.Stopping)
+            && HoldRule.StateOf((await services.CurrentImageAsync()).Configs, partition.Topic) == TieringState.Lost)
+        {
+            await services.Own.MarkAsync(services.Own.HoldOf(partition), services.Stopping);
+        }
+    }
+
+    private sealed record StoredObject(ObjectName Name, string Key, TimeSpan Age);
+}

@@ -1,0 +1,38 @@
+using KRaftSharp.Log.Remote;
+
+namespace KRaftSharp.Tiering.Tasks;
+
+/// <summary>Work that each round starts, unless it is still running. It keeps its last error. Thread-safe.</summary>
+/// <param name="name">The subject of a log message, such as "orders-0: copying".</param>
+internal sealed class TierJob(string name, Func<Task> work, TierServices services, PrefixClaim claim)
+{
+    private int _isRunning;
+    private volatile string? _error;
+
+    /// <summary>The cause for which the last run failed, or null.</summary>
+    public string? Error => _error;
+
+    public void Start()
+    {
+        if (Interlocked.Exchange(ref _isRunning, 1) == 0)
+        {
+            _ = RunAsync();
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        ObjectStoreException? error = await services.AttemptAsync(work);
+        if (error is not null)
+        {
+            claim.Doubt();
+            if (_error is null)
+            {
+                TierLogMessages.JobFailed(services.Logger, name, error.Message);
+            }
+        }
+
+        _error = error?.Message;
+        Volatile.Write(ref _isRunning, 0);
+    }
+}

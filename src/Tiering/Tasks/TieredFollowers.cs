@@ -1,0 +1,63 @@
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Replication.Fetching;
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Tiering.Status;
+
+namespace KRaftSharp.Tiering.Tasks;
+
+/// <summary>Lets followers skip the records that are in the store, and repeats their attempts. Thread-safe.</summary>
+internal sealed class TieredFollowers(TierServices services) : ITieredFollowers
+{
+    private const int FirstPauseMs = 20;
+    private const int MaxPauseMs = 1000;
+
+    // After this time a follower fetches again. If the leader has the records, it gets in sync without the store.
+    private const int PatienceMs = 10_000;
+
+    public void SkipAhead(FetchedPartition fetched, Action<FetchedPartition> ended) =>
+        _ = SkipAheadAsync(fetched, isMoved: true, ended);
+
+    public bool TrySkipAhead(FetchedPartition fetched, Action<FetchedPartition> ended)
+    {
+        Partition partition = fetched.Partition;
+        if (!partition.Log.Options.IsTiered || !SkipsAll(partition) || partition.View.Isr.Contains(services.BrokerId))
+        {
+            return false;
+        }
+
+        _ = SkipAheadAsync(fetched, isMoved: false, ended);
+        return true;
+    }
+
+    private bool SkipsAll(Partition partition) =>
+        partition.Log.LogStartOffset == partition.Log.LogEndOffset && services.Options().FollowerStartsAtLastTiered;
+
+    private async Task SkipAheadAsync(FetchedPartition fetched, bool isMoved, Action<FetchedPartition> ended)
+    {
+        using CancellationTokenSource patience = new(TimeSpan.FromMilliseconds(PatienceMs), services.Time);
+        CancellationToken limit = isMoved ? services.Stopping : patience.Token;
+        Backoff backoff = new(services.Time, FirstPauseMs, MaxPauseMs) { TimeoutMs = PatienceMs };
+        ObjectStoreException? error;
+        bool isDone = false;
+        do
+        {
+            FollowerStart attempt = new(fetched, services, limit);
+            error = await services.AttemptAsync(
+                async () => isDone = await attempt.RunAsync(SkipsAll(fetched.Partition)).WaitAsync(limit));
+            if (error is not null)
+            {
+                services.Stats.Add(fetched.Partition.TopicPartition.Topic, TierCounter.BuildStateErrors);
+            }
+        }
+        while (!isDone && !fetched.IsRemoved && !services.Stopping.IsCancellationRequested
+            && await backoff.WaitAsync());
+
+        if (error is not null)
+        {
+            TierLogMessages.StartFailed(services.Logger, fetched.Partition.TopicPartition, error.Message);
+        }
+
+        ended(fetched);
+    }
+}

@@ -1,0 +1,194 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Tiering.Status;
+using KRaftSharp.Tiering.Tasks;
+
+namespace KRaftSharp.Tiering;
+
+/// <summary>Runs a broker's tiered storage in rounds: it tells each log what is in the store, and starts the jobs that
+/// copy and delete (KIP-405).</summary>
+/// <remarks>Each job runs by itself, so one that waits for the store delays no other, and no request.</remarks>
+internal sealed class TierManager : IDisposable
+{
+    // Ten minutes and six hours, at the default interval.
+    private const int FirstSweepRound = 20;
+    private const int RoundsPerSweep = 720;
+
+    private readonly TierServices _services;
+    private readonly ReplicaManager _replicas;
+    private readonly PrefixClaim _claim;
+    private readonly SegmentRemover _remover;
+    private readonly SegmentCopier _copier;
+    private readonly SeenCopies _seen;
+    private readonly DeletedTopics _deleted;
+    private readonly OrphanSweep _orphans;
+    private readonly TierJob _claiming;
+    private readonly TierJob _seeing;
+    private readonly TierJob _deletedTopics;
+    private readonly TierJob _sweep;
+    private readonly ConcurrentDictionary<Partition, LeaderJobs> _led = new();
+    private readonly Strand _strand;
+    private readonly ITimer _timer;
+    private long _rounds;
+
+    public TierManager(TierServices services, ReplicaManager replicas, PrefixClaim claim, DeletionProofs proofs)
+    {
+        (_services, _replicas, _claim) = (services, replicas, claim);
+        _remover = new SegmentRemover(services, claim);
+        _copier = new SegmentCopier(services, claim, _remover);
+        _seen = new SeenCopies(services);
+        _deleted = new DeletedTopics(services, _remover, proofs);
+        _orphans = new OrphanSweep(services, claim, _remover, _deleted);
+        _claiming = NewJob("the check of the store's owner", claim.VerifyAsync);
+        _seeing = NewJob("the check of other brokers' copies", _seen.SearchAsync);
+        _deletedTopics = NewJob("the cleanup after deleted topics", _deleted.RunAsync);
+        _sweep = NewJob("the search for orphans in the store", _orphans.RunAsync);
+        _strand = new Strand { OnFatalError = services.OnFatalError, Dispatcher = services.Offload };
+        _timer = services.Time.CreateTimer(
+            _ => _strand.Post(RunRound), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        services.Stats.Partitions = Describe;
+        services.Stats.Strays = Strays;
+        services.Stats.TaskLoad = () => Math.Min(1, (_copier.Slots.Running + _remover.Slots.Running)
+            / ((double)services.Options().MaxCopies + services.Options().MaxExpirations));
+        services.Catalog.Changed += changed =>
+        {
+            if (replicas.Get(changed.TopicId, changed.Index) is { } partition)
+            {
+                Refresh(partition);
+            }
+        };
+    }
+
+    public void Start()
+    {
+        TimeSpan interval = TimeExtensions.TimerDelay(_services.Options().TaskIntervalMs);
+        _timer.Change(interval, interval);
+    }
+
+    public void Dispose()
+    {
+        _timer.Dispose();
+        _strand.Post(() => EndJobs(static _ => true));
+    }
+
+    private TierJob NewJob(string name, Func<Task> work) => new(name, work, _services, _claim);
+
+    private void RunRound()
+    {
+        if (_services.Stopping.IsCancellationRequested)
+        {
+            return;
+        }
+
+        _claiming.Start();
+        _seeing.Start();
+        _services.Stats.Blocked = _claim.Error ?? _services.Catalog.Error ?? _seen.Error;
+        EndJobs(static partition => !partition.View.IsLeader);
+        foreach (Partition partition in _replicas.Partitions.Where(UsesStore))
+        {
+            Refresh(partition);
+            if (partition.View.IsLeader)
+            {
+                LeaderJobs jobs = _led.GetOrAdd(partition, NewJobs);
+                jobs.Copying.Start();
+                jobs.Expiring.Start();
+            }
+        }
+
+        _deletedTopics.Start();
+        bool isSweepDue = ++_rounds % RoundsPerSweep == FirstSweepRound
+            && _services.Image().Topics.Partition(TopicNames.RemoteLogMetadata, 0)?.Leader == _services.BrokerId;
+
+        // A node that reports unlisted segments looks more often, so that the health follows a repair.
+        if (isSweepDue || (_orphans.UnlistedTopics.Count > 0 && _rounds % FirstSweepRound == 0))
+        {
+            _sweep.Start();
+        }
+
+        foreach (string topic in _services.Stats.Topics.Except(_services.Image().Topics.ByName.Keys))
+        {
+            _services.Stats.Forget(topic);
+        }
+    }
+
+    private bool UsesStore(Partition partition) =>
+        partition.Log.Options.IsTiered || SegmentsOf(partition) is { All.Count: > 0 } || _led.ContainsKey(partition);
+
+    private IEnumerable<RemoteStray> Strays() =>
+        _deleted.Strays.Select(static partition => new RemoteStray(partition.Topic, StrayKind.Unknown))
+            .Union(_led.Where(static led => led.Value.Describer.IsHeld)
+                .Select(static led => new RemoteStray(led.Key.TopicPartition.Topic, StrayKind.Held)))
+            .Union(_orphans.UnlistedTopics.Select(static topic => new RemoteStray(topic, StrayKind.Unlisted)));
+
+    private RemoteSegmentList? SegmentsOf(Partition partition) =>
+        _services.Catalog.SegmentsOf(partition.TopicId, partition.TopicPartition.Partition);
+
+    /// <summary>Tells a log which of its segments local retention may drop.</summary>
+    private void Refresh(Partition partition) => partition.Inspect(() =>
+    {
+        PartitionLog log = partition.Log;
+        if (SegmentsOf(partition) is { } listed && _led.GetValueOrDefault(partition)?.Expiry.IsDeletingCopies != true)
+        {
+            // A segment that is partly of a lost branch holds its records too, but the leader copies them again.
+            RemoteHistory history = listed.In(log.Epochs.Entries, log.LogEndOffset);
+            long start = log.LocalStartOffset;
+            long end = partition.View.IsLeader ? history.CopiedEnd(start) : history.ReadableEnd(start);
+            log.SetTiered(history.HighestOffset, _seen.EndOf(history, start, end));
+        }
+    });
+
+    private LeaderJobs NewJobs(Partition partition)
+    {
+        CancellationTokenSource resigned = new();
+        LogDescriber describer = new(partition, _services, _claim, resigned.Token);
+        RemoteExpiry expiry = new(partition, _services, _remover, describer, resigned.Token);
+        return new LeaderJobs(
+            NewJob($"{partition.TopicPartition}: copying", () => _copier.CopyAsync(partition, resigned.Token)),
+            NewJob($"{partition.TopicPartition}: remote retention", expiry.RunAsync), expiry, describer, resigned);
+    }
+
+    private void EndJobs(Func<Partition, bool> isEnded)
+    {
+        foreach (Partition partition in Led.Where(isEnded))
+        {
+            _led.TryRemove(partition, out LeaderJobs? jobs);
+            jobs!.Resigned.Cancel();
+        }
+    }
+
+    // Sorted, so that a simulation repeats.
+    private IEnumerable<Partition> Led =>
+        _led.Keys.OrderBy(static partition => partition.TopicPartition).ThenBy(static partition => partition.TopicId);
+
+    private IEnumerable<PartitionTier> Describe()
+    {
+        foreach (Partition partition in _replicas.Partitions.Where(static one => one.View.IsLeader
+            && one.Log.Options.IsTiered))
+        {
+            LeaderJobs? jobs = _led.GetValueOrDefault(partition);
+            List<ClosedSegment> lag = [.. _copier.Uncopied(partition)];
+            long lagBytes = lag.Sum(static segment => (long)segment.SizeBytes);
+            RemoteSegmentList listed = SegmentsOf(partition) ?? RemoteSegmentList.Empty;
+            yield return (jobs?.Expiry.Measures ?? new PartitionTier(partition.TopicPartition)) with
+            {
+                IsListed = SegmentsOf(partition) is not null,
+                RemoteBytes = listed.FinishedBytes,
+                RemoteSegments = listed.All.Count,
+                TotalBytes = listed.FinishedBytes + lagBytes + partition.Log.ActiveBytes(),
+                CopyLagBytes = lagBytes,
+                CopyLagSegments = lag.Count,
+                Error = jobs?.Copying.Error ?? jobs?.Expiring.Error,
+            };
+        }
+    }
+
+    private sealed record LeaderJobs(
+        TierJob Copying, TierJob Expiring, RemoteExpiry Expiry, LogDescriber Describer,
+        CancellationTokenSource Resigned);
+}

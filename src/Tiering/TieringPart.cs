@@ -1,0 +1,135 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Tiering.Catalog;
+using KRaftSharp.Tiering.Reading;
+using KRaftSharp.Tiering.Status;
+using KRaftSharp.Tiering.Tasks;
+
+namespace KRaftSharp.Tiering;
+
+/// <summary>Assembles the tiered storage of a broker that has remote.log.storage.system.enable.</summary>
+internal sealed class TieringPart : IBrokerPart
+{
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly NodeCore _core;
+    private readonly BrokerServices _broker;
+    private readonly RemoteCatalog _catalog;
+    private readonly TierServices _services;
+    private readonly PrefixClaim _claim;
+    private readonly DeletionProofs _proofs;
+    private readonly RemoteReads _reads;
+    private TierManager? _manager;
+
+    private TieringPart(NodeCore core, BrokerServices broker, IObjectStore store, LayoutOptions layout)
+    {
+        (_core, _broker) = (core, broker);
+        NodeEnvironment environment = core.Environment;
+        _catalog = new RemoteCatalog(new CatalogServices
+        {
+            BrokerId = core.Config.NodeId,
+            Options = CatalogOptions.From(core.Config),
+            Peers = core.Peers,
+            Storage = environment.Storage,
+            Directory = core.Config.MetadataDirectory,
+            Time = broker.Clock,
+            Logger = environment.Loggers.CreateLogger("kraftsharp.tiering"),
+            OnFatalError = environment.OnFatalError,
+        });
+        MetadataBarrier barrier = new(
+            broker.Controller, core.Loader, broker.Clock, core.Config.GetInt("controller.quorum.fetch.timeout.ms"));
+        _services = new TierServices
+        {
+            BrokerId = core.Config.NodeId,
+            ClusterId = core.ClusterId,
+            Objects = store,
+            KeyPrefix = layout.KeyPrefix,
+            Segments = new SegmentStore(store, layout),
+            Own = new OwnObjects(store, layout.KeyPrefix),
+            Configs = new EffectiveConfigs(core.Config.Properties, core.Config.NodeId),
+            Catalog = _catalog,
+            Options = TieringOptions.Track(core.Config, () => core.Loader.Current.Configs),
+            Image = () => core.Loader.Current,
+            CurrentImageAsync = barrier.PassAsync,
+            Brokers = new BrokerRequests(core.Peers, "tiering", LookupTimeout),
+            Stats = new TierStats(),
+            Time = broker.Clock,
+            Random = environment.Random.Fork(),
+            Logger = environment.Loggers.CreateLogger("kraftsharp.tiering"),
+            Offload = environment.Offload ?? (static work => work()),
+            OnStorageError = broker.OnStorageError,
+            OnFatalError = environment.OnFatalError,
+            Stopping = _stopping.Token,
+        };
+        _claim = new PrefixClaim(_services);
+        _proofs = new DeletionProofs(_services, _claim);
+        core.Loader.TopicRemoved += _proofs.OnTopicRemoved;
+        _reads = new RemoteReads(
+            _services.Segments, _catalog, _services.Options, Stats, broker.Clock, _services.Logger);
+        broker.Replicas.UseTier(_reads, new TieredFollowers(_services));
+        core.OwnHandlers.Amend(ListenerKind.Broker, OwnMessages.Tiers, AddSizes);
+    }
+
+    public TierStats Stats => _services.Stats;
+
+    /// <param name="store">Null on a node that has none. Its owner disposes it.</param>
+    /// <param name="layout">The names and the form of the objects in the store.</param>
+    public static PartFactory With(IObjectStore? store, LayoutOptions? layout = null) => node =>
+        store is not null && node.Broker is { } broker && TieringOptions.IsEnabled(node.Core.Config)
+            ? new TieringPart(node.Core, broker, store, layout ?? new())
+            : null;
+
+    /// <summary>Refuses another cluster's store. One that is down or slow is checked later, before its first use.
+    /// </summary>
+    /// <exception cref="NodeConfigException">Another cluster has claimed the store.</exception>
+    public async Task CheckStoreAsync()
+    {
+        try
+        {
+            await _claim.CheckAtStartAsync().WaitAsync(StartTimeout, _services.Time);
+        }
+        catch (Exception error) when (error is ObjectStoreException or TimeoutException)
+        {
+            // The rounds report it.
+        }
+    }
+
+    public void Start()
+    {
+        _manager = new TierManager(_services, _broker.Replicas, _claim, _proofs);
+        _core.Loader.Subscribe(new RegistrationGate(_services.BrokerId, _broker.IncarnationId, _catalog));
+        _manager.Start();
+    }
+
+    /// <summary>Ends all work without waiting for the store.</summary>
+    public Task StopAsync()
+    {
+        _stopping.Cancel();
+        _manager?.Dispose();
+        _reads.Dispose();
+        return _catalog.StopAsync();
+    }
+
+    private void AddSizes(IApiMessage describeLogDirs, IApiMessage response)
+    {
+        if (OwnMessages.Tiers.Read(describeLogDirs.UnknownTags) is { } name)
+        {
+            response.UnknownTags = OwnMessages.Tiers.Response.ToFields([.. Stats.Partitions()
+                .Where(one => one.IsListed && (name == OwnRequests.AllTopics || name == one.Partition.Topic))
+                .Select(SizesOf)]);
+        }
+    }
+
+    private TierSizes SizesOf(PartitionTier tier) => new(
+        tier.Partition.Topic, tier.Partition.Partition, _broker.Logs.Get(tier.Partition)?.SizeBytes ?? 0,
+        tier.RemoteBytes, tier.TotalBytes, tier.CopyLagBytes, tier.Error ?? Stats.Blocked);
+}

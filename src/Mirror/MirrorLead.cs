@@ -1,6 +1,6 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Mirror.Sync;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
 

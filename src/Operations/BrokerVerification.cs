@@ -1,5 +1,5 @@
 using KRaftSharp.Client;
-using KRaftSharp.Log.Verifying;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 

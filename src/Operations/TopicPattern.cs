@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using KRaftSharp.Protocol.Patterns;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.Topics;
 
 namespace KRaftSharp.Operations;
 

@@ -1,8 +1,9 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing.Nodes;
 using KRaftSharp.Testing.Storage;

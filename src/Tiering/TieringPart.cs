@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Subscription;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;

@@ -1,8 +1,8 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -8,7 +8,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
 using KRaftSharp.Protocol.Scheduling;
-using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Apis;

@@ -2,18 +2,22 @@ using System.Globalization;
 using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Formatting;
+using KRaftSharp.Broker.Integrity;
+using KRaftSharp.Broker.Membership;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Quotas;
-using KRaftSharp.Broker.Repair;
 using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Subscription;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 

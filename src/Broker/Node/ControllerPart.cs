@@ -2,9 +2,11 @@ using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Liveness;
+using KRaftSharp.Broker.Membership;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 

@@ -1,7 +1,10 @@
 using System.Globalization;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Formatting;
+using KRaftSharp.Broker.Membership;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Subscription;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Space;

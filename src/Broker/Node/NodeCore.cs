@@ -6,7 +6,7 @@ using KRaftSharp.Broker.Handlers.Configs;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
-using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;

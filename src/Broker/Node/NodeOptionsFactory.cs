@@ -3,8 +3,9 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Quotas;
 using KRaftSharp.Quorum.Raft;
 

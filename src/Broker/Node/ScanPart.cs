@@ -1,6 +1,6 @@
+using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Replication;
-using KRaftSharp.Broker.Scanning;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;

@@ -14,6 +14,7 @@ using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Node;

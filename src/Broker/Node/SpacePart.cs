@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Configs;

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Subscription;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

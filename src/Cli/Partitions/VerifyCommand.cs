@@ -6,7 +6,7 @@ using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
-using KRaftSharp.Log.Verifying;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Partitions;

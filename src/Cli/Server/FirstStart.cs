@@ -1,8 +1,8 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Server.Configuration;
 
 namespace KRaftSharp.Cli.Server;

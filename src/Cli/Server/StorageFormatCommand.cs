@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Server.Configuration;

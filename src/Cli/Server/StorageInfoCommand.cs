@@ -1,6 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Server.Configuration;

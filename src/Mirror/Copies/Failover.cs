@@ -2,7 +2,7 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.Copies;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Copies;

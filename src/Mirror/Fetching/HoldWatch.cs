@@ -1,5 +1,5 @@
 using KRaftSharp.Mirror.State;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.Copies;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Fetching;

@@ -3,8 +3,9 @@ using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.Copies;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Mirror.State;

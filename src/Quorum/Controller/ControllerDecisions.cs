@@ -1,5 +1,11 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller.Brokers;
+using KRaftSharp.Quorum.Controller.Copies;
+using KRaftSharp.Quorum.Controller.Partitions;
+using KRaftSharp.Quorum.Controller.Security;
+using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Quorum.Controller.Topics;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 

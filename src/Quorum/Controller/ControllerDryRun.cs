@@ -1,5 +1,7 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Controller.Brokers;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Quorum.Controller;

@@ -1,3 +1,5 @@
+using KRaftSharp.Quorum.Controller.State;
+
 namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>The schedule of the active controller's periodic tasks, on the monotonic clock.</summary>

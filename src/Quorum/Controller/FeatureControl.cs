@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 

@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Responses;
+using KRaftSharp.Quorum.Controller.State;
 
 namespace KRaftSharp.Quorum.Controller;
 

@@ -1,6 +1,6 @@
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 
 namespace KRaftSharp.Quorum.Metadata;
 

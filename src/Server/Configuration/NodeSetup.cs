@@ -1,5 +1,5 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Server.Hosting;
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;

@@ -3,8 +3,9 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.Topics;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Tiering.Tasks;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;

@@ -1,9 +1,9 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Raft.Recovery;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;

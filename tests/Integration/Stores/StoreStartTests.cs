@@ -1,10 +1,10 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,6 @@
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 
 namespace KRaftSharp.Tests.Property.Controller;
 

@@ -1,5 +1,5 @@
 using KRaftSharp.Protocol;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Tests.Property.Controller;

@@ -1,8 +1,8 @@
 using FsCheck;
 using FsCheck.Xunit;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Log.Verifying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;

@@ -1,6 +1,6 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
-using KRaftSharp.Log.Verifying;
+using KRaftSharp.Log.Integrity;
 
 namespace KRaftSharp.Tests.Property.Log;
 

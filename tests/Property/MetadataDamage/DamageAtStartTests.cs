@@ -5,7 +5,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 using KRaftSharp.Quorum.Raft.Recovery;
 using KRaftSharp.Tests.Property.Simulation.Disk;
 

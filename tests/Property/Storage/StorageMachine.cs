@@ -1,9 +1,10 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Tests.Property.Simulation.Disk;
 using KRaftSharp.Tests.Property.Simulation.Network;

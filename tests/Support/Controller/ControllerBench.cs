@@ -3,7 +3,9 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests;

@@ -148,5 +148,6 @@ public sealed class LayerTests(ITestOutputHelper output)
     [Fact]
     public void Controller_DoesNotUseTheRaftDriver() => Assert.DoesNotContain(SourceTree.CSharpFiles, file =>
         file.StartsWith("src/Quorum/Controller/", StringComparison.Ordinal)
-        && SourceTree.Parse(file).Usings.Any(used => used.Name?.ToString() == "KRaftSharp.Quorum.Raft.Driver"));
+        && SourceTree.Parse(file).Usings.Any(used =>
+            $"{used.Name}".StartsWith("KRaftSharp.Quorum.Raft.Driver", StringComparison.Ordinal)));
 }

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
@@ -7,7 +8,7 @@ using KRaftSharp.Mirror.Copies;
 using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Testing.Storage;

@@ -1,9 +1,8 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Cleaning;
-using KRaftSharp.Log.Repairing;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Log.Verifying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Scheduling;

@@ -1,10 +1,10 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Reading;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Log.Verifying;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Tests.Unit.Log;

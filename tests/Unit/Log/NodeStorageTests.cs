@@ -1,5 +1,5 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Cli;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Server;
@@ -10,9 +10,9 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Topics;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 
 namespace KRaftSharp.Tests.Unit.Log;
 

@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Controller.Topics;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Configs;
@@ -84,7 +85,7 @@ internal sealed class DescribeConfigsHandler(
         string name = resource.ResourceName;
         switch ((ConfigResourceType)resource.ResourceType)
         {
-            case ConfigResourceType.Topic when Quorum.Controller.TopicNameRules.Check(name) is { } wrong:
+            case ConfigResourceType.Topic when TopicNameRules.Check(name) is { } wrong:
                 return Reject(result, ErrorCode.InvalidTopic, wrong);
             case ConfigResourceType.Topic when !current.Topics.TryGet(name, out _):
                 return Reject(result, ErrorCode.UnknownTopicOrPartition, "");

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 
 namespace KRaftSharp.Broker.Handlers.Controller;
 

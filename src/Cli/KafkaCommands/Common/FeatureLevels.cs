@@ -1,5 +1,5 @@
 using System.Globalization;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Cli.KafkaCommands;

@@ -1,7 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.Topics;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.KafkaCommands;

@@ -1,12 +1,12 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Server;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Hosting;
 

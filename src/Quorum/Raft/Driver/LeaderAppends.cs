@@ -1,6 +1,8 @@
 using KRaftSharp.Log;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Raft.Driver.Context;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 using KRaftSharp.Quorum.Raft.Messages;
 
 namespace KRaftSharp.Quorum.Raft.Driver;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 
 namespace KRaftSharp.Quorum.Raft.Driver;
 

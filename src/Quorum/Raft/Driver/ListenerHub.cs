@@ -1,4 +1,6 @@
 using KRaftSharp.Log;
+using KRaftSharp.Quorum.Raft.Driver.Files;
+using KRaftSharp.Quorum.Raft.Driver.Repair;
 
 namespace KRaftSharp.Quorum.Raft.Driver;
 

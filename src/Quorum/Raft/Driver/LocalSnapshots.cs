@@ -1,6 +1,9 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Raft.Driver.Context;
+using KRaftSharp.Quorum.Raft.Driver.Files;
+using KRaftSharp.Quorum.Raft.Driver.Repair;
 
 namespace KRaftSharp.Quorum.Raft.Driver;
 

@@ -2,6 +2,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Raft.Core;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 using KRaftSharp.Quorum.Raft.Roles;
 
 namespace KRaftSharp.Quorum.Raft.Driver;

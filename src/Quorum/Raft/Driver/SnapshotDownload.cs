@@ -1,5 +1,7 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Quorum.Raft.Driver.Context;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 using KRaftSharp.Quorum.Raft.Messages;
 
 namespace KRaftSharp.Quorum.Raft.Driver;

@@ -1,7 +1,8 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Files;
+using KRaftSharp.Quorum.Raft.Driver.Repair;
 
 namespace KRaftSharp.Quorum.Raft.Recovery;
 

@@ -1,5 +1,5 @@
 using KRaftSharp.Operations;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Json;
 

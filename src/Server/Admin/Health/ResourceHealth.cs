@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log;
 using KRaftSharp.Server.Admin.Json;

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
+using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
-using KRaftSharp.Broker.Scanning;
 using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Admin.Json;

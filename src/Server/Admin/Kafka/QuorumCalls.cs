@@ -1,4 +1,5 @@
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller.Topics;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 
@@ -30,7 +31,7 @@ internal static class QuorumCalls
             [
                 new DescribeQuorumRequest.TopicData
                 {
-                    TopicName = Quorum.Controller.TopicNameRules.ClusterMetadata,
+                    TopicName = TopicNameRules.ClusterMetadata,
                     Partitions = [new DescribeQuorumRequest.PartitionData { PartitionIndex = 0 }],
                 },
             ],

@@ -1,6 +1,6 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Context;
 
 namespace KRaftSharp.Server.Admin.Metrics;
 

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Xunit;
 using KRaftSharp.Log.Cleaning;
-using KRaftSharp.Log.Verifying;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Tests.Property.Log.Compaction;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Subscription;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 

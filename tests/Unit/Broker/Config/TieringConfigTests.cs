@@ -3,7 +3,8 @@ using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Quorum.Controller.Topics;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Tests.Unit.Broker.Config;

@@ -1,4 +1,4 @@
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Membership;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tests.Unit.Broker.Node;

@@ -4,7 +4,8 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Files;
+using KRaftSharp.Quorum.Raft.Driver.Wire;
 using KRaftSharp.Quorum.Raft.Messages;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,8 +1,8 @@
-using KRaftSharp.Broker.Scanning;
+using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Log.Verifying;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;

@@ -1,6 +1,7 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.Copies;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Tests.Unit.Broker;
 

@@ -3,6 +3,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Raft;
 using Microsoft.Extensions.Logging.Abstractions;
 

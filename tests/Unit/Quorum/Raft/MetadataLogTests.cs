@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 using KRaftSharp.Tests.Unit.Log;
 
 namespace KRaftSharp.Tests.Unit.Quorum.Raft;

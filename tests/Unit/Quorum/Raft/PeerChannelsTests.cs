@@ -1,7 +1,8 @@
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Context;
+using KRaftSharp.Quorum.Raft.Driver.Wire;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Testing.Storage;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,7 @@
 using System.Text;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Quorum.Raft.Driver;
+using KRaftSharp.Quorum.Raft.Driver.Files;
 using KRaftSharp.Tests.Unit.Log;
 
 namespace KRaftSharp.Tests.Unit.Quorum.Raft;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Admission;
-using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Subscription;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;

@@ -4,7 +4,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Quorum.Controller;
+using KRaftSharp.Quorum.Controller.Security;
 using KRaftSharp.Tests.Unit.Broker.Apis;
 using AclOperation = KRaftSharp.Quorum.Acls.AclOperation;
 using AclResourceType = KRaftSharp.Quorum.Acls.AclResourceType;

@@ -1,0 +1,80 @@
+using KRaftSharp.Log.Integrity;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Protocol.Topics;
+
+namespace KRaftSharp.Broker.Integrity;
+
+/// <summary>Checks all logs of a broker again and again, at a limited rate. Between two scans it is one timer.
+/// </summary>
+/// <param name="intervalMs">The time from the start of a scan to the start of the next one.</param>
+internal sealed class BackgroundScan(ScanServices services, ScanLedger ledger, long intervalMs, long bytesPerSecond)
+    : IDisposable
+{
+    // A broker that has just started needs its disks to catch up.
+    private const long MinPauseMs = 60_000;
+    private const long SaveIntervalMs = 10_000;
+
+    private readonly SlicePacer _pacer = new(services.Time) { MaxBytesPerSecond = bytesPerSecond };
+
+    /// <summary>Completes after <see cref="Dispose"/>, when the place is saved.</summary>
+    public async Task RunAsync()
+    {
+        while (!_pacer.IsStopped)
+        {
+            await _pacer.WaitAsync(TimeExtensions.TimerDelay(Math.Max(DueInMs(), Math.Min(intervalMs, MinPauseMs))));
+            await services.OtherThread;
+            if (!_pacer.IsStopped && DueInMs() <= MinPauseMs)
+            {
+                await ScanAsync(ledger.Checkpoint);
+            }
+        }
+    }
+
+    public void Dispose() => _pacer.Dispose();
+
+    private long DueInMs()
+    {
+        // A start in the future comes from a wrong clock, and must not put off all scans.
+        ScanCheckpoint last = ledger.Checkpoint;
+        long ageMs = services.Time.WallClockMs() - last.StartedMs;
+        return last.Partition is not null || last.StartedMs == 0 || ageMs < 0 ? 0 : intervalMs - ageMs;
+    }
+
+    private async Task ScanAsync(ScanCheckpoint from)
+    {
+        long startedMs = from.Partition is null ? services.Time.WallClockMs() : from.StartedMs;
+        TopicPartition[] left = [.. services.Partitions.SkipWhile(partition => partition < from.Partition)];
+        ScanRun run = new(services, ledger, left, left.FirstOrDefault() == from.Partition ? from.Offset : 0);
+        double allBytes = Math.Max(1, services.Logs.Logs.Sum(static log => log.SizeBytes));
+        long savedAtMs = services.Time.MonotonicMs();
+        while (!run.IsDone && !_pacer.IsStopped)
+        {
+            ledger.SetProgress(Math.Clamp(1 - ((run.TotalBytes - run.DoneBytes) / allBytes), 0, 1));
+            int bytes = await run.StepAsync();
+            if (services.Time.MonotonicMs() - savedAtMs >= SaveIntervalMs)
+            {
+                SavePlace();
+            }
+
+            await _pacer.NextSliceAsync(bytes);
+        }
+
+        ledger.SetProgress(null);
+        if (run is { IsDone: true, HasSkipped: false })
+        {
+            ledger.Complete();
+        }
+
+        SavePlace();
+
+        void SavePlace()
+        {
+            // A later process must meet a skipped file again, or it would call this scan complete.
+            savedAtMs = services.Time.MonotonicMs();
+            if (run.IsDone || !run.HasSkipped)
+            {
+                ledger.Save(old => old with { StartedMs = startedMs, Partition = run.Partition, Offset = run.Offset });
+            }
+        }
+    }
+}

@@ -1,0 +1,20 @@
+using KRaftSharp.Protocol.Topics;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Broker.Integrity;
+
+/// <summary>The log messages of repairs.</summary>
+internal static partial class RepairLogMessages
+{
+    [LoggerMessage(4360, LogLevel.Warning, "{Partition}: left the ISR because of its damage; broker {Leader} leads")]
+    public static partial void Withdrew(ILogger logger, TopicPartition partition, int leader);
+
+    [LoggerMessage(4361, LogLevel.Warning, "{Partition}: repaired offsets {First} to {Last}")]
+    public static partial void Repaired(ILogger logger, TopicPartition partition, long first, long last);
+
+    [LoggerMessage(4362, LogLevel.Warning, "{Partition}: the repair waits, because {Obstacle}")]
+    public static partial void Waits(ILogger logger, TopicPartition partition, string obstacle);
+
+    [LoggerMessage(4363, LogLevel.Warning, "{Partition}: gave up offsets {First} to {Last} at an operator's request")]
+    public static partial void GaveUp(ILogger logger, TopicPartition partition, long first, long last);
+}

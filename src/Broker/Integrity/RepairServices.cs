@@ -1,0 +1,10 @@
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Replication;
+using KRaftSharp.Log.Directories;
+
+namespace KRaftSharp.Broker.Integrity;
+
+/// <summary>The parts of a broker that repairs use.</summary>
+/// <param name="OnStorageError">Takes a failed log directory offline. Any other error ends the node.</param>
+internal sealed record RepairServices(
+    ReplicaManager Replicas, LogManager Logs, BrokerRequests Brokers, Action<Exception> OnStorageError);

@@ -1,0 +1,80 @@
+using KRaftSharp.Log.Integrity;
+using KRaftSharp.Protocol.Topics;
+
+namespace KRaftSharp.Broker.Integrity;
+
+/// <summary>Checks a list of logs, one step at a time. Its owner sets the pace, and may drop it at any time.</summary>
+/// <param name="firstOffset">The place at which to continue in the first log.</param>
+internal sealed class ScanRun(
+    ScanServices services, ScanLedger ledger, TopicPartition[] partitions, long firstOffset = 0)
+{
+    // Opening files takes time too, so many small logs must not pass at full speed.
+    private const int MinStepBytes = 32 << 10;
+
+    private int _index;
+    private LogVerification? _log;
+
+    public bool IsDone => _index == partitions.Length;
+
+    /// <summary>The log of the next step, or null at the end.</summary>
+    public TopicPartition? Partition => IsDone ? null : partitions[_index];
+
+    public long Offset { get; private set; } = firstOffset;
+
+    public long DoneBytes { get; private set; }
+
+    public long TotalBytes { get; } = partitions.Sum(partition => services.Logs.Get(partition)?.SizeBytes ?? 0);
+
+    public List<Finding> Findings { get; } = [];
+
+    /// <summary>True if files were left out that the broker still has.</summary>
+    public bool HasSkipped { get; private set; }
+
+    /// <summary>Checks the next slice. Returns its cost in bytes, and completes on no strand.</summary>
+    public async Task<int> StepAsync()
+    {
+        await services.OtherThread;
+        TopicPartition partition = partitions[_index];
+        if ((_log ??= Open(partition)) is not { } check)
+        {
+            Findings.Add(new Finding(
+                partition, FindingKind.Unverified, "the broker does not have this log, or its disk has failed"));
+            HasSkipped |= services.Logs.Get(partition) is { IsClosed: false };
+            (_index, Offset) = (_index + 1, 0);
+            return MinStepBytes;
+        }
+
+        int bytes = await check.StepAsync();
+        await services.OtherThread;
+        ledger.AddBytes(bytes);
+        (DoneBytes, Offset) = (DoneBytes + bytes, check.Offset);
+        if (check.IsDone || check.Log.IsClosed || check.Log.IsOffline)
+        {
+            // A log that has moved to another disk is checked there. A repair needs no second check.
+            _index += check.IsDone || check.HasFoundDamage ? 1 : 0;
+            (_log, Offset) = (null, 0);
+        }
+
+        return Math.Max(bytes, MinStepBytes);
+    }
+
+    private LogVerification? Open(TopicPartition partition)
+    {
+        if (services.Find(partition) is not { Log: { IsClosed: false, IsOffline: false } } target)
+        {
+            return null;
+        }
+
+        if (target.Log.Damage.Count == 0)
+        {
+            ledger.ForgetDamage(partition);
+        }
+
+        return new LogVerification(target, Offset, finding =>
+        {
+            HasSkipped |= finding.Kind == FindingKind.Unverified;
+            Findings.Add(finding);
+            ledger.Add(finding);
+        });
+    }
+}

@@ -1,0 +1,17 @@
+namespace KRaftSharp.Log.Integrity;
+
+/// <summary>The content of a replica at an offset.</summary>
+internal enum Holding
+{
+    /// <summary>An intact batch, perhaps after a gap.</summary>
+    Batch,
+
+    /// <summary>No more records.</summary>
+    End,
+
+    /// <summary>Damage, or records of another history.</summary>
+    Damage,
+
+    /// <summary>It has given no usable response, and may have the records.</summary>
+    Unknown,
+}

@@ -1,0 +1,48 @@
+using KRaftSharp.Log.Indexes;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log.Integrity;
+
+/// <summary>Compares the offset and time index files of a sealed segment with its batches, in order.</summary>
+/// <remarks>It does not ask which batches have an entry, because that depends on a config that can change. Apache Kafka
+/// may pair the position of an append's first batch with the offset of its last one.</remarks>
+internal sealed class IndexComparison(IStorage storage, LogSegment segment)
+{
+    private readonly byte[]? _offsets =
+        UncachedFile.TryRead(storage, segment.Offsets.File.Path, segment.Offsets.Count * OffsetIndex.EntrySize);
+
+    private readonly byte[]? _times =
+        UncachedFile.TryRead(storage, segment.Times.File.Path, segment.Times.Count * TimeIndex.EntrySize);
+
+    private int _offsetSlot;
+    private int _timeSlot;
+    private bool _hasSeenPosition;
+
+    /// <summary>True once each entry has met its batch. An entry that matches none blocks all later ones.</summary>
+    public bool IsOffsetIndexIntact => _offsets?.Length == _offsetSlot * OffsetIndex.EntrySize;
+
+    /// <inheritdoc cref="IsOffsetIndexIntact"/>
+    public bool IsTimeIndexIntact => _times?.Length == _timeSlot * TimeIndex.EntrySize;
+
+    public void Add(in BatchInfo batch, int position)
+    {
+        if (_offsets is not null && !IsOffsetIndexIntact)
+        {
+            _hasSeenPosition |= OffsetIndex.PositionAt(_offsets, _offsetSlot) == position;
+            if (_hasSeenPosition && Contains(batch, segment.Offsets.OffsetAt(_offsets, _offsetSlot)))
+            {
+                (_offsetSlot, _hasSeenPosition) = (_offsetSlot + 1, false);
+            }
+        }
+
+        if (_times is not null && !IsTimeIndexIntact && Contains(batch, segment.Times.OffsetAt(_times, _timeSlot))
+            && TimeIndex.TimestampAt(_times, _timeSlot) == batch.MaxTimestampMs)
+        {
+            _timeSlot++;
+        }
+    }
+
+    private static bool Contains(in BatchInfo batch, long offset) =>
+        offset >= batch.BaseOffset && offset <= batch.LastOffset;
+}

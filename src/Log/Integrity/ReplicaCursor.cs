@@ -1,0 +1,90 @@
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+
+namespace KRaftSharp.Log.Integrity;
+
+/// <summary>Reads the intact batches of one replica, during one attempt to repair a log.</summary>
+/// <param name="committedEnd">The offset below which an in-sync replica must have records.</param>
+internal sealed class ReplicaCursor(RepairSource source, long committedEnd)
+{
+    private readonly Queue<(BatchInfo Info, ReadOnlyMemory<byte> Bytes)> _batches = [];
+    private long _offset;
+    private long _end = long.MaxValue;
+
+    public RepairSource Source => source;
+
+    /// <summary>The cause of <see cref="Holding.Unknown"/>. Such a replica is not asked again.</summary>
+    public ErrorCode Failure { get; private set; }
+
+    public BatchInfo Batch => _batches.Peek().Info;
+
+    public ReadOnlyMemory<byte> Bytes => _batches.Peek().Bytes;
+
+    /// <summary>Moves to the first batch that ends at or after an offset.</summary>
+    public async ValueTask<Holding> SeekAsync(long offset)
+    {
+        while (_batches.Count > 0 && (offset < _offset || Batch.LastOffset < offset))
+        {
+            _batches.Dequeue();
+        }
+
+        _offset = offset;
+        if (_batches.Count > 0)
+        {
+            return Holding.Batch;
+        }
+
+        if (offset >= _end)
+        {
+            return Holding.End;
+        }
+
+        return Failure == ErrorCode.None ? await ReadAsync() : Holding.Unknown;
+    }
+
+    private async Task<Holding> ReadAsync()
+    {
+        (ErrorCode error, ReadOnlyMemory<byte> records) = await source.ReadAsync(_offset);
+        switch (error)
+        {
+            case ErrorCode.None when !records.IsEmpty:
+                return TryTake(records) ? Holding.Batch : Fail(ErrorCode.CorruptMessage);
+            case ErrorCode.None or ErrorCode.OffsetNotAvailable when source.IsInSync && _offset < committedEnd:
+                return Fail(ErrorCode.OffsetNotAvailable); // its high watermark lags
+            case ErrorCode.None or ErrorCode.OffsetNotAvailable:
+                _end = _offset;
+                return Holding.End;
+            case ErrorCode.CorruptMessage or ErrorCode.OffsetOutOfRange:
+                return Holding.Damage;
+            default:
+                return Fail(error);
+        }
+    }
+
+    private Holding Fail(ErrorCode error)
+    {
+        Failure = error;
+        _batches.Clear();
+        return Holding.Unknown;
+    }
+
+    private bool TryTake(ReadOnlyMemory<byte> records)
+    {
+        long next = 0;
+        var batches = new RecordBatchEnumerator(records.Span);
+        while (batches.MoveNext() && batches.Current.IsCrcValid())
+        {
+            BatchInfo batch = BatchInfo.Of(batches.Current);
+            if (batch.BaseOffset < next || batch.LastOffset < Math.Max(_offset, batch.BaseOffset))
+            {
+                return false;
+            }
+
+            _batches.Enqueue((batch, records.Slice(batches.Position, batch.SizeBytes)));
+            next = batch.LastOffset + 1;
+        }
+
+        return _batches.Count > 0;
+    }
+}

@@ -1,0 +1,215 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller.Partitions;
+using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
+
+namespace KRaftSharp.Quorum.Controller.Brokers;
+
+/// <summary>Registration of brokers and controllers.</summary>
+internal sealed class ClusterControl(ControllerState state, BrokerSessions sessions, PartitionControl partitions)
+{
+    /// <param name="nextOffset">The offset of the next record. A new broker epoch is the offset of its
+    /// registration.</param>
+    public ControllerDecision Register(BrokerRegistrationRequest request, long nextOffset, long nowMs)
+    {
+        BrokerRegistration? existing = state.Image.Cluster.Broker(request.BrokerId);
+        ErrorCode error = Check(request, existing, nowMs);
+        if (error != ErrorCode.None)
+        {
+            return ControllerDecision.ResponseOnly(new BrokerRegistrationResponse { ErrorCode = error });
+        }
+
+        bool isSameIncarnation = existing?.IncarnationId == request.IncarnationId;
+        List<VersionedRecord> records = [];
+        RegisterBrokerRecord record = ToRecord(request, state.MetadataVersion);
+        if (isSameIncarnation)
+        {
+            record.BrokerEpoch = existing!.Epoch;
+            record.Fenced = existing.IsFenced;
+            record.InControlledShutdown = existing.InControlledShutdown;
+        }
+        else
+        {
+            record.Fenced = true;
+            if (existing is not null)
+            {
+                // The old incarnation has ended, cleanly or not. Remove its leaderships, and remove it from each ISR
+                // that has other members until the new incarnation catches up.
+                partitions.RemoveBroker(
+                    request.BrokerId, records, mayHaveLostData: request.PreviousBrokerEpoch != existing.Epoch);
+            }
+
+            record.BrokerEpoch = nextOffset + records.Count;
+        }
+
+        records.Add(new VersionedRecord(record, state.MetadataVersion.RegisterBrokerRecordVersion));
+        return new ControllerDecision(
+            records, new BrokerRegistrationResponse { BrokerEpoch = record.BrokerEpoch }, IsAtomic: false);
+    }
+
+    public ControllerDecision Unregister(UnregisterBrokerRequest request)
+    {
+        BrokerRegistration? broker = state.Image.Cluster.Broker(request.BrokerId);
+        if (broker is null)
+        {
+            return ControllerDecision.ResponseOnly(new UnregisterBrokerResponse
+            {
+                ErrorCode = ErrorCode.BrokerIdNotRegistered,
+                ErrorMessage = $"Broker ID {request.BrokerId} is not currently registered",
+            });
+        }
+
+        List<VersionedRecord> records = [];
+        partitions.RemoveBroker(broker.Id, records, mayHaveLostData: true);
+        records.AddRange(DrainRemains.Remove(state.Image.Configs, broker.Id));
+        records.Add(new VersionedRecord(
+            new UnregisterBrokerRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch }, 0));
+        return new ControllerDecision(records, new UnregisterBrokerResponse(), IsAtomic: false);
+    }
+
+    public ControllerDecision Register(ControllerRegistrationRequest request)
+    {
+        if (!state.MetadataVersion.IsControllerRegistrationSupported)
+        {
+            return ControllerDecision.ResponseOnly(new ControllerRegistrationResponse
+            {
+                ErrorCode = ErrorCode.UnsupportedVersion,
+                ErrorMessage = "The current MetadataVersion is too old to support controller registrations.",
+            });
+        }
+
+        if (request.Listeners.Count == 0)
+        {
+            return ControllerDecision.ResponseOnly(new ControllerRegistrationResponse
+            {
+                ErrorCode = ErrorCode.InvalidRegistration,
+                ErrorMessage = $"No listeners found for controller {request.ControllerId}",
+            });
+        }
+
+        RegisterControllerRecord record = new()
+        {
+            ControllerId = request.ControllerId,
+            IncarnationId = request.IncarnationId,
+            ZkMigrationReady = request.ZkMigrationReady,
+            EndPoints =
+            [
+                .. request.Listeners.Select(end => new RegisterControllerRecord.ControllerEndpoint
+                {
+                    Name = end.Name,
+                    Host = end.Host,
+                    Port = end.Port,
+                    SecurityProtocol = end.SecurityProtocol,
+                }),
+            ],
+            Features =
+            [
+                .. request.Features.Select(feature => new RegisterControllerRecord.ControllerFeature
+                {
+                    Name = feature.Name,
+                    MinSupportedVersion = feature.MinSupportedVersion,
+                    MaxSupportedVersion = feature.MaxSupportedVersion,
+                }),
+            ],
+        };
+        return new ControllerDecision([new VersionedRecord(record, 0)], new ControllerRegistrationResponse());
+    }
+
+    public ControllerDecision Unregister(UnregisterControllerRequest request)
+    {
+        if (!state.Image.Cluster.Controllers.ContainsKey(request.ControllerId))
+        {
+            return ControllerDecision.ResponseOnly(new UnregisterControllerResponse
+            {
+                ErrorCode = ErrorCode.ControllerIdNotRegistered,
+                ErrorMessage = $"Controller ID {request.ControllerId} is not currently registered.",
+            });
+        }
+
+        if (!state.MetadataVersion.IsControllerUnregistrationSupported)
+        {
+            return ControllerDecision.ResponseOnly(
+                new UnregisterControllerResponse { ErrorCode = ErrorCode.UnsupportedVersion });
+        }
+
+        UnregisterControllerRecord record = new() { ControllerId = request.ControllerId };
+        return new ControllerDecision([new VersionedRecord(record, 0)], new UnregisterControllerResponse());
+    }
+
+    private static RegisterBrokerRecord ToRecord(BrokerRegistrationRequest request, MetadataVersion version) => new()
+    {
+        BrokerId = request.BrokerId,
+        IncarnationId = request.IncarnationId,
+        Rack = request.Rack,
+        LogDirs = version.IsDirectoryAssignmentSupported ? [.. request.LogDirs] : [],
+        EndPoints =
+        [
+            .. request.Listeners.Select(end => new RegisterBrokerRecord.BrokerEndpoint
+            {
+                Name = end.Name,
+                Host = end.Host,
+                Port = end.Port,
+                SecurityProtocol = end.SecurityProtocol,
+            }),
+        ],
+        Features =
+        [
+            .. request.Features.Select(feature => new RegisterBrokerRecord.BrokerFeature
+            {
+                Name = feature.Name,
+                MinSupportedVersion = feature.MinSupportedVersion,
+                MaxSupportedVersion = feature.MaxSupportedVersion,
+            }),
+        ],
+    };
+
+    private ErrorCode Check(BrokerRegistrationRequest request, BrokerRegistration? existing, long nowMs)
+    {
+        if (request.ClusterId != state.Options.ClusterId)
+        {
+            return ErrorCode.InconsistentClusterId;
+        }
+
+        if (existing is not null && existing.IncarnationId != request.IncarnationId
+            && sessions.IsAlive(existing.Id, existing.Epoch, nowMs))
+        {
+            return ErrorCode.DuplicateBrokerRegistration;
+        }
+
+        if (request.IsMigratingZkBroker)
+        {
+            return ErrorCode.BrokerIdNotRegistered;
+        }
+
+        if (!SupportsFinalizedFeatures(request))
+        {
+            return ErrorCode.UnsupportedVersion;
+        }
+
+        bool needsDirectories = state.MetadataVersion.IsDirectoryAssignmentSupported;
+        return needsDirectories && !AreValidDirectories(request.LogDirs, request.BrokerId)
+            ? ErrorCode.InvalidRegistration
+            : ErrorCode.None;
+    }
+
+    // A broker that omits a feature supports only level 0.
+    private bool SupportsFinalizedFeatures(BrokerRegistrationRequest request)
+    {
+        Dictionary<string, VersionRange> supported = [];
+        foreach (BrokerRegistrationRequest.Feature feature in request.Features)
+        {
+            supported[feature.Name] = new VersionRange(feature.MinSupportedVersion, feature.MaxSupportedVersion);
+        }
+
+        return state.Image.Features.FinalizedLevels.All(finalized =>
+            supported.TryGetValue(finalized.Key, out VersionRange range) && range.Contains(finalized.Value));
+    }
+
+    private bool AreValidDirectories(List<Uuid> directories, int brokerId) => directories.Count > 0
+        && new HashSet<Uuid>(directories).Count == directories.Count
+        && !directories.Exists(DirectoryIds.IsReserved)
+        && !state.Image.Cluster.Brokers.Values.Any(other =>
+            other.Id != brokerId && other.Directories.Any(directories.Contains));
+}

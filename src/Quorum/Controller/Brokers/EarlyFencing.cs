@@ -1,0 +1,70 @@
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Transport;
+
+namespace KRaftSharp.Quorum.Controller.Brokers;
+
+/// <summary>Decides which brokers are fenced before their session expires: dead ones, and silent ones that another
+/// broker can replace. Belongs to the controller's strand.</summary>
+internal sealed class EarlyFencing
+{
+    private readonly ControllerState _state;
+    private readonly BrokerSessions _sessions;
+    private readonly Func<bool> _isActive;
+    private readonly Action<int, string, IReadOnlyCollection<int>> _fence;
+    private IReadOnlyCollection<int> _running = [];
+
+    /// <param name="fence">Receives the broker, the reason, and the brokers that should not take over.</param>
+    public EarlyFencing(
+        ControllerState state, BrokerSessions sessions, ITransport transport, TimeProvider time, Strand strand,
+        Func<bool> isActive, Action<int, string, IReadOnlyCollection<int>> fence)
+    {
+        _state = state;
+        _sessions = sessions;
+        _isActive = isActive;
+        _fence = fence;
+        Probes = new LivenessProbes(
+            state.Options, transport, time, strand, MayBeDead,
+            brokerId => fence(brokerId, "its connections have closed, and its listener refused the connection", []));
+    }
+
+    public LivenessProbes Probes { get; }
+
+    public void OnConnectionClosed(long connectionId)
+    {
+        if (_sessions.Disconnect(connectionId))
+        {
+            Probes.Check();
+        }
+    }
+
+    public void OnRunning(IReadOnlyCollection<int> nodes)
+    {
+        _running = nodes;
+        Probes.Check();
+    }
+
+    public void OnSilent(SilentNode node)
+    {
+        if (!_isActive() || !_sessions.Confirms(node) || _state.Image.Cluster.Broker(node.NodeId) is not { } broker)
+        {
+            return;
+        }
+
+        if (!broker.IsFenced && (node.IsOneOfMany || !Successors.Exist(_state, broker.Id, node.Unheard)))
+        {
+            return;
+        }
+
+        // A machine without power closes no connection. Its next process must not wait for this session.
+        _sessions.Find(broker.Id)!.ConnectionId = null;
+        _fence(
+            broker.Id, "a majority of the controllers has not heard it within kraftsharp.silence.timeout.ms",
+            node.Unheard);
+    }
+
+    private bool MayBeDead(BrokerRegistration broker) => _isActive()
+        && _state.Image.Cluster.Broker(broker.Id) is { IsFenced: false } latest && latest.Epoch == broker.Epoch
+        && _sessions.Find(broker.Id)?.ConnectionId is null && !_running.Contains(broker.Id);
+}

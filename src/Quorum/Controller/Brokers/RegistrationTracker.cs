@@ -1,0 +1,36 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller.State;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Quorum.Controller.Brokers;
+
+/// <summary>Updates sessions and writes log messages after a broker registers or unregisters.</summary>
+internal sealed class RegistrationTracker(ControllerState state, BrokerSessions sessions, ILogger logger)
+{
+    public void OnDecision(in ControllerRequestContext context, IApiMessage request, IApiMessage response, long nowMs)
+    {
+        if (request is BrokerRegistrationRequest registration && response is BrokerRegistrationResponse result)
+        {
+            if (result.ErrorCode == ErrorCode.None)
+            {
+                sessions.Touch(registration.BrokerId, result.BrokerEpoch, context.ConnectionId, nowMs);
+                state.Reports.Registered(registration.BrokerId);
+
+                // The broker of this node logs its epoch itself.
+                LogLevel level = registration.BrokerId == state.Options.NodeId ? LogLevel.Debug : LogLevel.Information;
+                ControllerLogMessages.BrokerRegistered(
+                    logger, level, state.Options.NodeId, registration.BrokerId, result.BrokerEpoch);
+            }
+            else
+            {
+                ControllerLogMessages.RegistrationRejected(
+                    logger, state.Options.NodeId, registration.BrokerId, ErrorCodes.KafkaName(result.ErrorCode));
+            }
+        }
+        else if (request is UnregisterBrokerRequest removal && state.Image.Cluster.Broker(removal.BrokerId) is null)
+        {
+            sessions.Remove(removal.BrokerId);
+        }
+    }
+}

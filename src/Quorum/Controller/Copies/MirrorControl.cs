@@ -1,0 +1,235 @@
+using System.Text;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Quorum.Controller.Topics;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
+
+namespace KRaftSharp.Quorum.Controller.Copies;
+
+/// <summary>Decides the changes of mirrors, and creates topics that are closed to writers from their first moment.
+/// </summary>
+internal sealed class MirrorControl(ControllerState state, TopicCreation topics, PartitionCreation partitions)
+{
+    private const int MaxLoginBytes = 2 * 1024 * 1024;
+    private const int MaxKeyLength = 8000;
+
+    // More would not fit into one batch. The records that matter come first.
+    private const int MaxAtomicRecords = 30_000;
+
+    private MirrorsImage Mirrors => state.Image.Mirrors;
+
+    /// <param name="nextOffset">The offset of the next record.</param>
+    public ControllerDecision Decide(MirrorChangeData change, long nextOffset)
+    {
+        MirrorChangeResultData result = new();
+        List<VersionedRecord> records = [];
+        ApiError error = Apply(change, new CopyControl(state, change, records), records, result, nextOffset);
+        if (error.IsFailure)
+        {
+            records.Clear();
+        }
+
+        (result.ErrorCode, result.ErrorMessage) = (error.Code, error.MessageOrDefault);
+        result.MetadataOffset = records.Count > 0 ? nextOffset + records.Count : state.Image.Provenance.EndOffset;
+        AssignReplicasToDirsResponse response = new()
+        {
+            UnknownTags = OwnMessages.MirrorChange.Response.ToFields(result),
+        };
+        return new ControllerDecision(records, response, IsAtomic: records.Count <= MaxAtomicRecords);
+    }
+
+    private static VersionedRecord Record(string key, string? value) => new(MirrorKeys.Record(key, value), 0);
+
+    private static ApiError Malformed() => new(ErrorCode.InvalidRequest, "The request is malformed.");
+
+    private static ApiError SetNotes(MirrorChangeData change, List<VersionedRecord> records)
+    {
+        foreach (MirrorChangeData.Note note in change.Notes)
+        {
+            byte[]? text = note.Text is null ? null : Encoding.UTF8.GetBytes(note.Text);
+            if (note.Key.Length > MaxKeyLength || text?.Length > MirrorKeys.MaxValueBytes)
+            {
+                return new(ErrorCode.InvalidRequest, "A note of the mirror is too long.");
+            }
+
+            string? value = text is null ? null : MirrorKeys.Encode(text);
+            records.Add(Record(MirrorKeys.Notes(change.Owner) + note.Key, value));
+        }
+
+        return ApiError.None;
+    }
+
+    private ApiError Apply(
+        MirrorChangeData change, CopyControl copies, List<VersionedRecord> records, MirrorChangeResultData result,
+        long nextOffset) => (MirrorChange)change.Kind switch
+        {
+            MirrorChange.Create => Create(change, records),
+            MirrorChange.Delete => Delete(change.Owner, copies, records),
+            _ when !change.IsRestore && !Mirrors.Definitions.ContainsKey(change.Owner) =>
+                new(ErrorCode.ResourceNotFound, $"There is no mirror '{change.Owner}'."),
+            MirrorChange.Alter => Alter(change, records),
+            MirrorChange.SetNotes => SetNotes(change, records),
+            MirrorChange.CreateTopics => CreateTopics(change, copies, records, result),
+            MirrorChange.CreatePartitions => CreatePartitions(change, copies, records, result),
+            MirrorChange.Progress => copies.Progress(result.Fenced),
+            MirrorChange.Hold => copies.Hold(result.Hold = nextOffset),
+            MirrorChange.Release => copies.Release(),
+            MirrorChange.Stop => copies.Stop(),
+            MirrorChange.Abort => copies.Abort(),
+            MirrorChange.Open => copies.Open(),
+            _ => new(ErrorCode.UnsupportedVersion, "The active controller does not know this change. Upgrade it."),
+        };
+
+    private ApiError Create(MirrorChangeData change, List<VersionedRecord> records)
+    {
+        (string name, MirrorData mirror) = (change.Owner, new());
+        if (!VersionPrefixCodec.TryDecodeLenient(change.Body, mirror, out _, out _))
+        {
+            return Malformed();
+        }
+
+        if (Mirrors.Definitions.TryGetValue(name, out MirrorDefinition? existing))
+        {
+            return existing.Id == mirror.Id
+                ? ApiError.None
+                : new(ErrorCode.DuplicateResource, $"Mirror '{name}' exists already. Choose another name.");
+        }
+
+        if (TopicNameRules.Check(name) is not null)
+        {
+            return new(
+                ErrorCode.InvalidRequest,
+                $"The name of a mirror has 1 to {TopicNameRules.MaxLength} ASCII letters, digits, '.', '_' and '-'.");
+        }
+
+        if (mirror.SourceClusterId == state.Options.ClusterId)
+        {
+            return new(
+                ErrorCode.InvalidRequest,
+                $"The source is this cluster: both have the cluster id {mirror.SourceClusterId}. Name another one.");
+        }
+
+        return Store(change, mirror, records);
+    }
+
+    private ApiError Alter(MirrorChangeData change, List<VersionedRecord> records)
+    {
+        (string name, MirrorData mirror) = (change.Owner, new());
+        if (!VersionPrefixCodec.TryDecodeLenient(change.Body, mirror, out _, out _)
+            || !Mirrors.Definitions.TryGetValue(name, out MirrorDefinition? stored))
+        {
+            return Malformed();
+        }
+
+        if (stored == MirrorDefinition.From(name, mirror) && change.Login.Span.SequenceEqual(Mirrors.LoginOf(name)))
+        {
+            return ApiError.None;
+        }
+
+        return stored.Id == mirror.Id && stored.Revision + 1 == mirror.Revision
+            ? Store(change, mirror, records)
+            : new(ErrorCode.PolicyViolation, $"Another command has changed mirror '{name}'. Repeat this one.");
+    }
+
+    private ApiError Store(MirrorChangeData change, MirrorData mirror, List<VersionedRecord> records)
+    {
+        if (change.Body.Length > MirrorKeys.MaxValueBytes || change.Login.Length > MaxLoginBytes)
+        {
+            return new(ErrorCode.InvalidRequest, "The mirror's addresses, topic pattern or login are too long.");
+        }
+
+        // An earlier login can have more parts than this one.
+        string name = change.Owner;
+        records.AddRange(Mirrors.KeysWith(MirrorKeys.Logins(name)).Select(static key => Record(key, null)));
+        records.Add(Record(MirrorKeys.Definition + name, MirrorKeys.Encode(mirror)));
+        records.AddRange(change.Login.ToArray().Chunk(MirrorKeys.MaxValueBytes)
+            .Select((part, index) => Record(MirrorKeys.Login(name, index), MirrorKeys.Encode(part))));
+        return CheckBrokers();
+    }
+
+    private ApiError Delete(string name, CopyControl copies, List<VersionedRecord> records)
+    {
+        if (copies.Owned().FirstOrDefault(static copy => copy.IsClosed) is { } closed)
+        {
+            return new(
+                ErrorCode.PolicyViolation,
+                $"Mirror '{name}' was not deleted: its topic {copies.NameOf(closed)} is not writable. Run "
+                + $"'kraftsharp mirror promote {name}' or 'kraftsharp mirror failover {name}' first, or delete the "
+                + "topic.");
+        }
+
+        IEnumerable<string> keys = Mirrors.KeysWith(MirrorKeys.Logins(name))
+            .Append(MirrorKeys.Definition + name)
+            .Concat(copies.Owned().SelectMany(static copy => CopyRecords.KeysOf(copy.TopicId)))
+            .Concat(Mirrors.KeysWith(MirrorKeys.Notes(name)));
+        records.AddRange(keys.Where(Mirrors.Values.ContainsKey).Select(static key => Record(key, null)));
+        return ApiError.None;
+    }
+
+    private ApiError CreateTopics(
+        MirrorChangeData change, CopyControl copies, List<VersionedRecord> records, MirrorChangeResultData result)
+    {
+        CreateTopicsRequest request = new();
+        if (!VersionPrefixCodec.TryDecodeLenient(change.Body, request, out _, out _)
+            || change.Owner.Length > MaxKeyLength)
+        {
+            return Malformed();
+        }
+
+        if (request.Topics.Find(static topic => TopicNameRules.IsBrokersOwn(topic.Name)) is { } reserved)
+        {
+            return new(ErrorCode.InvalidTopic, $"Topic {reserved.Name} cannot be a copy: it belongs to the brokers.");
+        }
+
+        Dictionary<string, Uuid> sourceIds = [];
+        foreach ((CreateTopicsRequest.CreatableTopic topic, Uuid id) in request.Topics.Zip(change.TopicIds))
+        {
+            sourceIds[topic.Name] = id;
+        }
+
+        request.Topics.RemoveAll(topic => copies.IsCopying(topic.Name));
+        ControllerDecision decision = topics.Create(request, MutationQuota.Unlimited);
+        var response = (CreateTopicsResponse)decision.Response!;
+        if (change.IsRestore && response.Topics.Find(static topic => topic.ErrorCode != ErrorCode.None) is { } failed)
+        {
+            return new(failed.ErrorCode, $"Cannot create topic {failed.Name}: {failed.ErrorMessage}");
+        }
+
+        records.AddRange(decision.Records);
+        foreach (TopicRecord topic in decision.Records.Select(static one => one.Record).OfType<TopicRecord>())
+        {
+            copies.Add(topic.TopicId, sourceIds.GetValueOrDefault(topic.Name));
+        }
+
+        response.Topics.ForEach(static topic => topic.Configs = null);
+        result.Body = VersionPrefixCodec.Encode(response, CreateTopicsResponse.HighestVersion);
+        return CheckBrokers();
+    }
+
+    private ApiError CreatePartitions(
+        MirrorChangeData change, CopyControl copies, List<VersionedRecord> records, MirrorChangeResultData result)
+    {
+        CreatePartitionsRequest request = new();
+        if (!VersionPrefixCodec.TryDecodeLenient(change.Body, request, out _, out _))
+        {
+            return Malformed();
+        }
+
+        request.Topics.RemoveAll(topic => !copies.IsCopying(topic.Name));
+        ControllerDecision decision = partitions.Create(request, MutationQuota.Unlimited, isForCopy: true);
+        records.AddRange(decision.Records);
+        result.Body = VersionPrefixCodec.Encode(decision.Response!, CreatePartitionsResponse.HighestVersion);
+        return ApiError.None;
+    }
+
+    // The marker of log reports came with the same release as closed topics.
+    private ApiError CheckBrokers() => state.Image.Cluster.Brokers.Values
+        .FirstOrDefault(static broker => !broker.Features.ContainsKey(KnownFeatures.LogReports)) is { } other
+        ? new(
+            ErrorCode.UnsupportedVersion,
+            $"Broker {other.Id} is Apache Kafka or an older KRaftSharp, and would let producers write to a copy. "
+            + "Replace or upgrade it. If it is gone, unregister it.")
+        : ApiError.None;
+}

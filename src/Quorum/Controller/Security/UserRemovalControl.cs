@@ -1,0 +1,94 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
+
+namespace KRaftSharp.Quorum.Controller.Security;
+
+/// <summary>Removes the SCRAM credentials and the delegation tokens of a user in one decision, and then bars the user
+/// from new tokens until the brokers have closed its connections.</summary>
+/// <remarks>The bar is not in the metadata. The sender repeats its request after the connections are closed, which
+/// covers a change of the active controller.</remarks>
+internal sealed class UserRemovalControl(ControllerState state)
+{
+    /// <summary>Longer than a broker keeps a forwarded request, and than the sender needs for all brokers.</summary>
+    public const long BarMs = 300_000;
+
+    private const short FirstSaslProtocol = 2;
+
+    private readonly Dictionary<string, (string User, long EndMs)> _barred = new(StringComparer.Ordinal);
+
+    /// <summary>True for a principal that was removed a moment ago and has not received a new password.</summary>
+    public bool IsBarred(string principal) => _barred.TryGetValue(principal, out (string User, long EndMs) bar)
+        && state.MonotonicMs() < bar.EndMs && !CredentialsOf(bar.User).Any();
+
+    /// <param name="nextOffset">The offset of the next record.</param>
+    public ControllerDecision Remove(UserRemovalData request, string caller, long nextOffset)
+    {
+        (string user, string principal) = (request.User, $"User:{request.User}");
+        AlterUserScramCredentialsResponse response = new() { Results = [new() { User = user }] };
+        if (principal == caller)
+        {
+            // The caller's connections would close before the removal is complete.
+            response.Results[0].ErrorCode = ErrorCode.InvalidRequest;
+            response.Results[0].ErrorMessage = $"User {user} cannot remove itself. Log in as another user";
+            return ControllerDecision.ResponseOnly(response);
+        }
+
+        UserRemovalData found = Describe(user, principal);
+        List<VersionedRecord> records = [];
+        if (!request.IsDryRun)
+        {
+            records.AddRange(CredentialsOf(user).Select(algorithm => new VersionedRecord(
+                new RemoveUserScramCredentialRecord { Name = user, Mechanism = algorithm.Number }, 0)));
+            records.AddRange(found.TokenIds.Select(DelegationTokenControl.Removal));
+            Bar(user, principal);
+        }
+
+        found.MetadataOffset = records.Count > 0 ? nextOffset + records.Count : state.Image.Provenance.EndOffset;
+        response.UnknownTags = OwnMessages.UserRemoval.ToFields(found);
+        return new ControllerDecision(records, response, IsAtomic: false);
+    }
+
+    private UserRemovalData Describe(string user, string principal)
+    {
+        MetadataImage image = state.Image;
+
+        // The requester of a token for another owner has received its secret too.
+        ILookup<bool, string> tokens = image.DelegationTokens.Tokens.Values.Where(token => token.Involves(principal))
+            .ToLookup(token => token.Owner == principal || token.Requester == principal, token => token.TokenId);
+        return new UserRemovalData
+        {
+            User = user,
+            Mechanisms = [.. CredentialsOf(user).Select(algorithm => algorithm.Name)],
+            TokenIds = [.. tokens[true]],
+            RenewableTokenIds = [.. tokens[false]],
+            Acls = image.Acls.Entries.Values.Count(acl => acl.Principal == principal),
+            BrokerIds = [.. image.Cluster.Brokers.Keys],
+            SaslControllerIds =
+            [
+                .. from controller in image.Cluster.Controllers.Values
+                   where image.Cluster.Broker(controller.Id) is null
+                       && controller.Listeners.Values.Any(listener => listener.SecurityProtocol >= FirstSaslProtocol)
+                   select controller.Id,
+            ],
+        };
+    }
+
+    private IEnumerable<ScramAlgorithm> CredentialsOf(string user) =>
+        new[] { ScramAlgorithm.Sha256, ScramAlgorithm.Sha512 }
+            .Where(algorithm => state.Image.Scram.Credentials.ContainsKey((algorithm.Number, user)));
+
+    private void Bar(string user, string principal)
+    {
+        long nowMs = state.MonotonicMs();
+        foreach (string ended in _barred.Where(bar => bar.Value.EndMs <= nowMs).Select(bar => bar.Key).ToList())
+        {
+            _barred.Remove(ended);
+        }
+
+        _barred[principal] = (user, nowMs + BarMs);
+    }
+}

@@ -1,0 +1,26 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
+
+namespace KRaftSharp.Quorum.Controller.State;
+
+/// <summary>The records that keep the state of a copied topic, and that go with the topic.</summary>
+internal static class CopyRecords
+{
+    /// <summary>Returns the keys that a topic can have besides those of its partitions.</summary>
+    public static string[] KeysOf(Uuid topicId) => [MirrorKeys.Topic + topicId, MirrorKeys.Shift + topicId];
+
+    /// <summary>Returns the records that remove all state of a topic.</summary>
+    public static IEnumerable<VersionedRecord> Removal(MetadataImage image, Uuid topicId) =>
+        image.Mirrors.Topics.ContainsKey(topicId)
+            ? KeysOf(topicId).Select(static key => Record(key, null)).Concat(PartitionRemoval(image, topicId))
+            : [];
+
+    public static VersionedRecord Record(string key, string? value) => new(MirrorKeys.Record(key, value), 0);
+
+    public static IEnumerable<VersionedRecord> PartitionRemoval(MetadataImage image, Uuid topicId) =>
+        from index in image.Topics.ById[topicId].Partitions.Keys
+        let key = MirrorKeys.Partition(topicId, index)
+        where image.Mirrors.Values.ContainsKey(key)
+        select Record(key, null);
+}

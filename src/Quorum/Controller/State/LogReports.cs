@@ -1,0 +1,92 @@
+using KRaftSharp.Log.Epochs;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Quorum.Controller.State;
+
+/// <summary>The latest reports of brokers on their logs of partitions without a leader. They are not in the metadata
+/// log: brokers repeat them until there is a leader.</summary>
+/// <remarks>A report holds for one leader epoch and one broker epoch, because a log changes only under a leader or at a
+/// restart.</remarks>
+internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
+{
+    /// <summary>The time for which an election waits for further reports, as in KIP-966.</summary>
+    public const int PatienceMs = 5000;
+
+    private readonly Dictionary<(Uuid TopicId, int Partition), Round> _rounds = [];
+    private readonly Dictionary<int, long> _registeredAtMs = [];
+
+    public bool AreReceived { get; init; } = true;
+
+    /// <summary>True unless one of the brokers is Apache Kafka or a release that sends no reports.</summary>
+    public bool AreSentByAll(IEnumerable<int> brokerIds) => brokerIds.All(AreSentBy);
+
+    public void Registered(int brokerId) => _registeredAtMs[brokerId] = nowMs();
+
+    public void Add(BrokerRegistration broker, LogReportsData.Report report)
+    {
+        (Uuid, int) key = (report.TopicId, report.PartitionIndex);
+        if (!_rounds.TryGetValue(key, out Round? round) || round.LeaderEpoch != report.LeaderEpoch)
+        {
+            _rounds[key] = round = new Round(report.LeaderEpoch, nowMs());
+        }
+
+        round.Logs[broker.Id] = (broker.Epoch, new ReplicaLog(
+            broker.Id, report.StartOffset, report.EndOffset, report.HighWatermark, report.IsFlushed,
+            report.Epochs.ConvertAll(start => new EpochEntry(start.Epoch, start.StartOffset)), report.IsDamaged));
+    }
+
+    /// <summary>Forgets the reports on partitions that have a leader again, or are gone.</summary>
+    public void RemoveOutdated()
+    {
+        foreach (((Uuid topicId, int index), Round round) in _rounds)
+        {
+            if (image().Topics.Partition(topicId, index)?.LeaderEpoch != round.LeaderEpoch)
+            {
+                _rounds.Remove((topicId, index));
+            }
+        }
+    }
+
+    /// <summary>Sorts the replicas of a partition by what is known of them.</summary>
+    public RecoveryCase CaseOf(Uuid topicId, int index, PartitionRegistration partition, Func<int, bool> mayLead)
+    {
+        Round? round = _rounds.GetValueOrDefault((topicId, index));
+        round = round?.LeaderEpoch == partition.LeaderEpoch ? round : null;
+        RecoveryCase found = new()
+        {
+            Members = partition.LastKnownElr,
+            IsPatient = round is null || IsRecent(round.BeganAtMs),
+            IsStarting = partition.Replicas.Any(id => _registeredAtMs.TryGetValue(id, out long at) && IsRecent(at)),
+        };
+        foreach (int replica in partition.Replicas)
+        {
+            if (!mayLead(replica))
+            {
+                found.Absent.Add(replica);
+            }
+            else if (round is not null && round.Logs.TryGetValue(replica, out var report)
+                && report.BrokerEpoch == image().Cluster.Broker(replica)?.Epoch)
+            {
+                found.Logs.Add(report.Log);
+            }
+            else
+            {
+                (AreSentBy(replica) ? found.Silent : found.Foreign).Add(replica);
+            }
+        }
+
+        return found;
+    }
+
+    private bool AreSentBy(int brokerId) =>
+        AreReceived && (image().Cluster.Broker(brokerId)?.Features.ContainsKey(KnownFeatures.LogReports) ?? true);
+
+    private bool IsRecent(long atMs) => nowMs() - atMs < PatienceMs;
+
+    private sealed record Round(int LeaderEpoch, long BeganAtMs)
+    {
+        public Dictionary<int, (long BrokerEpoch, ReplicaLog Log)> Logs { get; } = [];
+    }
+}

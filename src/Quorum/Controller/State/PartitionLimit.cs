@@ -1,0 +1,33 @@
+using System.Globalization;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Quorum.Controller.State;
+
+/// <summary>The number of partitions that a broker can hold, as leader or follower (after KIP-578).</summary>
+/// <remarks>A broker registers it in the name of a feature, because a level has only 15 bits. Every controller stores
+/// such a feature, also Apache Kafka's, so the limit is known after a failover and while the broker is down.</remarks>
+public static class PartitionLimit
+{
+    public const string Remedy = "Delete topics, move partitions to other brokers, or restart the broker with more "
+        + $"memory or a higher {OwnConfigs.MaxBrokerPartitions}.";
+
+    // A replica takes about 10 KB. The rest is for requests, groups and the garbage collector.
+    private const int HeapBytesPerPartition = 24 * 1024;
+    private const string FeaturePrefix = OwnConfigs.MaxBrokerPartitions + ".";
+
+    public static long ForHeap(long heapBytes) => heapBytes / HeapBytesPerPartition;
+
+    public static BrokerRegistrationRequest.Feature ToFeature(long limit) =>
+        new() { Name = FeaturePrefix + limit.ToString(CultureInfo.InvariantCulture), MaxSupportedVersion = 1 };
+
+    /// <summary>Returns null for a broker that names no limit: Apache Kafka or an older release.</summary>
+    public static long? Of(BrokerRegistration broker) =>
+        broker.Features.Keys.FirstOrDefault(IsLimit) is { } name && long.TryParse(
+            name.AsSpan(FeaturePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out long limit)
+            ? limit
+            : null;
+
+    private static bool IsLimit(string feature) => feature.StartsWith(FeaturePrefix, StringComparison.Ordinal);
+}

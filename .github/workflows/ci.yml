@@ -23,7 +23,7 @@ jobs:
     steps:
       - name: Install the tools that the image lacks
         run: apt-get -q update && apt-get -q -y install --no-install-recommends bzip2 ca-certificates curl git libicu72 procps
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the version of a package counts the commits
       - uses: ./.github/actions/setup
@@ -32,7 +32,7 @@ jobs:
       - run: .ci/run
         env:
           CI: 'true'
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: linux
@@ -48,10 +48,10 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet test tests/Unit -c Release
       - run: dotnet test tests/Integration -c Release
         if: ${{ !cancelled() }}

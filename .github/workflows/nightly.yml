@@ -81,7 +81,7 @@ jobs:
         run: >-
           apt-get -q update && apt-get -q -y install --no-install-recommends
           bzip2 ca-certificates curl git libicu72 procps ${{ matrix.packages }}
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the upgrade builds an earlier release
       - uses: ./.github/actions/setup
@@ -89,17 +89,17 @@ jobs:
           kafka: ${{ matrix.kafka }}
       - run: scripts/lib/install-clients.sh
       - run: ${{ matrix.command }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always() && matrix.name == 'chaos'
         with:
           name: chaos
           path: artifacts/chaos
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure() && matrix.name == 'stack'
         with:
           name: stack
           path: artifacts/stack
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure() && matrix.name == 'platforms'
         with:
           name: platforms

@@ -9,13 +9,13 @@ runs:
   steps:
     - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: bash
-    - uses: actions/setup-dotnet@v4
+    - uses: actions/setup-dotnet@v5
       with:
-        global-json-file: global.json
-    - uses: actions/setup-node@v4
+        dotnet-version: 10.0.x
+    - uses: actions/setup-node@v6
       with:
-        node-version: 20
-    - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS
+        node-version: 24
+    - uses: mamba-org/setup-micromamba@v3 # for SeaweedFS
       with:
         init-shell: none
     - if: inputs.kafka == 'true'

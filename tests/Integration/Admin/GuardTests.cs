@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Tests.Integration.Network;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -72,18 +73,23 @@ public sealed class GuardTests
     public async Task Connections_OfOneAddress_LeaveRoomForAnother()
     {
         await using AdminListener listener = AdminListener.Bind(AdminEndpoint.Parse("http://127.0.0.1:0"));
-        await using var app = KestrelSetup.NewBuilder([listener], 2, _budget, _ => new()).Build();
+        await using AdminListener beside = AdminListener.Bind(
+            AdminEndpoint.Parse($"http://{new IPEndPoint(SecondLoopback.Address, 0)}"));
+        await using var app = KestrelSetup.NewBuilder([listener, beside], 2, _budget, _ => new()).Build();
         await app.StartAsync();
         listener.Start(() => Task.FromResult(true));
-        using TcpClient first = From("127.0.0.2"), second = From("127.0.0.2"), other = From("127.0.0.1");
+        beside.Start(() => Task.FromResult(true));
+        using TcpClient first = From(beside), second = From(beside), other = From(listener);
 
-        Assert.Equal((true, false, true), (await IsServed(first), await IsServed(second), await IsServed(other)));
+        Assert.Equal(
+            (true, false, true),
+            (await IsServed(first, beside), await IsServed(second, beside), await IsServed(other, listener)));
 
-        static TcpClient From(string address) => new(IPEndPoint.Parse(address));
+        static TcpClient From(AdminListener at) => new(new IPEndPoint(at.LocalEndPoint.Address, 0));
 
-        async Task<bool> IsServed(TcpClient client) => await Record.ExceptionAsync(async () =>
+        static async Task<bool> IsServed(TcpClient client, AdminListener by) => await Record.ExceptionAsync(async () =>
         {
-            await client.ConnectAsync(listener.LocalEndPoint);
+            await client.ConnectAsync(by.LocalEndPoint);
             await client.GetStream().WriteAsync("GET / HTTP/1.1\r\nHost: a\r\n\r\n"u8.ToArray());
             await client.GetStream().ReadExactlyAsync(new byte[1]);
         }) is null;

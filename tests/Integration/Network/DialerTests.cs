@@ -9,7 +9,7 @@ namespace KRaftSharp.Tests.Integration.Network;
 
 public sealed class DialerTests : IDisposable
 {
-    private static readonly IPAddress Second = IPAddress.Parse("127.0.0.2");
+    private static readonly IPAddress Second = SecondLoopback.Address;
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
 
@@ -25,9 +25,10 @@ public sealed class DialerTests : IDisposable
     public async Task Dial_FirstAddressDropsPackets_ConnectsToTheNext(bool asClient)
     {
         using TcpListener full = new(Second, Port);
-        full.Start(backlog: 0);
-        using TcpClient filler = new();
+        full.Start(backlog: 1); // on macOS, 0 means the largest backlog
+        using TcpClient filler = new(Second.AddressFamily), spare = new(Second.AddressFamily);
         await filler.ConnectAsync(Second, Port);
+        _ = spare.ConnectAsync(Second, Port); // only Linux takes one more than the backlog
         Dialer dialer = new("kafka", Port)
         {
             Resolve = _ => Task.FromResult<IPAddress[]>([Second, IPAddress.Loopback]),
@@ -106,23 +107,22 @@ public sealed class DialerTests : IDisposable
     public async Task Dial_OpenConnection_DoesNotBlockAListenerOnItsLocalPort()
     {
         // An address of its own, so that no connection of another test shares the local port.
-        using TcpListener target = new(Socket.OSSupportsIPv6 && HasIPv6Loopback() ? IPAddress.IPv6Loopback : Second, 0);
+        using TcpListener target = new(Second, 0);
         target.Start();
         var at = (IPEndPoint)target.LocalEndpoint;
         using Socket socket = await new Dialer($"{at.Address}", at.Port).DialAsync(default);
         using TcpListener node = new((IPEndPoint)socket.LocalEndPoint!);
 
         Assert.Null(Record.Exception(node.Start));
-
-        static bool HasIPv6Loopback() =>
-            Record.Exception(() => new UdpClient(new IPEndPoint(IPAddress.IPv6Loopback, 0)).Dispose()) is null;
     }
 
     [Fact]
     public async Task Dial_SystemAssignsPortsOfTheLocalCluster_GivesThemBack()
     {
         Queue<int> assigned = new([59092, 59093, 58080]);
-        Dialer dialer = new("127.0.0.1", Port)
+        using TcpListener listener = new(Second, 0); // on 127.0.0.1, a local cluster may have these ports
+        listener.Start();
+        Dialer dialer = new($"{Second}", ((IPEndPoint)listener.LocalEndpoint).Port)
         {
             Connect = (socket, target, cancellation) =>
             {

@@ -12,6 +12,9 @@ internal sealed class MemberGroup(GroupClient client, string bootstrap, string n
 {
     private const int Partitions = 6;
 
+    private static readonly ErrorCode[] CoordinatorErrors =
+        [ErrorCode.GroupLoadInProgress, ErrorCode.GroupCoordinatorNotAvailable, ErrorCode.NotCoordinatorForGroup];
+
     private readonly List<MemberProcess> _running = [];
     private readonly List<MemberProcess> _left = [];
     private readonly List<MemberProcess> _killed = [];
@@ -49,14 +52,24 @@ internal sealed class MemberGroup(GroupClient client, string bootstrap, string n
     {
         using IAdminClient admin = new AdminClientBuilder(
             new AdminClientConfig { BootstrapServers = bootstrap }).Build();
+        ConsumerGroupDescription? group = null;
         await Wait.UntilAsync(
             async () =>
             {
-                DescribeConsumerGroupsResult found = await admin.DescribeConsumerGroupsAsync([name]);
-                ConsumerGroupDescription group = found.ConsumerGroupDescriptions[0];
+                try
+                {
+                    group = (await admin.DescribeConsumerGroupsAsync([name])).ConsumerGroupDescriptions[0];
+                }
+                catch (DescribeConsumerGroupsException error)
+                {
+                    // Unlike Java's client, librdkafka does not repeat this call while the coordinator loads or moves.
+                    group = error.Results.ConsumerGroupDescriptions[0];
+                    Assert.Contains(group.Error.Code, CoordinatorErrors);
+                }
+
                 return group.State == ConsumerGroupState.Stable && group.Members.Count == _running.Count;
             },
-            ToString);
+            () => $"{group?.State}, {group?.Error.Code}; {this}");
     }
 
     /// <summary>Waits until this number of records is committed and printed, for as long as commits advance. Members

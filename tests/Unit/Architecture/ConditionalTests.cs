@@ -1,4 +1,3 @@
-using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -14,7 +13,7 @@ public sealed class ConditionalTests
             Environment.NewLine,
             from file in SourceTree.CSharpFiles
             where file.StartsWith("src/", StringComparison.Ordinal)
-            from chain in Chains(SourceTree.Parse(file))
+            from chain in SourceTree.Nodes<ConditionalExpressionSyntax>(file).Where(IsChain)
             select $"{file}:{chain.GetLocation().GetLineSpan().StartLinePosition.Line + 1}: a chain of ?:");
 
         Assert.True(found.Length == 0, found);
@@ -28,11 +27,11 @@ public sealed class ConditionalTests
     [InlineData("(a ? 1 : 2) + (b ? 3 : 4)", false)]
     [InlineData("a ? 1 : F(b ? 2 : 3)", false)]
     public void Chains_AreBranchesThatAreConditionalsThemselves(string expression, bool isChain) =>
-        Assert.Equal(isChain, Chains(SyntaxFactory.ParseExpression(expression)).Any());
+        Assert.Equal(isChain, SyntaxFactory.ParseExpression(expression).DescendantNodesAndSelf()
+            .OfType<ConditionalExpressionSyntax>().Any(IsChain));
 
-    private static IEnumerable<ConditionalExpressionSyntax> Chains(SyntaxNode root) => root.DescendantNodesAndSelf()
-        .OfType<ConditionalExpressionSyntax>()
-        .Where(one => IsConditional(one.WhenTrue) || IsConditional(one.WhenFalse));
+    private static bool IsChain(ConditionalExpressionSyntax one) =>
+        IsConditional(one.WhenTrue) || IsConditional(one.WhenFalse);
 
     private static bool IsConditional(ExpressionSyntax branch) => branch is ParenthesizedExpressionSyntax inner
         ? IsConditional(inner.Expression)

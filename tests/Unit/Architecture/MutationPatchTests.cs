@@ -51,14 +51,15 @@ public sealed partial class MutationPatchTests
     [Fact]
     public void EveryPatch_NamesOneCheck_ThatExists()
     {
-        string sources = string.Concat(SourceTree.CSharpFiles.SelectMany(SourceTree.Lines));
+        string sources = string.Concat(SourceTree.CSharpFiles.Reverse().SelectMany(SourceTree.Lines)); // tests first
 
         Assert.All(Directory.GetFiles(Folder), file =>
         {
             string run = Assert.Single(
                 File.ReadAllLines(file), line => line.StartsWith("Run: ", StringComparison.Ordinal));
             Assert.Matches(Run(), run);
-            Assert.All(Run().Match(run).Groups["name"].Captures, name => Assert.Contains(name.Value, sources));
+            Assert.All(Run().Match(run).Groups["name"].Captures, name => Assert.True(
+                sources.Contains(name.Value, StringComparison.Ordinal), name.Value));
         });
     }
 

@@ -81,10 +81,51 @@ internal sealed class RoomGraph
             from names in file.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>()
                 .GroupBy(name => name.Identifier.Text)
             where declaredIn[names.Key].Any(other => other != folder)
-            from type in names.Select(name => model.GetSymbolInfo(name).Symbol).OfType<INamedTypeSymbol>().Take(1)
+            from type in names.Select(name => SymbolOf(name, model)).OfType<INamedTypeSymbol>().Take(1)
             from declaration in type.DeclaringSyntaxReferences
             select new Use(file.FilePath, declaration.SyntaxTree.FilePath, names.Key);
     }
+
+    // GetSymbolInfo compiles the whole method. A lookup from the enclosing type finds the same types, because the names
+    // of locals and parameters begin in lower case.
+    private static ISymbol? SymbolOf(SimpleNameSyntax name, SemanticModel model)
+    {
+        bool isType = SyntaxFacts.IsInNamespaceOrTypeContext(name);
+        INamespaceOrTypeSymbol? container = null;
+        if (QualifierOf(name) is { } qualifier)
+        {
+            container = qualifier.DescendantNodesAndSelf().OfType<SimpleNameSyntax>().LastOrDefault() is { } last
+                && last.Span.End == qualifier.Span.End ? SymbolOf(last, model) as INamespaceOrTypeSymbol : null;
+            if (container is null)
+            {
+                return null;
+            }
+        }
+        else if (name.Parent is MemberBindingExpressionSyntax or NameColonSyntax or NameEqualsSyntax
+            || (name.Parent is AssignmentExpressionSyntax assignment && assignment.Left == name))
+        {
+            return null;
+        }
+
+        TypeDeclarationSyntax? type = name.FirstAncestorOrSelf<TypeDeclarationSyntax>();
+        int position = type is null || name.SpanStart < type.OpenBraceToken.SpanStart || type.Members.Count == 0
+            ? (type ?? (SyntaxNode)name).SpanStart
+            : type.CloseBraceToken.SpanStart;
+        ISymbol[] found =
+        [
+            .. (isType ? model.LookupNamespacesAndTypes(position, container, name.Identifier.Text)
+                : model.LookupSymbols(position, container, name.Identifier.Text))
+            .Where(symbol => symbol is not INamedTypeSymbol named || named.Arity == name.Arity),
+        ];
+        return found.FirstOrDefault();
+    }
+
+    private static ExpressionSyntax? QualifierOf(SimpleNameSyntax name) => name.Parent switch
+    {
+        QualifiedNameSyntax qualified when qualified.Right == name => qualified.Left,
+        MemberAccessExpressionSyntax access when access.Name == name => access.Expression,
+        _ => null,
+    };
 
     private bool Contains(string file) => file.StartsWith(_folder, StringComparison.Ordinal);
 

@@ -39,7 +39,7 @@ public sealed class SizeTests
         var found = (
             from file in SourceTree.CSharpFiles
             where !Exceptions.Tables.ContainsKey(file)
-            from method in SourceTree.Parse(file).DescendantNodes().Where(node =>
+            from method in SourceTree.Nodes<SyntaxNode>(file).Where(node =>
                 node is BaseMethodDeclarationSyntax or LocalFunctionStatementSyntax or AccessorDeclarationSyntax)
             let lines = LineCount(method)
             where lines > MethodLines
@@ -57,7 +57,7 @@ public sealed class SizeTests
     {
         var found = (
             from file in SourceTree.CSharpFiles
-            from node in SourceTree.Parse(file).DescendantNodes()
+            from node in SourceTree.Nodes<SyntaxNode>(file)
             let parameters = node switch
             {
                 ClassDeclarationSyntax { ParameterList: { } primary } => primary.Parameters.Count,

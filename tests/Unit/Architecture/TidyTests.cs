@@ -35,7 +35,7 @@ public sealed class TidyTests
 
     [Fact]
     public void Namespaces_AreFileScoped() => Assert.DoesNotContain(SourceTree.CSharpFiles, file =>
-        SourceTree.Parse(file).DescendantNodes().OfType<NamespaceDeclarationSyntax>().Any());
+        SourceTree.Nodes<NamespaceDeclarationSyntax>(file).Any());
 
     [Fact]
     public void Tests_DoNotSleep()
@@ -44,8 +44,8 @@ public sealed class TidyTests
             from file in SourceTree.CSharpFiles
             where file.StartsWith("tests/Unit/", StringComparison.Ordinal)
                 || file.StartsWith("tests/Property/", StringComparison.Ordinal)
-            from access in SourceTree.Parse(file).DescendantNodes().OfType<MemberAccessExpressionSyntax>()
-            where access.IsKind(SyntaxKind.SimpleMemberAccessExpression)
+            from access in SourceTree.Nodes<MemberAccessExpressionSyntax>(file)
+            where access.Name.Identifier.Text is "Sleep" or "Delay"
                 && access.ToString() is "Thread.Sleep" or "Task.Delay"
             select file;
 
@@ -70,8 +70,9 @@ public sealed class TidyTests
         from file in SourceTree.CSharpFiles
         where file.Split('/') is
             ["src", "Cli" or "Server" or "Testing" or "Operations" or "Backup" or "Mirror" or "Tiering", ..]
-        from access in SourceTree.Parse(file).DescendantNodes().OfType<MemberAccessExpressionSyntax>()
-        where access.ToString() is "File.Move" or "File.Delete" or "Directory.Move" or "Directory.Delete"
+        from access in SourceTree.Nodes<MemberAccessExpressionSyntax>(file)
+        where access.Name.Identifier.Text is "Move" or "Delete"
+            && access.ToString() is "File.Move" or "File.Delete" or "Directory.Move" or "Directory.Delete"
         select $"{file}: {access}");
 
     /// <summary>State in statics would be shared by the nodes of one simulated cluster.</summary>
@@ -81,7 +82,7 @@ public sealed class TidyTests
         var found =
             from file in SourceTree.CSharpFiles
             where file.StartsWith("src/", StringComparison.Ordinal)
-            from field in SourceTree.Parse(file).DescendantNodes().OfType<FieldDeclarationSyntax>()
+            from field in SourceTree.Nodes<FieldDeclarationSyntax>(file)
             where field.Modifiers.Any(SyntaxKind.StaticKeyword)
                 && !field.Modifiers.Any(SyntaxKind.ReadOnlyKeyword)
                 && !field.Modifiers.Any(SyntaxKind.ConstKeyword)
@@ -101,16 +102,16 @@ public sealed class TidyTests
             "ToImmutableArray", "ToFrozenDictionary",
         ];
         var files = SourceTree.CSharpFiles.Where(file => file.StartsWith("src/", StringComparison.Ordinal))
-            .Select(file => (File: file, Folder: Path.GetDirectoryName(file), Root: SourceTree.Parse(file))).ToList();
+            .Select(file => (File: file, Folder: Path.GetDirectoryName(file))).ToList();
         var concurrent = (
             from file in files
-            from field in file.Root.DescendantNodes().OfType<FieldDeclarationSyntax>()
+            from field in SourceTree.Nodes<FieldDeclarationSyntax>(file.File)
             where field.Declaration.Type is GenericNameSyntax { Identifier.Text: "ConcurrentDictionary" }
             from variable in field.Declaration.Variables
             select (file.Folder, variable.Identifier.Text)).ToHashSet();
         var found =
             from file in files
-            from name in file.Root.DescendantNodes().OfType<IdentifierNameSyntax>()
+            from name in SourceTree.Nodes<IdentifierNameSyntax>(file.File)
             where concurrent.Contains((file.Folder, name.Identifier.Text))
             where name.Parent is SpreadElementSyntax
                 || (name.Parent is MemberAccessExpressionSyntax access && access.Expression == name

@@ -31,13 +31,28 @@ internal sealed class ManualTime(long nowMs = 1_000_000) : TimeProvider, IExpiry
     public void Advance(long ms)
     {
         long end = NowMs + ms;
-        while (_timers.Where(timer => timer.DueMs <= end).MinBy(timer => timer.DueMs) is { } next)
+        while (FirstDueBy(end) is { } next)
         {
             NowMs = Math.Max(NowMs, next.DueMs);
             next.Fire();
         }
 
         NowMs = end;
+    }
+
+    // Without LINQ, because tests call this millions of times.
+    private ManualTimer? FirstDueBy(long end)
+    {
+        ManualTimer? first = null;
+        foreach (ManualTimer timer in _timers)
+        {
+            if (timer.DueMs <= end && (first is null || timer.DueMs < first.DueMs))
+            {
+                first = timer;
+            }
+        }
+
+        return first;
     }
 
     private sealed class ManualTimer(ManualTime time, TimerCallback callback, object? state) : ITimer

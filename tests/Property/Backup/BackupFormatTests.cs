@@ -55,7 +55,7 @@ public sealed class BackupFormatTests
 
                 Assert.Equal(key, Assert.Single(world.Verify().Damage).Key);
                 Exception? error = Record.Exception(() => Assert.Equal(whole, RestoreAll(world)));
-                Assert.True(error is null || (error as DamagedFileException)?.Key == key, $"{key}: {error}");
+                LazyAssert.True(error is null || (error as DamagedFileException)?.Key == key, () => $"{key}: {error}");
             }
         }
     }

@@ -74,9 +74,9 @@ public sealed class InputFormatTests
                 .Insert(at, random.GetString("{}[]\",;:\\\n\t-9e ", random.Next(3)));
 
             Exception? error = Record.Exception(
-                object () => sample[0] == '{' ? ParseJson(text) : ParseOffsets(text));
+                object? () => sample[0] == '{' ? ParseJson(text) : ParseOffsets(text));
 
-            Assert.True(error is null or FormatException, $"{text}: {error}");
+            LazyAssert.True(error is null or FormatException, () => $"{text}: {error}");
         }
     }
 

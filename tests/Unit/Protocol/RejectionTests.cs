@@ -106,8 +106,8 @@ public sealed class RejectionTests
     private static int AssertResult(string name, IMessage message, FieldModel field, short version)
     {
         Exception? thrown = Record.Exception(() => MessageCodec.Encode(message, version));
-        Assert.True(field.Ignorable == (thrown is null), $"{name}.{field.Name} v{version}: {thrown}");
-        Assert.True(thrown is null or UnsupportedFieldException, $"{name}.{field.Name} v{version}: {thrown}");
+        LazyAssert.True(field.Ignorable == (thrown is null), () => $"{name}.{field.Name} v{version}: {thrown}");
+        LazyAssert.True(thrown is null or UnsupportedFieldException, () => $"{name}.{field.Name} v{version}: {thrown}");
         return thrown is null ? 0 : 1;
     }
 }

@@ -38,7 +38,7 @@ public sealed class JsonSchemaValueTests
 
                 Exception? error = Record.Exception(() => Assert.Equal(json, ours.Decode(Encode(ours, json), [])));
 
-                Assert.True(isValid ? error is null : error is FormatException, $"{text}\n{json}\n{error}");
+                LazyAssert.True(isValid ? error is null : error is FormatException, () => $"{text}\n{json}\n{error}");
                 valid += isValid ? 1 : 0;
             }
         }
@@ -73,7 +73,7 @@ public sealed class JsonSchemaValueTests
 
             Exception? error = Record.Exception(() => new EcmaPattern(text, new()).Matches("aa1-😀", new()));
 
-            Assert.True(error is null or FormatException, $"{text}\n{error}");
+            LazyAssert.True(error is null or FormatException, () => $"{text}\n{error}");
         }
     }
 

@@ -37,6 +37,6 @@ internal static class Mutants
     public static void ThrowsOnly<T>(Action parse)
     {
         Exception? error = Record.Exception(parse);
-        Assert.True(error is null or T, $"{error}");
+        LazyAssert.True(error is null or T, () => $"{error}");
     }
 }

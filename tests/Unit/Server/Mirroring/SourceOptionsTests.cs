@@ -85,7 +85,8 @@ public sealed class SourceOptionsTests : IDisposable
             select (byte[])[.. json[..at], .. Encoding.UTF8.GetBytes(text), .. json[(at + 1)..]])
         {
             Exception? error = Record.Exception(() => MirrorJson.Decode(damaged, MirrorJson.Default.MirrorCommand));
-            Assert.True(error is null or InvalidDataException && error?.Message.Contains("secret") != true, $"{error}");
+            LazyAssert.True(
+                error is null or InvalidDataException && error?.Message.Contains("secret") != true, () => $"{error}");
         }
     }
 

@@ -65,7 +65,7 @@ public sealed class ConfigUnitsTests
 
             Exception? error = Record.Exception(() => ConfigUnits.Resolve(run % 2 == 0 ? "a.ms" : "a_byte_rate", text));
 
-            Assert.True(error is null or FormatException, $"{text}: {error}");
+            LazyAssert.True(error is null or FormatException, () => $"{text}: {error}");
         }
     }
 }

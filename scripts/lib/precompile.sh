@@ -32,8 +32,9 @@ cat >"$work/precompile.csproj" <<'PROJECT'
   <ItemGroup>
     <FrameworkReference Include="Microsoft.AspNetCore.App" />
     <Reference Include="tool/*.dll" />
-    <!-- Large, and only logins with EdDSA use a little of it. -->
-    <PublishReadyToRunExclude Include="BouncyCastle.Cryptography.dll" />
+    <!-- The other libraries would double the time of this job, and few processes use them. -->
+    <SeldomUsed Include="tool/*.dll" Exclude="tool/KRaftSharp.*;tool/kraftsharp.dll;tool/System.CommandLine.dll;tool/Spectre.*" />
+    <PublishReadyToRunExclude Include="@(SeldomUsed->'%(Filename)%(Extension)')" />
   </ItemGroup>
 </Project>
 PROJECT

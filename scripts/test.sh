@@ -4,10 +4,13 @@
 #   --filter TEXT   only the tests whose full name contains TEXT
 # With an option, it builds only the projects of those tests, without the analyzers.
 # Tests and checks whose program is missing are left out, and named. With CI=true, they fail the run.
+# It shows its progress every 20 seconds, and a failure at once. artifacts/tests has each test's result and duration.
 # The last line is "N passed, N failed, N skipped". The exit code is non-zero if a test failed or none ran.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
+# shellcheck source=scripts/lib/results.sh
+source "$root/scripts/lib/results.sh"
 
 filter='' quick=''
 while [ $# -gt 0 ]; do
@@ -22,19 +25,22 @@ require_sdk
 cd "$root"
 export KRAFTSHARP_PRECOMPILE=${KRAFTSHARP_PRECOMPILE:-wait} # no compiler may outlive the tests
 export DOTNET_TieredPGO=0 # compilers and tests run too briefly to gain from profile-guided optimization
-logs=$(mktemp -d)
+export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 # a spinning thread takes the CPU from the other processes
+work=$(mktemp -d)
+results=$artifacts/tests
 groups=''
-trap '[ -z "$groups" ] || kill -- $groups 2>/dev/null; rm -rf "$logs"' EXIT
+trap '[ -z "$groups" ] || kill -- $groups 2>/dev/null; rm -rf "$work"' EXIT
 
 step() { printf '%s  %s\n' "$(date +%H:%M:%S)" "$*"; }
+stage() { step "$1"; echo "$1" >"$work/stage"; }
 
 # The build checks style and analyzers, so only whitespace remains for 'dotnet format'.
 check_format() {
   local folder
   # Not the root: the tool follows links, and Wine's folder in artifacts/ has one to the whole disk.
   for folder in benchmarks samples scripts src tests; do
-    nice dotnet format whitespace "$folder" --folder --verify-no-changes >"$logs/format" 2>&1 && continue
-    head -20 "$logs/format"
+    nice dotnet format whitespace "$folder" --folder --verify-no-changes >"$work/format" 2>&1 && continue
+    head -20 "$work/format"
     echo "the format check failed: run 'dotnet format'"
     return 1
   done
@@ -62,68 +68,74 @@ else
   done
 fi
 has_part() { [[ " ${parts[*]} " == *" $1 "* ]]; }
-condition_of() {
+
+# choose_tests PART: sets selection to the runner's options.
+choose_tests() {
+  selection=()
+  [ -z "$filter" ] || selection=(-method "*$filter*")
   if [ -n "$quick" ]; then
-    echo 'Category!=Slow'
+    selection+=(-trait- Category=Slow)
   elif [ "$1" = Interop.Waiting ]; then
-    echo 'Category=Waiting'
+    selection+=(-trait Category=Waiting)
   elif [ "$1" = Interop ] && has_part Interop.Waiting; then
-    echo 'Category!=Waiting'
+    selection+=(-trait- Category=Waiting)
   fi
 }
 
-# run PART [PREFIX...]: prints the output after the run, and keeps it and the exit code in $logs.
+# run PART [PREFIX...]: leaves the runner's output and its exit code in $results.
 run() {
-  local part=$1 project=tests/${1%.*} log=$logs/$1 code=0 selection=() condition begun=$SECONDS
+  local part=$1 name=${1%.*} code=0 selection begun=$SECONDS
   has_part "$part" || return 0
   shift
-  condition=$(condition_of "$part")
-  [ -z "$filter" ] || condition+="${condition:+&}(FullyQualifiedName~$filter)"
-  [ -z "$condition" ] || selection=(--filter "$condition")
-  KRAFTSHARP_TEST_NOTES=$log.notes "$@" dotnet test "$project" -c Release --no-build --nologo "${selection[@]}" \
-    --logger "trx;LogFileName=$artifacts/tests/$part.trx" >"$log" 2>&1 || code=$?
-  echo "$code" >"$log.code"
-  { step "tests/$part, $((SECONDS - begun)) s"
-    grep -vE '^(Test run for|VSTest version|Starting test execution|A total of|Additionally, path|Results File|No test )|^ *$' "$log" || true
-    [ ! -f "$log.notes" ] || cat "$log.notes"
-  } >"$log.shown"
-  cat "$log.shown"
+  choose_tests "$part"
+  KRAFTSHARP_TEST_NOTES=$results/$part.notes "$@" dotnet "tests/$name/bin/Release/$build/KRaftSharp.Tests.$name.dll" \
+    -reporter lines -noColor "${selection[@]}" >>"$results/$part.log" 2>&1 || code=$?
+  echo "$code" >"$results/$part.code"
+  step "tests/$part, $((SECONDS - begun)) s: $(grep -E '^[0-9]+ passed, ' "$results/$part.log" || echo aborted)"
 }
 
 build_all() {
   local locked=() # in CI exactly the packages that were committed
   [ "${CI:-}" != true ] || locked=(-p:RestoreLockedMode=true)
-  step "restore"
+  stage "restore"
   retrying "restore" dotnet restore KRaftSharp.sln "${locked[@]}" || fail "the restore failed"
-  step "build"
-  retrying "build" dotnet build KRaftSharp.sln -c Release --no-restore -v q || fail "the build failed"
+  stage "build"
+  source_list >"$work/sources"
+  build_log=$work/build retrying "build" dotnet build KRaftSharp.sln -c Release --no-restore -v m -tl:off ||
+    fail "the build failed"
+  compile_tool "$work/sources"
 }
 
 build_parts() {
   local part
   for part in "${parts[@]}"; do
-    step "build tests/$part"
+    stage "build tests/$part"
     build_project "tests/$part" || exit 1
   done
 }
 
-installing=''
-if has_part Interop; then
-  scripts/lib/install-clients.sh >"$logs/missing" 2>"$logs/install" &
-  installing=$!
-fi
-if [ -z "$quick$filter" ]; then build_all; else build_parts; fi
-if [ -n "$installing" ] && ! wait "$installing"; then
-  tail -20 "$logs/install"
-  cat "$logs/missing"
-  fail "a client or checker could not be installed"
-fi
-if has_part Interop; then KRAFTSHARP_PRECOMPILE=off build_tool; fi
+# Gives each runner a copy of its folder with the precompiled product, which it would otherwise compile for itself.
+share_precompiled() {
+  local name file folder
+  is_precompiled || return 0
+  build=precompiled
+  for name in Unit Property Integration Interop; do
+    folder=tests/$name/bin/Release
+    rm -rf "$folder/$build"
+    cp -Rl "$folder/net10.0" "$folder/$build" 2>/dev/null || cp -R "$folder/net10.0/." "$folder/$build"
+    for file in "$artifacts"/tool/*.dll; do
+      cmp -s "$file" "$folder/$build/${file##*/}" || continue
+      rm "$folder/$build/${file##*/}" # it is a link to the compiler's output
+      cp "$artifacts/tool-precompiled/${file##*/}" "$folder/$build"
+    done
+  done
+}
 
-# CPU-bound tests run at low priority, in parallel with tests that mostly wait for sockets and processes.
-step "tests"
-# Most processes of the tests live for seconds, and would spend a fifth of their CPU time on compiling methods again.
-export DOTNET_TC_CallCountThreshold=0x2000
+check_text() {
+  check_format || echo format >>"$work/failed-checks"
+  nice scripts/check.sh lint || echo lint >>"$work/failed-checks"
+}
+
 # beside COMMAND...: runs it in a process group of its own, which ends with this script.
 beside() {
   set -m
@@ -131,45 +143,79 @@ beside() {
   groups+=" -$!"
   set +m
 }
-compute() {
-  run Unit nice
-  run Property nice
-  if [ -z "$quick$filter" ]; then
-    check_format || echo format >>"$logs/failed-checks"
-    nice scripts/check.sh lint || echo lint >>"$logs/failed-checks"
-  fi
+
+# Prints each failure at once, and every 20 seconds how far the run is. It ends when the file "ended" appears.
+report() {
+  local shown=$SECONDS last='' seen=() at lines_read detail
+  until [ -n "$last" ]; do
+    if [ -f "$work/ended" ]; then last=1; else sleep 1; fi
+    for at in "${!parts[@]}"; do
+      new_failures "$results/${parts[at]}.log" "${seen[at]:-0}"
+      seen[at]=$lines_read
+    done
+    [ $((SECONDS - shown)) -ge 20 ] || continue
+    shown=$SECONDS detail=$(progress_of "$results" "${parts[@]}")
+    [ ! -f "$work/build" ] || detail="$(grep -c ' -> ' "$work/build" || true) of $(grep -c '\.csproj"' KRaftSharp.sln) projects"
+    step "  $(cat "$work/stage")${detail:+: $detail}"
+  done
 }
-beside compute
-beside run Integration
-integration=$!
+
+rm -rf "$results"
+mkdir -p "$results"
+for part in "${parts[@]}"; do : >"$results/$part.log"; done
+beside report
+reporter=$!
+
+installing=''
 if has_part Interop; then
-  # Its nodes start sooner from the precompiled copy.
+  scripts/lib/install-clients.sh >"$work/missing" 2>"$work/install" &
+  installing=$!
+fi
+build=net10.0 jobs=()
+if [ -z "$quick$filter" ]; then
+  build_all
+else
+  build_parts
+fi
+if [ -n "$installing" ] && ! wait "$installing"; then
+  tail -20 "$work/install"
+  cat "$work/missing"
+  fail "a client or checker could not be installed"
+fi
+if [ -z "$quick$filter" ]; then beside check_text; jobs+=($!); fi
+if has_part Interop; then
+  stage "precompile"
   build_tool
   export KRAFTSHARP_TEST_TOOL=${tool_command[1]}
 fi
-beside run Interop.Waiting
-wait "$integration" || true
-run Interop
-wait
+[ -n "$quick$filter" ] || share_precompiled
+
+stage "tests"
+# Most processes of the tests live for seconds, and would spend a fifth of their CPU time on compiling methods again.
+export DOTNET_TC_CallCountThreshold=0x2000
+# CPU-bound tests run at a lower priority, beside those that mostly wait for sockets and processes.
+compute() {
+  run Property nice -n 5
+  run Unit nice -n 5
+}
+for job in compute 'run Integration' 'run Interop' 'run Interop.Waiting'; do
+  beside $job
+  jobs+=($!)
+done
+wait "${jobs[@]}" || true
+touch "$work/ended"
+wait "$reporter" || true
 groups=''
 
 passed=0 failed=0 skipped=0
-[ ! -f "$logs/failed-checks" ] || failed=$(($(wc -l <"$logs/failed-checks")))
-# count WORD LOG: sums the numbers after WORD in the runner's summary lines.
-count() { sed -nE "s/.*(Passed|Failed|Skipped)! .*[ ,-]$1: *([0-9]+).*/\2/p" "$2" | awk '{ n += $1 } END { print n + 0 }'; }
-for part in "${parts[@]}"; do
-  log=$logs/$part
-  code=$(cat "$log.code" 2>/dev/null || echo none)
-  failures=$(count Failed "$log")
-  # A runner that died has no summary; that is a failure too.
-  if [ "$code" != 0 ] && [ "$failures" -eq 0 ]; then
-    echo "tests/$part: the test run was aborted (exit code $code)"
-    failures=1
-  fi
-  passed=$((passed + $(count Passed "$log"))) failed=$((failed + failures)) skipped=$((skipped + $(count Skipped "$log")))
-done
-
-[ ! -f "$logs/missing" ] || sed 's/^/left out: /' "$logs/missing"
+for part in "${parts[@]}"; do count_results "$results" "$part"; done
+cat "$results"/*.notes 2>/dev/null | sort -u || true
+[ ! -f "$work/missing" ] || sed 's/^/left out: /' "$work/missing"
+[ ${#parts[@]} -eq 0 ] || list_results "$results"
+if [ -f "$work/failed-checks" ]; then
+  sed 's/^/failed: the check of /' "$work/failed-checks"
+  failed=$((failed + $(wc -l <"$work/failed-checks")))
+fi
 [ "$((passed + failed))" -gt 0 ] || echo "no test ran${filter:+: no full name contains '$filter'}"
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

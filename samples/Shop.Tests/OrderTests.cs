@@ -14,7 +14,7 @@ public sealed class OrderTests : IAsyncLifetime
     private WebApplicationFactory<Program> _shop = null!;
     private HttpClient _http = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions { Nodes = 3, SchemaRegistry = true });
         foreach (string topic in (string[])["orders", "parcels", "orders.shipping.dlq"])
@@ -29,7 +29,7 @@ public sealed class OrderTests : IAsyncLifetime
         _http = _shop.CreateClient();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _shop.DisposeAsync();
         await _cluster.DisposeAsync();

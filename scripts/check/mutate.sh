@@ -117,10 +117,10 @@ run_one() {
       { [ "$code" -eq 1 ] && [ -n "$seed" ]; } || return 1
       within="seed $seed" ;;
     property | unit)
-      timeout "$limit_seconds" dotnet test "tests/${kind^}" -c Release --no-build --nologo \
-        --filter "FullyQualifiedName~.$target" >"$log" 2>&1 || code=$?
+      timeout "$limit_seconds" dotnet "tests/${kind^}/bin/Release/net10.0/KRaftSharp.Tests.${kind^}.dll" \
+        -reporter lines -method "*.$target*" >"$log" 2>&1 || code=$?
       [ "$code" -ne 124 ] || by="timed out after $limit_seconds s"
-      { [ "$code" -eq 1 ] && grep -qE "^ *Failed .*\.${target}[ (]" "$log" && grep -qF "$property" "$log"; } || return 1
+      { [ "$code" -eq 1 ] && grep -qE "^failed	.*\.${target}(\(|$)" "$log" && grep -qF "$property" "$log"; } || return 1
       within=$(sed -nE 's/.*Falsifiable, after ([0-9]+) tests?.*/case \1/p' "$log" | head -1)
       within=${within:--} ;;
     *) fail "unknown run '$kind'" ;;

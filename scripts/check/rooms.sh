@@ -13,5 +13,5 @@ esac
 require_sdk
 cd "$root"
 retrying "build" dotnet build tests/Unit -c Release -v q -p:RunAnalyzers=false || fail "the build failed"
-dotnet test tests/Unit -c Release --no-build --filter Rooms_UseOnlyRoomsBelow --logger 'console;verbosity=detailed' |
-  grep -E '^ *(src/|[0-9]+ .*->)'
+dotnet tests/Unit/bin/Release/net10.0/KRaftSharp.Tests.Unit.dll -method '*.Rooms_UseOnlyRoomsBelow' -showLiveOutput -noColor |
+  sed -n 's/.*\[OUTPUT\] //p' | grep -E '^ *(src/|[0-9]+ .*->)'

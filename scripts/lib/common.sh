@@ -201,19 +201,25 @@ choose_built_tool() {
 same_build() { cmp -s "$1/.build" "$artifacts/tool/.build"; }
 is_precompiled() { same_build "$artifacts/tool-precompiled"; }
 
+# compile_tool [STAMP]: with STAMP, the output of source_list from before a build of src/Cli, it only copies that build.
 compile_tool() {
   local new=$artifacts/tool.new
   mkdir -p "$artifacts"
   (
     if command -v flock >/dev/null 2>&1; then flock 9; fi
     is_current "$artifacts/tool/.sources" && exit 0
-    echo "building kraftsharp$([ -d "$artifacts/tool" ] || echo ' (about a minute the first time)')" >&2
     rm -rf "$new"
     mkdir -p "$new"
-    source_list >"$new/.sources"
     : >"$new/.precompile"
-    # The compiler server outlives the build and must not inherit the lock.
-    build_project src/Cli 9>&- && cp -R "$root/src/Cli/bin/Release/net10.0/." "$new" || exit 1
+    if [ $# -gt 0 ]; then
+      cp -p "$1" "$new/.sources"
+    else
+      echo "building kraftsharp$([ -d "$artifacts/tool" ] || echo ' (about a minute the first time)')" >&2
+      source_list >"$new/.sources"
+      # The compiler server outlives the build and must not inherit the lock.
+      build_project src/Cli 9>&- || exit 1
+    fi
+    cp -R "$root/src/Cli/bin/Release/net10.0/." "$new" || exit 1
     (cd "$new" && cksum ./*.dll ./*.json >.build)
     replace_directory "$new" "$artifacts/tool"
   ) 9>"$artifacts/.lock" || exit 1

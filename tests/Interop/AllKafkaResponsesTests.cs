@@ -9,9 +9,10 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class AllKafkaResponsesTests(OneNode node) : IClassFixture<OneNode>
 {
-    [FactNeeding(typeof(Installed), nameof(Installed.Peers))]
+    [Fact]
     public async Task DifferentialTester_EveryCase_AgreesWithKafka()
     {
+        Require.All(Installed.Peers);
         IReadOnlyList<string> differences = await DifferentialTester.CompareAsync(node);
 
         Assert.True(differences.Count == 0, string.Join('\n', differences));

@@ -1,2 +1,2 @@
 // Parallel clusters would compete for CPU and disturb the timing of the tests.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+[assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]

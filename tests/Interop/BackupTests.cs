@@ -17,17 +17,17 @@ public sealed class BackupTests : IAsyncLifetime
     private readonly ApacheKafka _kafka = new();
     private readonly ThreeNodes _nodes = new();
 
-    public static string? MissingProgram => Installed.Java ?? Installed.Kcat ?? StoreServer.MissingS3;
-
     // The test starts the nodes, so that a skipped test starts none.
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_kafka.DisposeAsync(), _nodes.DisposeAsync());
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(_kafka.DisposeAsync().AsTask(), _nodes.DisposeAsync().AsTask());
 
-    [FactNeeding(typeof(BackupTests), nameof(MissingProgram))]
+    [Fact]
     public async Task Backup_OfKafkaUnderLoad_LetsAJavaGroupContinueOnThreeNewNodes()
     {
-        await Task.WhenAll(_kafka.InitializeAsync(), _nodes.InitializeAsync());
+        Require.All(Installed.Java, Installed.Kcat, StoreServer.MissingS3);
+        await Task.WhenAll(_kafka.InitializeAsync().AsTask(), _nodes.InitializeAsync().AsTask());
         await using StoreServer s3 = await StoreServer.StartS3Async();
         string url = $"{s3.Url}/prod";
         await _kafka.ToolAsync("topics", "create", Topic, "--partitions", $"{Partitions}", "--timeout-ms", "60s");

@@ -10,9 +10,10 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class GroupTests(ThreeNodes cluster)
 {
-    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
+    [Fact]
     public async Task Kcat_InGroup_ReadsEverythingOnce()
     {
+        Require.All(Installed.Kcat);
         const string topic = "group-kcat";
         await FillAsync(topic);
         string[] read =
@@ -28,9 +29,10 @@ public sealed class GroupTests(ThreeNodes cluster)
         Assert.Equal("", second); // resumes at the committed offsets
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.KafkaJs))]
+    [Fact]
     public async Task KafkaJs_InGroup_ReadsEverything()
     {
+        Require.All(Installed.KafkaJs);
         const string topic = "group-kafkajs";
         await FillAsync(topic);
 

@@ -9,15 +9,21 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class JavaGroupTests(ThreeNodes cluster)
 {
-    [TheoryNeeding(typeof(Installed), nameof(Installed.Java))]
+    [Theory]
     [InlineData("classic")]
     [InlineData("consumer")]
-    public Task Java_OneLeavesOneJoins_EverythingIsProcessed(string protocol) =>
-        new GroupScenario(GroupClient.Java, protocol).RunAsync(cluster, kills: false);
+    public Task Java_OneLeavesOneJoins_EverythingIsProcessed(string protocol)
+    {
+        Require.All(Installed.Java);
+        return new GroupScenario(GroupClient.Java, protocol).RunAsync(cluster, kills: false);
+    }
 
-    [TheoryNeeding(typeof(Installed), nameof(Installed.Java))]
+    [Theory]
     [InlineData("classic", "consumer")]
     [InlineData("consumer", "classic")]
-    public Task Java_WhoJoinsSpeaksTheOtherProtocol_EverythingIsProcessed(string first, string last) =>
-        new GroupScenario(GroupClient.Java, first) { LaterProtocol = last }.RunAsync(cluster, kills: false);
+    public Task Java_WhoJoinsSpeaksTheOtherProtocol_EverythingIsProcessed(string first, string last)
+    {
+        Require.All(Installed.Java);
+        return new GroupScenario(GroupClient.Java, first) { LaterProtocol = last }.RunAsync(cluster, kills: false);
+    }
 }

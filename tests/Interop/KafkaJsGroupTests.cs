@@ -8,7 +8,10 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class KafkaJsGroupTests(ThreeNodes cluster)
 {
-    [FactNeeding(typeof(Installed), nameof(Installed.KafkaJs))]
-    public Task KafkaJs_OneIsKilledOneJoins_EverythingIsProcessed() =>
-        new GroupScenario(GroupClient.KafkaJs).RunAsync(cluster, kills: true);
+    [Fact]
+    public Task KafkaJs_OneIsKilledOneJoins_EverythingIsProcessed()
+    {
+        Require.All(Installed.KafkaJs);
+        return new GroupScenario(GroupClient.KafkaJs).RunAsync(cluster, kills: true);
+    }
 }

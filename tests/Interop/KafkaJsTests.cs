@@ -7,13 +7,14 @@ namespace KRaftSharp.Tests.Interop;
 [Collection(ThreeNodesGroup.Name)]
 public sealed class KafkaJsTests(ThreeNodes cluster)
 {
-    [TheoryNeeding(typeof(Installed), nameof(Installed.KafkaJs))]
+    [Theory]
     [InlineData(1, "none", false)]
     [InlineData(2, "gzip", false)]
     [InlineData(3, "none", true)]
     public async Task KafkaJs_CreatesTopicProducesAndFetches_EverythingComesBackInOrder(
         int node, string codec, bool idempotent)
     {
+        Require.All(Installed.KafkaJs);
         string topic = $"kafkajs-{node}-{codec}-{idempotent}";
 
         string output = await Shell.RunAsync(

@@ -8,7 +8,10 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class KcatGroupTests(ThreeNodes cluster)
 {
-    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
-    public Task Kcat_OneIsKilledOneJoins_EverythingIsProcessed() =>
-        new GroupScenario(GroupClient.Kcat).RunAsync(cluster, kills: true);
+    [Fact]
+    public Task Kcat_OneIsKilledOneJoins_EverythingIsProcessed()
+    {
+        Require.All(Installed.Kcat);
+        return new GroupScenario(GroupClient.Kcat).RunAsync(cluster, kills: true);
+    }
 }

@@ -8,7 +8,7 @@ namespace KRaftSharp.Tests.Interop;
 [Collection(ThreeNodesGroup.Name)]
 public sealed class KcatTests(ThreeNodes cluster)
 {
-    [TheoryNeeding(typeof(Installed), nameof(Installed.Kcat))]
+    [Theory]
     [InlineData("none", false)]
     [InlineData("gzip", false)]
     [InlineData("snappy", false)]
@@ -18,6 +18,7 @@ public sealed class KcatTests(ThreeNodes cluster)
     [InlineData("zstd", true)]
     public async Task Kcat_ProducesWithAcksAll_EachNodeGivesEverythingBack(string codec, bool idempotent)
     {
+        Require.All(Installed.Kcat);
         string topic = $"kcat-{codec}-{idempotent}";
         await cluster.CreateTopicAsync(topic);
 
@@ -35,9 +36,10 @@ public sealed class KcatTests(ThreeNodes cluster)
         }
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
+    [Fact]
     public async Task Kcat_ProducesToNewTopic_TopicIsCreated()
     {
+        Require.All(Installed.Kcat);
         const string topic = "kcat-auto";
 
         await Shell.RunAsync("kcat", ["-P", "-b", cluster.AddressOf(2), "-t", topic], "one\ntwo\n");
@@ -47,9 +49,10 @@ public sealed class KcatTests(ThreeNodes cluster)
         Assert.Equal("one\ntwo\n", read);
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
+    [Fact]
     public async Task Kcat_ListsMetadata_ThreeBrokersAndTheTopic()
     {
+        Require.All(Installed.Kcat);
         const string topic = "kcat-list";
         await cluster.CreateTopicAsync(topic);
 
@@ -62,9 +65,10 @@ public sealed class KcatTests(ThreeNodes cluster)
         Assert.Equal(6, found.GetProperty("partitions").GetArrayLength());
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Kcat))]
+    [Fact]
     public async Task Kcat_SeeksByTimestamp_ReadsFromThere()
     {
+        Require.All(Installed.Kcat);
         const string topic = "kcat-time";
         await cluster.CreateTopicAsync(topic);
         await cluster.ToolAsync("topics", "describe", topic);

@@ -22,14 +22,16 @@ public sealed class MirrorTests : IAsyncLifetime
     private readonly ThreeNodes _ours = new();
 
     // The test starts the nodes, so that they are stopped also if one of them does not start.
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_kafka.DisposeAsync(), _ours.DisposeAsync());
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(_kafka.DisposeAsync().AsTask(), _ours.DisposeAsync().AsTask());
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Java), nameof(Installed.Kcat))]
+    [Fact]
     public async Task Migration_WithAwkwardDataAndKills_LosesAndRepeatsNothing()
     {
-        await Task.WhenAll(_kafka.InitializeAsync(), _ours.InitializeAsync());
+        Require.All(Installed.Java, Installed.Kcat);
+        await Task.WhenAll(_kafka.InitializeAsync().AsTask(), _ours.InitializeAsync().AsTask());
         await WriteAwkwardDataAsync();
         await ProduceOrdersAsync(_kafka);
         await File.WriteAllTextAsync(_ours.PathOf("old.properties"), ApacheKafka.Login);

@@ -9,9 +9,13 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class PlatformaticGroupTests(ThreeNodes cluster)
 {
-    [TheoryNeeding(typeof(Installed), nameof(Installed.Platformatic))]
+    [Theory]
     [InlineData("classic", false)]
     [InlineData("consumer", true)]
-    public Task Platformatic_OneGoesOneJoins_EverythingIsProcessed(string protocol, bool kills) =>
-        new GroupScenario(GroupClient.Platformatic, protocol) { WritesToStableGroup = !kills }.RunAsync(cluster, kills);
+    public Task Platformatic_OneGoesOneJoins_EverythingIsProcessed(string protocol, bool kills)
+    {
+        Require.All(Installed.Platformatic);
+        return new GroupScenario(GroupClient.Platformatic, protocol) { WritesToStableGroup = !kills }
+            .RunAsync(cluster, kills);
+    }
 }

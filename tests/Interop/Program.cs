@@ -7,15 +7,21 @@ using KRaftSharp.Tests.Interop.Native;
 using KRaftSharp.Tests.Interop.Service;
 using KRaftSharp.Tests.Interop.Stack;
 using KRaftSharp.Tests.Interop.Tiering;
+using KRaftSharp.Tests.Running;
 using Xunit.Sdk;
 
 namespace KRaftSharp.Tests.Interop;
 
-/// <summary>Runs a scenario for scripts/soak.sh or scripts/check.sh.</summary>
+/// <summary>Runs the tests, or a scenario for scripts/soak.sh or scripts/check.sh.</summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] arguments)
     {
+        if (TestRunner.Takes(arguments))
+        {
+            return await TestRunner.RunAsync(arguments);
+        }
+
         if (arguments is ["native", var binary])
         {
             return await ReportAsync(NativeRun.RunAsync(binary)) | await ReportAsync(IdentityRun.RunAsync(binary));

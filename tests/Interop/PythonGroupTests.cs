@@ -9,7 +9,10 @@ namespace KRaftSharp.Tests.Interop;
 [Trait("Category", "Waiting")]
 public sealed class PythonGroupTests(ThreeNodes cluster)
 {
-    [FactNeeding(typeof(Installed), nameof(Installed.Python))]
-    public Task Python_OneLeavesOneJoins_EverythingIsProcessed() =>
-        new GroupScenario(GroupClient.Python).RunAsync(cluster, kills: false);
+    [Fact]
+    public Task Python_OneLeavesOneJoins_EverythingIsProcessed()
+    {
+        Require.All(Installed.Python);
+        return new GroupScenario(GroupClient.Python).RunAsync(cluster, kills: false);
+    }
 }

@@ -46,9 +46,10 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Nodes cluster) : ICl
         Assert.EndsWith(lines.Last(line => line.Length > 0), output.TrimEnd(), StringComparison.Ordinal);
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.SchemaClients))]
+    [Fact]
     public async Task Clients_WhileEachNodeIsKilled_KeepTheirIdsAndLoseNothing()
     {
+        Require.All(Installed.SchemaClients);
         string running = cluster.PathOf("running");
         Dictionary<string, byte[][]> written = new() { ["net"] = await WriteAsync("net") };
         Task<string> node = Shell.RunAsync(

@@ -14,7 +14,7 @@ internal static class Program
         {
             Task<string> step = arguments.FirstOrDefault() switch
             {
-                "tests" => Task.Run(UnitTests.Run),
+                "tests" => UnitTests.RunAsync(),
                 "node" => new NodeStep(tool).RunAsync(),
                 "cluster" => ClusterStep.RunAsync(),
                 "dev" => new DevStep(tool).RunAsync(),

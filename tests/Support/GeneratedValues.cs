@@ -24,7 +24,7 @@ internal static class GeneratedValues
         string seed => seed,
     };
 
-    /// <summary>Returns the configuration for checks without a <see cref="FsCheck.Xunit.PropertyAttribute"/>.</summary>
+    /// <summary>Returns the configuration for checks without the attribute <c>[Property]</c>.</summary>
     public static Config Config(int caseCount) => FsCheck.Config.QuickThrowOnFailure.WithMaxTest(caseCount).WithReplay(
         Seed?.Split(',') is [string seed, string gamma]
             ? new Replay(new Rnd(Number(seed), Number(gamma)), null)

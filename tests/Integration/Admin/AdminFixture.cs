@@ -16,7 +16,7 @@ public sealed class AdminFixture : IAsyncLifetime
 
     public string Cluster => $"/v3/clusters/{ClusterId}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _server = await TestServer.StartAsync(
             ("kraftsharp.admin.listeners", "http://127.0.0.1:0"), ("kraftsharp.admin.max.body.bytes", "100000"),
@@ -27,7 +27,7 @@ public sealed class AdminFixture : IAsyncLifetime
         ClusterId = (string)clusters["data"]![0]!["cluster_id"]!;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Http.Dispose();
         await _server!.DisposeAsync();

@@ -17,7 +17,7 @@ public sealed class SearchCluster : IAsyncLifetime
 
     public string Bootstrap => $"127.0.0.1:{_servers[0].ClientPort}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         (string, string)[] common =
         [
@@ -48,7 +48,7 @@ public sealed class SearchCluster : IAsyncLifetime
             ("kraftsharp.admin.listeners", $"http://127.0.0.1:{TestServer.FreePort()}");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Http.Dispose();
         foreach (TestServer server in Enumerable.Reverse(_servers))

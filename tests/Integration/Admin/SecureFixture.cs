@@ -13,7 +13,7 @@ public sealed class SecureFixture : IAsyncLifetime
 {
     public KafkaTestCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
@@ -28,7 +28,7 @@ public sealed class SecureFixture : IAsyncLifetime
         await Cluster.ProduceAsync("classified", null, "classified");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Cluster.Nodes[0].StopAsync();
         await Cluster.DisposeAsync();

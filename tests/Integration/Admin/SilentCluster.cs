@@ -22,7 +22,7 @@ public sealed class SilentCluster : IAsyncLifetime
 
     internal List<KafkaServer> Servers { get; } = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         TestClusterOptions options = new()
         {
@@ -43,7 +43,7 @@ public sealed class SilentCluster : IAsyncLifetime
         await Task.WhenAll(Servers.Select(server => server.StartAsync()));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(Servers.Select(server => server.DisposeAsync().AsTask()));
         Assert.Null(_fault);

@@ -16,7 +16,7 @@ public sealed class BackupClusters : IAsyncLifetime
 
     public KafkaTestCluster Target { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         TestClusterOptions options = new() { Nodes = 3, SchemaRegistry = true };
         KafkaTestCluster[] both =
@@ -24,7 +24,7 @@ public sealed class BackupClusters : IAsyncLifetime
         (Source, Target) = (both[0], both[1]);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(Source.DisposeAsync().AsTask(), Target.DisposeAsync().AsTask());
         _folder.Delete(recursive: true);

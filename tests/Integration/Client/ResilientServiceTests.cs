@@ -24,14 +24,14 @@ public sealed class ResilientServiceTests : IAsyncLifetime
 
     private Func<ConsumerRecord, RecordErrorAction?> Choose { get; set; } = _ => null;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await KafkaTestCluster.StartAsync();
         _producer = _cluster.CreateProducer();
         await _cluster.CreateTopicAsync("t", 1, new Dictionary<string, string> { ["max.message.bytes"] = "20000" });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (Worker worker in _workers)
         {

@@ -17,13 +17,13 @@ public sealed class ShareConsumerTests : IAsyncLifetime
 
     private KafkaTestCluster _cluster = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await KafkaTestCluster.StartAsync(nodes: 3);
         await _cluster.CreateTopicAsync(Topic, partitions: 3);
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(ShareAcquireMode.BatchOptimized)]

@@ -26,13 +26,13 @@ public abstract class WorkerHost : IAsyncLifetime
 
     protected IEnumerable<string> Handled => Batches.SelectMany(batch => batch.Split(' '));
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Cluster = await KafkaTestCluster.StartAsync();
         await Cluster.CreateTopicAsync("t");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Cluster.Faults.Clear();
         await StopAsync();

@@ -25,7 +25,7 @@ public sealed class WorkerTests : IAsyncLifetime
 
     private IServiceCollection Services => _builder.Services;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions { SchemaRegistry = true });
         await _cluster.CreateTopicAsync("orders");
@@ -38,7 +38,7 @@ public sealed class WorkerTests : IAsyncLifetime
         Services.AddKafka("kafka").AddSchemaRegistry("registry").AddSingleton(_seen).AddScoped<Session>();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_host?.StopAsync() ?? Task.CompletedTask);
         _host?.Dispose();

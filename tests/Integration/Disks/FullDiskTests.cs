@@ -16,9 +16,10 @@ public sealed class FullDiskTests
     private const string Topic = "filling";
     private const int ValueBytes = 20_000;
 
-    [FactNeeding(typeof(SmallDisk), nameof(SmallDisk.Error))]
+    [Fact]
     public async Task FullDiskWithoutAReserve_GoesOffline_LosesNothingAcknowledged_AndIsBackWithRoom()
     {
+        Require.All(SmallDisk.Error);
         using SmallDisk disk = new(16);
         DirectoryInfo home = Directory.CreateTempSubdirectory("kraftsharp-home-");
         List<int> acknowledged = [];
@@ -57,9 +58,10 @@ public sealed class FullDiskTests
         home.Delete(recursive: true);
     }
 
-    [FactNeeding(typeof(SmallDisk), nameof(SmallDisk.Error))]
+    [Fact]
     public async Task Start_AnotherProgramFilledTheDisk_ServesReadsAndResumesWrites()
     {
+        Require.All(SmallDisk.Error);
         using SmallDisk disk = new(64);
         await using (TestServer server = await TestServer.StartAsync(("log.dirs", disk.Path)))
         {

@@ -27,9 +27,9 @@ public sealed class QuorumRecoveryTests : IAsyncLifetime
     private Exception? _fault;
     private bool _isDynamic;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await StopAsync();
         Directory.Delete(_root, recursive: true);

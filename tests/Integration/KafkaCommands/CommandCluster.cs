@@ -39,7 +39,7 @@ public sealed class CommandCluster : IAsyncLifetime
         return new ToolRun(code, Encoding.UTF8.GetString(output.ToArray()), error.ToString());
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         int[] ports = [.. Enumerable.Range(0, 100).Select(_ => TestServer.FreePort()).Distinct().Take(6)];
         int[] ids = [1, 2, 3];
@@ -57,7 +57,7 @@ public sealed class CommandCluster : IAsyncLifetime
         _admin = KafkaAdmin.Create(new AdminOptions { BootstrapServers = Bootstrap });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await Task.WhenAll(Nodes.Select(node => node.DisposeAsync().AsTask()));

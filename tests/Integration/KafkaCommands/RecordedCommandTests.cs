@@ -25,7 +25,7 @@ public sealed class RecordedCommandTests(CommandCluster cluster) : IClassFixture
                 ("super.users", "User:ANONYMOUS"),
             ],
         };
-        await (secured?.InitializeAsync() ?? Task.CompletedTask);
+        await (secured?.InitializeAsync() ?? ValueTask.CompletedTask);
         try
         {
             using Scenario scenario = new(secured ?? cluster);
@@ -34,7 +34,7 @@ public sealed class RecordedCommandTests(CommandCluster cluster) : IClassFixture
         }
         finally
         {
-            await (secured?.DisposeAsync() ?? Task.CompletedTask);
+            await (secured?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
     }
 

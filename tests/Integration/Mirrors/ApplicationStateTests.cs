@@ -13,9 +13,10 @@ public sealed class ApplicationStateTests(BackupClusters clusters) : IClassFixtu
     private readonly KafkaAdmin _there = clusters.Source.CreateAdmin();
     private readonly KafkaAdmin _here = clusters.Target.CreateAdmin();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_there.DisposeAsync().AsTask(), _here.DisposeAsync().AsTask());
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(_there.DisposeAsync().AsTask(), _here.DisposeAsync().AsTask());
 
     [Fact]
     public async Task Offsets_DeletedInTheSource_GoUnlessCommittedHereOrDeletedWithTheirTopic()

@@ -12,7 +12,7 @@ using KRaftSharp.Tests.Integration.Tool;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>Mirrors, backups and restores with a cluster that responds as hosted services do.</summary>
-public sealed class HostedSourceTests : IAsyncLifetime, IDisposable
+public sealed class HostedSourceTests : IAsyncLifetime
 {
     private static readonly TopicPartition Orders = new("orders", 0);
 
@@ -22,7 +22,7 @@ public sealed class HostedSourceTests : IAsyncLifetime, IDisposable
 
     private string Folder => _tool.PathOf("backup");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Dictionary<string, string> iam = new() { ["kraftsharp.mirror.iam.enable"] = "true" };
         _hosted = await KafkaTestCluster.StartAsync();
@@ -32,9 +32,11 @@ public sealed class HostedSourceTests : IAsyncLifetime, IDisposable
         await _hosted.ProduceAsync("orders", "k", "1");
     }
 
-    public Task DisposeAsync() => Task.WhenAll(_ours.DisposeAsync().AsTask(), _hosted.DisposeAsync().AsTask());
-
-    public void Dispose() => _tool.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_ours.DisposeAsync().AsTask(), _hosted.DisposeAsync().AsTask());
+        _tool.Dispose();
+    }
 
     [Fact]
     public async Task IamLogin_InBothSpellings_PassesOnlyWithTheRightKey()

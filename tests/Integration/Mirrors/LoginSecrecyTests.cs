@@ -11,7 +11,7 @@ using KRaftSharp.Tests.Unit.Client;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>Looks for the password of a mirror in all that a node or the tool shows.</summary>
-public sealed class LoginSecrecyTests : IAsyncLifetime, IDisposable
+public sealed class LoginSecrecyTests : IAsyncLifetime
 {
     private static readonly string[] Paths =
     [
@@ -28,7 +28,7 @@ public sealed class LoginSecrecyTests : IAsyncLifetime, IDisposable
     private string Segment => Path.Combine(
         _ours.Nodes[0].Node!.Config.MetadataDirectory, "__cluster_metadata-0", "00000000000000000000.log");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _source = await KafkaTestCluster.StartAsync(new TestClusterOptions { Secure = true });
         _ours = await KafkaTestCluster.StartAsync(new TestClusterOptions
@@ -39,14 +39,10 @@ public sealed class LoginSecrecyTests : IAsyncLifetime, IDisposable
         });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _ours.DisposeAsync();
         await _source.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         _http.Dispose();
         _log.Dispose();
     }

@@ -11,7 +11,7 @@ using KRaftSharp.Tests.Integration.Tool;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>A mirror into three nodes, from its creation to its deletion.</summary>
-public sealed class MigrationTests : IAsyncLifetime, IDisposable
+public sealed class MigrationTests : IAsyncLifetime
 {
     private static readonly TopicPartition Orders = new("orders", 0);
 
@@ -22,7 +22,7 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
     private KafkaAdmin _here = null!;
     private MirrorTool _tool = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _source = await StartAsync(1, "log.retention.ms", "-1");
         _ours = await StartAsync(3, "kraftsharp.admin.listeners", "http://127.0.0.1:0");
@@ -32,16 +32,12 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
         await ProduceAsync(10);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _there.DisposeAsync();
         await _here.DisposeAsync();
         await _ours.DisposeAsync();
         await _source.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         _tool.Dispose();
         _http.Dispose();
     }

@@ -7,22 +7,24 @@ using KRaftSharp.Tests.Integration.Admin;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>A mirror between two clusters with users and ACLs.</summary>
-public sealed class SecureMirrorTests(SecureFixture ours) : IClassFixture<SecureFixture>, IAsyncLifetime, IDisposable
+public sealed class SecureMirrorTests(SecureFixture ours) : IClassFixture<SecureFixture>, IAsyncLifetime
 {
     private readonly MirrorTool _tool = new(ours.Cluster);
     private KafkaTestCluster _source = null!;
 
     private TestSecurity Here => ours.Cluster.Security;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _source = await KafkaTestCluster.StartAsync(new TestClusterOptions { Secure = true });
         _tool.CommandConfig = _tool.Write(Here.ClientProperties());
     }
 
-    public async Task DisposeAsync() => await _source.DisposeAsync();
-
-    public void Dispose() => _tool.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _source.DisposeAsync();
+        _tool.Dispose();
+    }
 
     [Fact]
     public async Task Create_WrongAddressLoginOrRight_NamesItAndStoresNothing()

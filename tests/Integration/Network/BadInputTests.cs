@@ -11,9 +11,9 @@ public sealed class BadInputTests(BadInputTests.Server server) : IClassFixture<B
     {
         public TestServer Node { get; private set; } = null!;
 
-        public async Task InitializeAsync() => Node = await TestServer.StartAsync();
+        public async ValueTask InitializeAsync() => Node = await TestServer.StartAsync();
 
-        public async Task DisposeAsync() => await Node.DisposeAsync();
+        public ValueTask DisposeAsync() => Node.DisposeAsync();
     }
 
     private int Port => server.Node.ClientPort;

@@ -17,9 +17,9 @@ public sealed class NodeConfigTests(NodeConfigTests.Server server) : IClassFixtu
     {
         public TestServer Node { get; private set; } = null!;
 
-        public async Task InitializeAsync() => Node = await TestServer.StartAsync();
+        public async ValueTask InitializeAsync() => Node = await TestServer.StartAsync();
 
-        public async Task DisposeAsync() => await Node.DisposeAsync();
+        public ValueTask DisposeAsync() => Node.DisposeAsync();
     }
 
     [Theory]

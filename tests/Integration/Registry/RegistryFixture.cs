@@ -18,13 +18,13 @@ public sealed class RegistryFixture : IAsyncLifetime
     public static async Task<int> ErrorOfAsync(Task call) =>
         (await Assert.ThrowsAsync<SchemaRegistryException>(() => call)).ErrorCode;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions { Nodes = 3, SchemaRegistry = true });
         Client = new SchemaRegistryClient(Cluster.SchemaRegistryUrls);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client.Dispose();
         Directory.Delete(Folder, recursive: true);

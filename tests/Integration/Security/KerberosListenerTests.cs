@@ -13,7 +13,7 @@ public sealed class KerberosListenerTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-kdc-").FullName;
     private Process? _kdc;
 
-    public static string? MissingKerberos =>
+    private static string? MissingKerberos =>
         ProgramFolder is null ? "kadmin.local is not installed (Debian's krb5-kdc and krb5-admin-server)" : null;
 
     private static string? ProgramFolder => $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin".Split(':')
@@ -25,9 +25,10 @@ public sealed class KerberosListenerTests : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    [FactNeeding(typeof(KerberosListenerTests), nameof(MissingKerberos))]
+    [Fact]
     public async Task Gssapi_WithKeyTab_AdmitsNodesAndClients()
     {
+        Require.All(MissingKerberos);
         int port = TestServer.FreePort();
         File.WriteAllText($"{_folder}/krb5.conf", $$"""
             [libdefaults]

@@ -16,7 +16,7 @@ public sealed class UserRemovalTests : IAsyncLifetime
 {
     private KafkaTestCluster _cluster = null!;
 
-    public async Task InitializeAsync() => _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+    public async ValueTask InitializeAsync() => _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
     {
         Nodes = 3,
         Secure = true,
@@ -29,7 +29,7 @@ public sealed class UserRemovalTests : IAsyncLifetime
         },
     });
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(false)]

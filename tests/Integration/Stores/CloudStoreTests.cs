@@ -8,9 +8,10 @@ namespace KRaftSharp.Tests.Integration.Stores;
 /// <summary>The drivers of S3 and Azure against real servers.</summary>
 public sealed class CloudStoreTests
 {
-    [FactNeeding(typeof(StoreServer), nameof(StoreServer.MissingS3))]
+    [Fact]
     public async Task Contract_SeaweedFs_Holds()
     {
+        Require.All(StoreServer.MissingS3);
         await using StoreServer server = await StoreServer.StartS3Async();
         using S3Api api = new(server.Address) { PageSize = 5 };
         await CheckAbortAsync(server.Address, api);
@@ -18,9 +19,10 @@ public sealed class CloudStoreTests
         await CheckAsync(server, api, new StoreLogin { KeyId = server.Address.Login.KeyId, Secret = "wrong" });
     }
 
-    [FactNeeding(typeof(StoreServer), nameof(StoreServer.MissingAzure))]
+    [Fact]
     public async Task Contract_Azurite_Holds()
     {
+        Require.All(StoreServer.MissingAzure);
         await using StoreServer server = await StoreServer.StartAzureAsync();
         using AzureApi api = new(server.Address) { PageSize = 5 };
 

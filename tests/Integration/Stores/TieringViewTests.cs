@@ -17,7 +17,7 @@ public sealed class TieringViewTests : IAsyncLifetime
     private readonly HttpClient _http = new();
     private KafkaTestCluster _cluster = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
@@ -43,7 +43,7 @@ public sealed class TieringViewTests : IAsyncLifetime
         });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _http.Dispose();
         await _cluster.DisposeAsync();

@@ -27,7 +27,7 @@ public sealed class HistoryCluster : IAsyncLifetime
 
     public static byte[] Bytes(object value) => Encoding.UTF8.GetBytes($"{value}");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Nodes = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
@@ -46,7 +46,7 @@ public sealed class HistoryCluster : IAsyncLifetime
         Faults.DelayMs = (10, 10);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Http.Dispose();
         await Nodes.DisposeAsync();

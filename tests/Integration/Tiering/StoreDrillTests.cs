@@ -16,11 +16,12 @@ public sealed class StoreDrillTests : IAsyncLifetime
     private readonly HistoryCluster _lost = new();
     private readonly HistoryCluster _fresh = new();
 
-    public Task InitializeAsync() => Task.WhenAll(_lost.InitializeAsync(), _fresh.InitializeAsync());
+    public async ValueTask InitializeAsync() =>
+        await Task.WhenAll(_lost.InitializeAsync().AsTask(), _fresh.InitializeAsync().AsTask());
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_lost.DisposeAsync(), _fresh.DisposeAsync());
+        await Task.WhenAll(_lost.DisposeAsync().AsTask(), _fresh.DisposeAsync().AsTask());
         _store.Delete(recursive: true);
     }
 

@@ -11,7 +11,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>The command, the routes and the automatic mode on brokers 2 to 4. Node 1 is a dedicated controller that
 /// knows none of their listeners.</summary>
-public sealed class BalanceTests : IAsyncLifetime, IDisposable
+public sealed class BalanceTests : IAsyncLifetime
 {
     private const int Partitions = 12;
     private const string SharedMemory = "/dev/shm";
@@ -27,7 +27,7 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
 
     private string Bootstrap => $"127.0.0.1:{_nodes[1].ClientPort}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         int port = TestServer.FreePort();
         (string, string) voters = ("controller.quorum.voters", $"1@127.0.0.1:{port}");
@@ -43,7 +43,7 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
         await FillAsync(_admin, KafkaProducer.Create(new() { BootstrapServers = Bootstrap }), [2, 3]);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         foreach (TestServer node in Enumerable.Reverse(_nodes))
@@ -52,10 +52,6 @@ public sealed class BalanceTests : IAsyncLifetime, IDisposable
         }
 
         _data.Delete(recursive: true);
-    }
-
-    public void Dispose()
-    {
         _http.Dispose();
         File.Delete(_file);
     }

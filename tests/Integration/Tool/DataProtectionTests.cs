@@ -8,7 +8,7 @@ public sealed class DataProtectionTests : IAsyncLifetime
 {
     private KafkaTestCluster _cluster = null!;
 
-    public async Task InitializeAsync() => _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+    public async ValueTask InitializeAsync() => _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
     {
         Properties = new Dictionary<string, string>
         {
@@ -17,7 +17,7 @@ public sealed class DataProtectionTests : IAsyncLifetime
         },
     });
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task Configs_WithUnits_AreStoredAsNumbersAndShownInWords()

@@ -8,7 +8,7 @@ using KRaftSharp.Tests.Integration.KafkaCommands;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>The operations that the tool, the kafka-* commands and the routes have in common.</summary>
-public sealed class OperationsTests : IAsyncLifetime, IDisposable
+public sealed class OperationsTests : IAsyncLifetime
 {
     private const string Cordoned = "includes broker 3, but all its log directories are cordoned.";
 
@@ -25,24 +25,21 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
 
     private string Bootstrap => $"127.0.0.1:{_nodes[0].ClientPort}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _nodes.Add(await TestServer.StartAsync(Options));
         _http.BaseAddress = _nodes[0].AdminAddress;
         _admin = KafkaAdmin.Create(new() { BootstrapServers = Bootstrap });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         foreach (TestServer node in Enumerable.Reverse(_nodes))
         {
             await node.DisposeAsync();
         }
-    }
 
-    public void Dispose()
-    {
         _http.Dispose();
         File.Delete(_file);
     }

@@ -11,7 +11,7 @@ public sealed class ToolCluster : IAsyncLifetime
 
     public string Bootstrap => $"127.0.0.1:{_first!.ClientPort}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         (string, string)[] options =
         [
@@ -25,7 +25,7 @@ public sealed class ToolCluster : IAsyncLifetime
         _second = await TestServer.StartBrokerAsync(2, _first, options);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _second!.DisposeAsync();
         await _first!.DisposeAsync();

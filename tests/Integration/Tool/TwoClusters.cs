@@ -9,7 +9,7 @@ public sealed class TwoClusters : IAsyncLifetime
 
     public KafkaTestCluster Second { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         First = await KafkaTestCluster.StartAsync(new TestClusterOptions { SchemaRegistry = true });
         Second = await KafkaTestCluster.StartAsync(new TestClusterOptions { SchemaRegistry = true });
@@ -17,7 +17,7 @@ public sealed class TwoClusters : IAsyncLifetime
         await Second.CreateTopicAsync("of-second");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await First.DisposeAsync();
         await Second.DisposeAsync();

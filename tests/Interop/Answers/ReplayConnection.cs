@@ -35,7 +35,8 @@ internal sealed class ReplayConnection(Stream stream) : IDisposable
     }
 
     /// <summary>Sends bytes. The next receive reports if the broker has closed the connection.</summary>
-    public Task SendRawAsync(byte[] bytes) => Record.ExceptionAsync(() => stream.WriteAsync(bytes).AsTask());
+    public Task SendRawAsync(byte[] bytes) =>
+        Record.ExceptionAsync(() => stream.WriteAsync(bytes).AsTask()).AsTask();
 
     /// <summary>True if the connection stays open without a response for a moment.</summary>
     public async Task<bool> IsSilentAsync()

@@ -43,13 +43,13 @@ public abstract class LocalNodes : IAsyncLifetime
     /// <summary>Returns a path in the cluster's data folder.</summary>
     public string PathOf(params string[] parts) => Path.Combine([_folder, .. parts]);
 
-    public Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(_folder);
-        return UpAsync();
+        await UpAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await DownAsync();
         Directory.Delete(_folder, recursive: true);

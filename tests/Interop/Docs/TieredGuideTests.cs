@@ -21,9 +21,10 @@ public sealed class TieredGuideTests(TieredGuideNodes cluster) : IClassFixture<T
         Assert.Equal(lines[^1], (await cluster.RunAsync(lines[^2])).Trim());
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Prometheus))]
+    [Fact]
     public async Task Metrics_OfATieredNode_PassPromtool()
     {
+        Require.All(Installed.Prometheus);
         using HttpClient http = new();
         string text = await http.GetStringAsync(new Uri($"http://{cluster.AdminAddressOf(1)}/metrics"));
 
@@ -31,9 +32,10 @@ public sealed class TieredGuideTests(TieredGuideNodes cluster) : IClassFixture<T
         await Shell.RunAsync("promtool", ["check", "metrics"], text);
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Console_Switch_TurnsTieringOnAndOffInBothWays()
     {
+        Require.All(Installed.Chromium);
         await cluster.CreateTopicAsync("switched");
         await cluster.ProduceAsync("switched", Enumerable.Range(0, 60).Select(i => $"{i}\t{i}"));
         using IPlaywright playwright = await Playwright.CreateAsync();

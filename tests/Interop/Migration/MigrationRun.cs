@@ -33,12 +33,12 @@ internal sealed class MigrationRun(ChangingCluster old, ChangingCluster target, 
             using Orders orders = new();
             try
             {
-                await Task.WhenAll(old.InitializeAsync(), target.InitializeAsync());
+                await Task.WhenAll(old.InitializeAsync().AsTask(), target.InitializeAsync().AsTask());
                 Console.WriteLine($"ok {name}: {await Ways[name](new MigrationRun(old, target, orders))}");
             }
             finally
             {
-                await Task.WhenAll(old.DisposeAsync(), target.DisposeAsync());
+                await Task.WhenAll(old.DisposeAsync().AsTask(), target.DisposeAsync().AsTask());
             }
         }
     }

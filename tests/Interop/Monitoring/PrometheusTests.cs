@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
-using Xunit.Abstractions;
 
 namespace KRaftSharp.Tests.Interop.Monitoring;
 
@@ -15,13 +14,17 @@ public sealed class PrometheusTests(MonitoredNodes cluster, ITestOutputHelper ou
 
     public void Dispose() => _http.Dispose();
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Prometheus))]
-    public Task AlertRules_GivenSeries_FireAsExpected() =>
-        Shell.RunAsync("promtool", ["test", "rules", "tests/Interop/Monitoring/alert-cases.yml"]);
+    [Fact]
+    public Task AlertRules_GivenSeries_FireAsExpected()
+    {
+        Require.All(Installed.Prometheus);
+        return Shell.RunAsync("promtool", ["test", "rules", "tests/Interop/Monitoring/alert-cases.yml"]);
+    }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Prometheus))]
+    [Fact]
     public async Task Prometheus_LiveCluster_FillsEveryPanelAndAlertsOnALostDisk()
     {
+        Require.All(Installed.Prometheus);
         using MemberProcess prometheus = StartPrometheus();
         await cluster.CreateTopicAsync("orders");
         await cluster.ProduceAsync("orders", Enumerable.Range(0, 60).Select(i => $"{i}\t{i}"));

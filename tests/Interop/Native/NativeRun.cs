@@ -17,12 +17,12 @@ internal sealed class NativeRun(NativeCluster cluster, NativeCluster source, str
         NativeCluster source = new(binary, 1, $"{s3.Url}/source") { Login = s3.Variables };
         try
         {
-            await Task.WhenAll(cluster.InitializeAsync(), source.InitializeAsync());
+            await Task.WhenAll(cluster.InitializeAsync().AsTask(), source.InitializeAsync().AsTask());
             await new NativeRun(cluster, source, $"{s3.Url}/backup").RunStepsAsync();
         }
         finally
         {
-            await Task.WhenAll(cluster.DisposeAsync(), source.DisposeAsync());
+            await Task.WhenAll(cluster.DisposeAsync().AsTask(), source.DisposeAsync().AsTask());
         }
     }
 

@@ -14,9 +14,9 @@ public sealed class DevClusterTests : IAsyncLifetime
 {
     private readonly DevNodes _nodes = new();
 
-    public Task InitializeAsync() => _nodes.InitializeAsync();
+    public ValueTask InitializeAsync() => _nodes.InitializeAsync();
 
-    public Task DisposeAsync() => _nodes.DisposeAsync();
+    public ValueTask DisposeAsync() => _nodes.DisposeAsync();
 
     [Fact]
     public async Task Cluster_KilledPausedAndStopped_KeepsItsRecords()

@@ -27,11 +27,12 @@ public sealed class ScriptTests : IDisposable
           build) mkdir -p $out; cp src/code $out/kraftsharp.dll; touch $out/a.json; echo "  Cli -> $out" ;;
           publish) mkdir "$4"; touch "$4/precompile.dll"; sed 's/^/fast /' "$4"/../tool/*.dll >"$4/kraftsharp.dll" ;;
           pack) cp "$2" "${0%/*}/filter" ;;
-          test) echo "Passed!  - Failed: 0, Passed: 1, Skipped: 0" ;;
+          tests/*.dll) . "${0%/*}/runner" ;;
           *.dll) cat "$1" ;;
         esac
         SDK
         chmod +x ../bin/dotnet
+        printf '%s\n' "printf 'passed\t1\tA\n1 passed, 0 failed, 0 skipped\n'" >../bin/runner
         echo one >src/code
         export PATH=$1/bin:$PATH KRAFTSHARP_PRECOMPILE=off
 
@@ -134,17 +135,39 @@ public sealed class ScriptTests : IDisposable
             """), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("--quick", "Unit Category!=Slow\nProperty Category!=Slow\n")]
-    [InlineData("--filter OneTests.run", "Property (FullyQualifiedName~OneTests.run)\n")]
+    [InlineData("--quick", "Property -trait- Category=Slow\nUnit -trait- Category=Slow\n")]
+    [InlineData("--filter OneTests.run", "Property -method *OneTests.run*\n")]
     public async Task Test_WithAnOption_RunsOnlyTheProjectsThatCanMatch(string option, string runs) => Assert.Equal(
         runs, await RunAsync(FakeSdk + $$"""
             mkdir -p tests/{Unit,Property,Integration,Interop}
             echo OneTests >tests/Unit/A.cs; echo OneTests Run >tests/Property/A.cs
             scripts/test.sh {{option}} >&2
-            sed -n 's|^test tests/\([^ ]*\) .*--filter \([^ ]*\) .*|\1 \2|p' ../bin/calls
+            sed -n 's|^tests/\([^/]*\)/.* -noColor |\1 |p' ../bin/calls
             """));
 
-    [TheoryNeeding(typeof(Installed), nameof(Installed.Checkers))]
+    /// <summary>The runner does not end before the script has shown its failure.</summary>
+    [Fact]
+    public async Task Test_FailureAndSkips_ShowsTheFailureAtOnceAndEachReasonOnce() => Assert.Matches(
+        @"(?s)FAILED B\n    it differs\n.*\nskipped 2 tests: no kcat\nskipped 1 test: needs Linux\nfailed: B\n"
+        + "1 passed, 1 failed, 3 skipped\nexit 1\n$",
+        await RunTestScriptAsync("""
+            printf 'passed\t1\tA\nfailed\t1\tB\ndetail\tit differs\n'
+            until grep -q 'it differs' ../output; do sleep 0.1; done
+            printf 'skipped\tno kcat\tC\nskipped\tneeds Linux\tD\nskipped\tno kcat\tE\n'
+            echo 1 passed, 1 failed, 3 skipped; exit 1
+            """));
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(134)]
+    public async Task Test_RunnerEndsEarly_FailsAndNamesTheRunningTest(int code) => Assert.EndsWith(
+        $"aborted (exit code {code})\n    still running: B\n    Stack overflow.\n"
+        + "1 passed, 1 failed, 0 skipped\nexit 1\n",
+        await RunTestScriptAsync(
+            $@"printf 'started\t\tA\npassed\t1\tA\nstarted\t\tB\n'; echo Stack overflow. >&2; exit {code}"),
+        StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("new.sh", "#!/bin/sh\nls \"$1\"", "^shellcheck: 2 files\ntsc: 0 files\npassed")]
     [InlineData("new.sh", "#!/bin/sh\nls $1", "(?s)new.sh:2.*SC2086.*failed")]
     [InlineData("src/new.js", "import { f } from './old.js'; f(1);", "tsc: 1 files\npassed")]
@@ -152,6 +175,7 @@ public sealed class ScriptTests : IDisposable
     [InlineData("src/new.js", "/** @type {number} */ export const n = 'a';", "(?s)src/new.js.*TS2322.*failed")]
     public async Task Lint_NewFileBesideListedOnes_ChecksOnlyThatFile(string file, string text, string expected)
     {
+        Require.All(Installed.Checkers);
         await File.WriteAllTextAsync(Path.Combine(_folder, "text"), text);
 
         Assert.Matches(expected, await RunAsync($$"""
@@ -196,6 +220,15 @@ public sealed class ScriptTests : IDisposable
             done
             grep -rnE 'curl +["$-]|\.\./shared' . | grep -v -e --noproxy || true
             """));
+
+    private Task<string> RunTestScriptAsync(string runner) => RunAsync(FakeSdk + $$"""
+        mkdir -p tests/{Unit,Property,Integration,Interop}; echo Wanted >tests/Unit/A.cs
+        cat >../bin/runner <<'RUNNER'
+        {{runner}}
+        RUNNER
+        scripts/test.sh --filter Wanted >../output 2>&1 && code=0 || code=$?
+        cat ../output; echo exit $code
+        """);
 
     private Task<string> RunAsync(string script) =>
         Shell.RunAsync("bash", ["-ec", Setup + script, "bash", _folder], timeout: TimeSpan.FromMinutes(5));

@@ -45,7 +45,8 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
         finally
         {
             await run.EachAsync(one => one.KillAsync());
-            await Task.WhenAll([bench.DisposeAsync(), .. run._clusters.Select(cluster => cluster.DisposeAsync())]);
+            await Task.WhenAll(
+                [bench.DisposeAsync().AsTask(), .. run._clusters.Select(cluster => cluster.DisposeAsync().AsTask())]);
         }
     }
 
@@ -221,6 +222,6 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
     private Task RemoveClusterAsync(StackNodes cluster)
     {
         _clusters.Remove(cluster);
-        return cluster.DisposeAsync();
+        return cluster.DisposeAsync().AsTask();
     }
 }

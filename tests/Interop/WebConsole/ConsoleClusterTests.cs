@@ -36,12 +36,13 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         Assert.InRange(files.Sum(file => new FileInfo(file).Length), 1, 199_999);
     }
 
-    [TheoryNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Theory]
     [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups balance operations")]
     [InlineData(ColorScheme.Light, 1024, "cluster/1/connections groups")]
     [InlineData(ColorScheme.Dark, 360, "cluster topics?layout=map ~?record=0-0 ~/configs?show=set groups/@ metadata")]
     public async Task Pages_EachThemeAndWidth_AreAccessibleAndFit(ColorScheme scheme, int width, string addresses)
     {
+        Require.All(Installed.Chromium);
         string topic = $"a{width}".PadRight(249, 'n');
         await console.CreateAsync(topic, Orders(3));
         await using ConsolePage page = await console.OpenAsync("cluster");
@@ -56,17 +57,19 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         }
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Broker_InService_CanBeRetiredButNotAdded()
     {
+        Require.All(Installed.Chromium);
         await using ConsolePage page = await console.OpenAsync("cluster/1");
 
         await page.Expect(".heading.top button").ToHaveTextAsync(["Fence", "Retire", "Unregister"]);
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Lists_KeyboardOnly_FilterSortAndPage()
     {
+        Require.All(Installed.Chromium);
         using IAdminClient admin = cluster.CreateAdmin();
         string[] names = [.. Enumerable.Range(10, 51).Select(i => $"listed-{i}")];
         await admin.CreateTopicsAsync(
@@ -100,9 +103,10 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await admin.DeleteTopicsAsync(names);
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Offsets_Reset_ShowTheEffectAndNeedAnEmptyGroup()
     {
+        Require.All(Installed.Chromium);
         const string Group = "team/<b>?a#%";
         await console.CreateAsync("console-lag", Orders(60));
         await console.CommitStartAsync(Group, "console-lag");
@@ -141,9 +145,10 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         idle.Close();
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task LiveTail_ControllerKilled_ContinuesAndShowsTheFailure()
     {
+        Require.All(Installed.Chromium);
         await using ConsolePage overview = await console.OpenAsync("cluster");
         int victim = await overview.Page.Locator(".brokers tr:has-text('Controller')")
             .EvaluateAsync<int>("row => Number(row.dataset.key)");
@@ -186,9 +191,10 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.ShowsAsync("All replicas are in sync again", ".log");
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Pages_MajorityIsLost_NameTheNodesAndShowNoOldFigureAsCurrent()
     {
+        Require.All(Installed.Chromium);
         await using ConsolePage page = await console.OpenAsync("cluster");
         await page.ShowsAsync("is the active controller", ".summary");
         await cluster.KillAsync(2);
@@ -215,9 +221,10 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.Expect("#outage").ToBeEmptyAsync();
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Pages_StreamFallsSilent_SayThatTheirFiguresAreOld()
     {
+        Require.All(Installed.Chromium);
         await using ConsolePage page = await console.OpenAsync("cluster");
 
         // The request is never answered, as by a frozen node.
@@ -227,9 +234,10 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.ShowsAsync("Node 1 does not respond", "#outage");
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Security_UserAndAclFromThePages_LimitTheNextLogin()
     {
+        Require.All(Installed.Chromium);
         string host = $"127.0.0.1:{cluster.SparePort}";
         await using KafkaTestCluster secure = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {

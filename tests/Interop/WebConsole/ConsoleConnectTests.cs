@@ -10,9 +10,10 @@ namespace KRaftSharp.Tests.Interop.WebConsole;
 [Collection(ThreeNodesGroup.Name)]
 public sealed class ConsoleConnectTests(ThreeNodes cluster, ConsoleFixture console) : IClassFixture<ConsoleFixture>
 {
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Group_OfConnect_ShowsWorkersAndNoLag()
     {
+        Require.All(Installed.Chromium);
         string longest = "connect".PadRight(249, 'n');
         await console.CreateAsync(longest, ConsoleFixture.Orders(1));
         await console.CommitStartAsync("a-reader-beside-the-workers", longest);

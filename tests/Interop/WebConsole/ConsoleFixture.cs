@@ -24,7 +24,7 @@ public sealed class ConsoleFixture(ThreeNodes cluster) : IAsyncLifetime
     /// <summary>The timestamp of the first record of a new topic.</summary>
     public DateTime Start { get; } = DateTime.UtcNow.Date.AddDays(-1);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Installed.Chromium is not null)
         {
@@ -49,7 +49,7 @@ public sealed class ConsoleFixture(ThreeNodes cluster) : IAsyncLifetime
         });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _isStopping = true;
         await _load;

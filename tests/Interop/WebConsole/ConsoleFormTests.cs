@@ -28,9 +28,10 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         enum Kind { NONE = 0; }
         """;
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Retention_TypedWithUnitsAndShortened_IsShownInWordsAndAsksFirst()
     {
+        Require.All(Installed.Chromium);
         await using ConsolePage page = await console.OpenAsync("topics");
         await page.BeginAsync(
             "Create topic", "Name", "console-units", "Keep records for", "30d", "Size limit per partition", "10 GB");
@@ -60,12 +61,13 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.SubmitAsync("compacted", ".strip");
     }
 
-    [TheoryNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Theory]
     [InlineData("AVRO", Avro, """{"id":1,"next":null,"state":"NEW","tags":["text"],"price":1}""")]
     [InlineData("JSON", Json, """{"id":5,"to":{"city":"text"}}""")]
     [InlineData("PROTOBUF", Protobuf, """{"id":1,"lines":[{"kind":"NONE","extra":{}}],"card":"text"}""")]
     public async Task Produce_TopicWithASchema_StartsWithAValidExample(string type, string schema, string example)
     {
+        Require.All(Installed.Chromium);
         await console.CreateAsync($"example-{type}");
         await using ConsolePage page = await console.OpenAsync("schemas");
         await page.BeginAsync("Register schema", "Subject", $"example-{type}-value", "Type", type, "Schema", schema);
@@ -78,9 +80,10 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.SubmitAsync("Produced");
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Schema_WithAReferenceAndAnIncompatibleChange_IsExplainedAndItsTopicIsGuarded()
     {
+        Require.All(Installed.Chromium);
         const string Start = """{"type":"record","name":"Letter","fields":[{"name":"to","type":"City"}""";
         await console.CreateAsync("letters");
         await using ConsolePage page = await console.OpenAsync("schemas");
@@ -110,9 +113,10 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.ShowsAsync("All schemas are lost", "dialog");
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Search_JoinedConditionsOrAnotherCase_FindsTheRecord()
     {
+        Require.All(Installed.Chromium);
         await console.CreateAsync("console-and", Orders(20));
         await using ConsolePage page = await console.OpenAsync("topics/console-and");
         await page.FillAsync("Search", "$.id > 3 and $.id < 9 && $.name ~ n5");
@@ -125,9 +129,10 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.Expect(".records td:nth-child(4)").ToHaveTextAsync(["k17"]);
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task DeadLetter_WithARetryTopic_ShowsItsMessageAndReturnsToItsGroupOnly()
     {
+        Require.All(Installed.Chromium);
         const string Reason = "the record at console-mail-0 offset 0 cannot be sent: No stamp is on the letter";
         await console.CreateAsync("console-mail");
         await console.CreateAsync("console-mail.g.retry-1");
@@ -146,9 +151,10 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.ShowsAsync("This topic has no records", ".records");
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Group_AfterAReset_HasNoProgressAndShowsItsAges()
     {
+        Require.All(Installed.Chromium);
         await console.CreateAsync("console-ages", Orders(60));
         await console.CommitStartAsync("console-ages", "console-ages");
         await using ConsolePage page = await console.OpenAsync("groups/console-ages");
@@ -159,9 +165,10 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
             new Regex("Oldest unread[12].* dLast commit.* agoConsume rate0/s"));
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Cluster_StaticQuorum_OffersNoChangeOfVotersAndLabelsItsCharts()
     {
+        Require.All(Installed.Chromium);
         await using ConsolePage page = await console.OpenAsync("cluster");
         await page.ShowsAsync("The voters are static");
         await page.Expect(".pair button").ToHaveCountAsync(0);

@@ -9,9 +9,10 @@ public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<C
 {
     private const string Own = "unclean.leader.election.enable";
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Mirror_CreatedInTheConsole_IsSwitchedAndDeletedThere()
     {
+        Require.All(Installed.Chromium);
         await using KafkaTestCluster source = await KafkaTestCluster.StartAsync();
         await source.CreateTopicAsync("mirrored-a");
         await source.CreateTopicAsync("mirrored-b", configs: new Dictionary<string, string> { [Own] = "true" });

@@ -8,9 +8,10 @@ namespace KRaftSharp.Tests.Interop.WebConsole;
 /// <summary>The pages of tiered storage and of backups, on a node whose stores are folders.</summary>
 public sealed class ConsoleStoreTests(DevNodes nodes) : IClassFixture<DevNodes>
 {
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Pages_StoresThatWorkOrAreGone_SayWhich()
     {
+        Require.All(Installed.Chromium);
         await File.WriteAllTextAsync(nodes.PathOf("lines"), """
             remote.log.storage.system.enable=true
             kraftsharp.remote.storage.url=file://{data}/volume/tier

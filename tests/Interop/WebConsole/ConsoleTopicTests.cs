@@ -13,9 +13,10 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
     private const string Keys = ".records td:nth-child(4)";
     private const string Exact = """{"id":9007199254740993,"price":1.10,"tag":"<img src=x>"}""";
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Records_PagedAndSearched_ComeFromAllPartitionsInTimeOrder()
     {
+        Require.All(Installed.Chromium);
         await console.CreateAsync("console-pages", Orders(120));
         await using ConsolePage page = await console.OpenAsync("records?topic=console-pages");
         Task ListsAsync(int newest, int count) =>
@@ -51,9 +52,10 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await ListsAsync(119, 3);
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Topic_FromCreationToDeletion_KeepsWhatWasTyped()
     {
+        Require.All(Installed.Chromium);
         await using ConsolePage page = await console.OpenAsync("topics");
         await page.BeginAsync("Create topic", "Name", "console-life", "Partitions", "abc");
         await page.SubmitAsync("Partitions must be a whole number", "dialog");
@@ -107,9 +109,10 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.SubmitAsync("Deleted topic");
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Export_EachFormat_KeepsNumbersTextAndBytes()
     {
+        Require.All(Installed.Chromium);
         Message<byte[], byte[]> binary = Record("a\r\nb", "", "h=1\n2");
         binary.Value = [0, 255, 10];
         binary.Headers.Add("none", null);
@@ -139,9 +142,10 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
             """, copy.TrimEnd());
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Export_CsvReadWithAnotherSeparator_HasNoFormula()
     {
+        Require.All(Installed.Chromium);
         const string Value = "a;=1+1;\"+2*2\t@SUM(1)| -3+3\n=4\r-5*5 =6+6 x a:=8#@A1~ +9^-1&A1\u00a6=2 [-1,-2] A==";
         await console.CreateAsync("console-csv", Record("k;=1+1", Value, "h=x;-1+1"));
         await using ConsolePage page = await console.OpenAsync("topics/console-csv");
@@ -156,9 +160,10 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         Assert.Contains(Value.Replace("\"", "\"\""), text.Replace("'", ""));
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task Schemas_TwoVersions_AreComparedAndEncodeRecords()
     {
+        Require.All(Installed.Chromium);
         const string Start = """{"type":"record","name":"P","fields":[{"name":"id","type":"long"}""";
         await console.CreateAsync("console-avro");
         await using ConsolePage page = await console.OpenAsync("schemas");
@@ -179,9 +184,10 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.SubmitAsync("""AVRO {"id":9007199254740993,"n":3}""", ".records");
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task DeadLetters_MoreThanOneBatch_AreReplayedOnce()
     {
+        Require.All(Installed.Chromium);
         await console.CreateAsync("console-work");
         await console.CreateAsync("console-work.g.dlq", Enumerable.Range(0, 101).Select(i => Record(
             "k", $"{i}", "__dlq.errors.topic=console-work", "__dlq.errors.partition=0", $"__dlq.errors.offset={i}",
@@ -194,9 +200,10 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.ShowsAsync("replayed already", "dialog");
     }
 
-    [FactNeeding(typeof(Installed), nameof(Installed.Chromium))]
+    [Fact]
     public async Task JsonAndDiff_GeneratedInput_LoseNothing()
     {
+        Require.All(Installed.Chromium);
         await using ConsolePage page = await console.OpenAsync("transactions");
         Assert.Null(await page.Page.EvaluateAsync<string?>("""
             async () => {

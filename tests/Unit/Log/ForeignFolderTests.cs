@@ -36,9 +36,10 @@ public sealed class ForeignFolderTests : IDisposable
         Assert.Equal(60, _node.Log.LogEndOffset);
     }
 
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     public async Task Create_LinkHasLostItsFolder_IsRefusedWithoutADiskFailure()
     {
+        Require.Linux();
         await FillAndLinkAsync();
         _node.Manager.Delete(ManagerFixture.Orders);
 
@@ -55,9 +56,10 @@ public sealed class ForeignFolderTests : IDisposable
         Assert.Equal(new Uuid(5, 6), PartitionMetadata.Read(_node.Files.Storage, folder));
     }
 
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     public async Task Start_FolderIsALinkToAnotherDisk_LoadsIt()
     {
+        Require.Linux();
         await _node.FillAsync(highWatermark: 60);
         await _node.RestartAsync(isClean: true, () =>
         {

@@ -116,9 +116,10 @@ public sealed class LogDirectoriesTests : IDisposable
     }
 
     /// <summary>Windows cannot delete a folder with open files.</summary>
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     public async Task Future_CrashJustAfterItsRename_KeepsTheLogStart()
     {
+        Require.Linux();
         using (LogManager manager = Open())
         {
             PartitionLog log = Fill(manager, First);

@@ -13,6 +13,8 @@ public sealed class LayoutTests
 {
     private readonly MemoryStore _store = new(new ManualTime());
 
+    public LayoutTests() => Require.Rsa();
+
     public static TheoryData<int> Forms => [Plain, Compressed, Encrypted, CompressedAndEncrypted];
 
     [Theory]

@@ -22,7 +22,13 @@ public sealed class RemoteLogTests
     public void Read_FromAnyOffsetAndInEitherDirection_GivesTheBatchesWritten(int seed)
     {
         Prng random = new((ulong)(FirstSeed + seed));
-        LayoutOptions? layout = seed == 0 ? new() { Keys = PluginVectors.Ring("k1"), ChunkBytes = 700 } : null;
+        LayoutOptions? layout = null;
+        if (seed == 0)
+        {
+            Require.Rsa();
+            layout = new() { Keys = PluginVectors.Ring("k1"), ChunkBytes = 700 };
+        }
+
         TieredLogFixture tier = new TieredLogFixture(seed % 2 == 0 ? 1 << 20 : 9000, layout).Fill(random, 6, true);
         tier.Faults.DelayMs = (0, seed % 3 * 20);
         for (int i = 0; i < 20; i++)

@@ -15,9 +15,10 @@ public sealed class DiskStorageTests : IDisposable
     public void Dispose() => _fixture.Dispose();
 
     /// <summary>/dev/null returns EINVAL, which .NET ignores as it does EROFS.</summary>
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     public void Flush_ErrorThatTheRuntimeIgnores_Fails()
     {
+        Require.Linux();
         File.CreateSymbolicLink($"{_fixture.Root}/a.tmp", "/dev/null");
         using IStorageFile file = _fixture.Storage.Open($"{_fixture.Root}/a.tmp", StorageOpenMode.Existing);
 
@@ -25,9 +26,10 @@ public sealed class DiskStorageTests : IDisposable
         Assert.Throws<StorageException>(() => _fixture.Storage.WriteAtomically($"{_fixture.Root}/a", [1]));
     }
 
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     public async Task Flush_AfterARoll_CoversPartitionMetadataOnlyIfItIsNew()
     {
+        Require.Linux();
         using PartitionLog log = _fixture.Open();
         await log.FlushAsync();
         File.CreateSymbolicLink($"{_fixture.LogPath}/partition.metadata", "/dev/null"); // fails every flush
@@ -41,10 +43,11 @@ public sealed class DiskStorageTests : IDisposable
         await Assert.ThrowsAsync<StorageException>(() => log.FlushAsync().AsTask());
     }
 
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     [SupportedOSPlatform("linux")]
     public void Lock_AndTheRecordLockOfKafka_ExcludeEachOther()
     {
+        Require.Linux();
         IDisposable ours = _fixture.Storage.LockDirectory(_fixture.Root);
         Assert.Equal(StorageErrorKind.Locked, LockError());
 
@@ -58,17 +61,19 @@ public sealed class DiskStorageTests : IDisposable
         Assert.Equal(StorageErrorKind.Locked, LockError());
     }
 
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     public void Lock_FileCannotBeOpened_IsADiskErrorAndNoConflict()
     {
+        Require.Linux();
         File.CreateSymbolicLink($"{_fixture.Root}/.lock", ".lock");
 
         Assert.Equal(StorageErrorKind.Io, LockError());
     }
 
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     public void DescriptorLimit_BelowTheHardLimit_IsRaised()
     {
+        Require.Linux();
         Assert.Equal(0, DescriptorLimit.GetLimit(DescriptorLimit.OnLinux, out DescriptorLimit.Limit limit));
         Assert.Equal(0, DescriptorLimit.SetLimit(DescriptorLimit.OnLinux, limit with { Current = limit.Max - 1 }));
 

@@ -47,9 +47,10 @@ public sealed class OpenFilesTests : IDisposable
         files.ForEach(static file => file.Dispose());
     }
 
-    [FactNeeding(typeof(Needs), nameof(Needs.Linux))]
+    [Fact]
     public void Flush_WriteBackFailedBeforeTheFileWasClosed_Fails()
     {
+        Require.Linux();
         string path = $"{_directory}/failing";
         File.CreateSymbolicLink(path, "/dev/null"); // accepts writes and fails fsync
         using IStorageFile file = _storage.Open(path, StorageOpenMode.Existing);

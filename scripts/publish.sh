@@ -38,7 +38,7 @@ cd "$root"
 # The binary ships without debug data, and the normal build has checked comments and nullability.
 DOTNET_TieredPGO=0 retrying "publish" dotnet publish src/Cli/KRaftSharp.Cli.csproj -c Release "${rid_option[@]}" \
   --artifacts-path "$artifacts/aot" -p:NuGetLockFilePath=obj/native.lock.json -p:RunAnalyzers=false "-p:Version=$version" \
-  -p:DebugType=none -p:GenerateDocumentationFile=false -p:EnforceCodeStyleInBuild=false -p:Nullable=annotations \
+  -p:DebugType=none -p:GenerateDocumentationFile=false -p:Nullable=annotations \
   -p:Native=true -p:StripSymbols=true "${linker[@]}" -o "$artifacts/native.new" || fail "the native build failed"
 [ -x "$artifacts/native.new/kraftsharp" ] || fail "the native build made no binary"
 rm -f "$artifacts/native.new"/*.dbg "$artifacts/native.new"/*.pdb "$artifacts/native.new"/*.xml

@@ -34,7 +34,7 @@ trap '[ -z "$groups" ] || kill -- $groups 2>/dev/null; rm -rf "$work"' EXIT
 step() { printf '%s  %s\n' "$(date +%H:%M:%S)" "$*"; }
 stage() { step "$1"; echo "$1" >"$work/stage"; }
 
-# The build checks style and analyzers, so only whitespace remains for 'dotnet format'.
+# The build and TidyTests check the style, so only whitespace remains for 'dotnet format'.
 check_format() {
   local folder
   # Not the root: the tool follows links, and Wine's folder in artifacts/ has one to the whole disk.

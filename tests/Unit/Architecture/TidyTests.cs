@@ -38,6 +38,28 @@ public sealed class TidyTests
         SourceTree.Nodes<NamespaceDeclarationSyntax>(file).Any());
 
     [Fact]
+    public void Usings_StandOutsideOfTheNamespace() => Assert.DoesNotContain(SourceTree.CSharpFiles, file =>
+        SourceTree.Nodes<BaseNamespaceDeclarationSyntax>(file).Any(space => space.Usings.Count > 0));
+
+    [Fact]
+    public void Members_NameTheirAccessibility() => Assert.Empty(
+        from file in SourceTree.CSharpFiles
+        from member in SourceTree.Nodes<MemberDeclarationSyntax>(file)
+        where LacksAccessibility(member)
+        select $"{file}:{member.GetLocation().GetLineSpan().StartLinePosition.Line + 1}");
+
+    [Theory]
+    [InlineData("class A;", true)]
+    [InlineData("public class A { int _a; }", true)]
+    [InlineData("public class A { static void B() { } }", true)]
+    [InlineData("public class A { static A() { } void I.B() { } partial void C(); }", false)]
+    [InlineData("public interface I { void B(); } internal enum E { C }", false)]
+    public void LacksAccessibility_IsTrueOnlyWhereOneIsPossible(string code, bool lacks) => Assert.Equal(
+        lacks,
+        SyntaxFactory.ParseCompilationUnit(code).DescendantNodes().OfType<MemberDeclarationSyntax>()
+            .Any(LacksAccessibility));
+
+    [Fact]
     public void Tests_DoNotSleep()
     {
         var found =
@@ -121,4 +143,15 @@ public sealed class TidyTests
         Assert.NotEmpty(concurrent);
         Assert.Empty(found);
     }
+
+    private static bool LacksAccessibility(MemberDeclarationSyntax member) => member switch
+    {
+        BaseNamespaceDeclarationSyntax or EnumMemberDeclarationSyntax or GlobalStatementSyntax
+            or DestructorDeclarationSyntax or { Parent: InterfaceDeclarationSyntax }
+            or MethodDeclarationSyntax { ExplicitInterfaceSpecifier: not null }
+            or BasePropertyDeclarationSyntax { ExplicitInterfaceSpecifier: not null } => false,
+        ConstructorDeclarationSyntax when member.Modifiers.Any(SyntaxKind.StaticKeyword) => false,
+        MethodDeclarationSyntax when member.Modifiers.Any(SyntaxKind.PartialKeyword) => false,
+        _ => !member.Modifiers.Any(word => word.Text is "public" or "internal" or "protected" or "private" or "file"),
+    };
 }

@@ -170,3 +170,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.topic }} has new dead letters. Fix the cause and replay them."
+      - alert: KafkaWorkKeepsFailing
+        # Other rules cover the codes that are left out.
+        expr: >-
+          kraftsharp_lasting_failures{code!~"certificate-expired|disk-full|mirror-failing|remote-store-failing|remote-object-unreadable"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports {{ $labels.code }}. kraftsharp cluster health has the cause and the remedy."
+      - alert: KafkaCertificateExpired
+        expr: kraftsharp_certificate_expiry_timestamp_seconds < time()
+        labels: {severity: critical}
+        annotations:
+          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} has expired. Replace its store."

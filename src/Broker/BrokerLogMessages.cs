@@ -18,9 +18,6 @@ internal static partial class BrokerLogMessages
     [LoggerMessage(4000, LogLevel.Information, "{Listener}: listening on {Address}:{Port}")]
     public static partial void Listening(ILogger logger, string listener, IPAddress address, int port);
 
-    [LoggerMessage(4001, LogLevel.Warning, "{Listener}: failed to accept a connection: {Error}")]
-    public static partial void AcceptFailed(ILogger logger, string listener, SocketError error);
-
     [LoggerMessage(4002, LogLevel.Warning,
         "{Listener}: rejected a connection from {Address}: connection limit reached. Check max.connections.per.ip, "
         + "max.connections and ulimit -n")]
@@ -98,22 +95,9 @@ internal static partial class BrokerLogMessages
         "broker {Broker}, epoch {Epoch}, was fenced. It requests unfencing unless an operator fenced it")]
     public static partial void Fenced(ILogger logger, int broker, long epoch);
 
-    [LoggerMessage(4043, LogLevel.Warning, "broker {Broker} could not register: {Cause}. Retrying")]
-    public static partial void RegistrationFailed(ILogger logger, int broker, string cause);
-
     [LoggerMessage(4044, LogLevel.Warning,
         "broker {Broker}: the controller no longer accepts broker epoch {Epoch}. Registering again")]
     public static partial void RegistrationLost(ILogger logger, int broker, long epoch);
-
-    [LoggerMessage(4045, LogLevel.Warning, "broker {Broker}: the heartbeat failed: {Error}. Retrying")]
-    public static partial void HeartbeatFailed(ILogger logger, int broker, string error);
-
-    [LoggerMessage(4283, LogLevel.Warning,
-        "dynamic configuration {Keys} keeps its previous value, because a variable cannot be resolved: {Cause}")]
-    public static partial void VariablesNotResolved(ILogger logger, string keys, string cause);
-
-    [LoggerMessage(4046, LogLevel.Warning, "controller {Controller} could not register: {Cause}. Retrying")]
-    public static partial void ControllerRegistrationFailed(ILogger logger, int controller, string cause);
 
     [LoggerMessage(4047, LogLevel.Information, "node {Node}: {Text}")]
     public static partial void LogReport(ILogger logger, int node, string text);
@@ -122,9 +106,6 @@ internal static partial class BrokerLogMessages
         "{Partition}: compacted up to {EndOffset}, {BytesRead} bytes into {BytesWritten} in {DurationMs} ms")]
     public static partial void LogCleaned(
         ILogger logger, TopicPartition partition, long endOffset, long bytesRead, long bytesWritten, long durationMs);
-
-    [LoggerMessage(4049, LogLevel.Error, "{Partition}: compaction failed, skipping this log: {Reason}")]
-    public static partial void LogUncleanable(ILogger logger, TopicPartition partition, string reason);
 
     [LoggerMessage(4050, LogLevel.Error,
         "node {Node}: log directory {Path} failed: its replicas are offline. Repair the disk and restart the node")]
@@ -171,15 +152,6 @@ internal static partial class BrokerLogMessages
     [LoggerMessage(4171, LogLevel.Information,
         "group {Group}: deleting {Count} committed offsets because of offsets.retention.minutes")]
     public static partial void OffsetsExpired(ILogger logger, string group, int count);
-
-    [LoggerMessage(4096, LogLevel.Warning,
-        "the disk of {Directory} is full: it has less room than the reserve of {Bytes} bytes "
-        + "(kraftsharp.disk.reserve.bytes), so new records are refused. Delete a topic, lower a retention, or "
-        + "enlarge the disk")]
-    public static partial void DiskIsFull(ILogger logger, string directory, long bytes);
-
-    [LoggerMessage(4097, LogLevel.Information, "the disk of {Directory} has room again, and writes resume")]
-    public static partial void DiskHasRoom(ILogger logger, string directory);
 
     [LoggerMessage(4063, LogLevel.Information, "node {Node}: shut down")]
     public static partial void ServerStopped(ILogger logger, int node);

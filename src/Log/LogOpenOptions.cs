@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
@@ -64,6 +65,9 @@ public sealed record LogOpenOptions
 
     /// <summary>Called once when the disk fails, on the thread that saw the failure.</summary>
     public Action<PartitionLog, StorageException>? Failed { get; init; }
+
+    /// <summary>Null outside a node.</summary>
+    public ConditionBoard? Conditions { get; init; }
 
     /// <summary>Called with the duration of each flush, on any thread.</summary>
     public Action<TimeSpan>? Flushed { get; init; }

@@ -20,7 +20,8 @@ internal sealed class LogState
         _owner = owner;
         (OpenOptions, Options, CleanedTo) = (openOptions, openOptions.Options, openOptions.CleanedTo);
         (Epochs, Producers, Snapshots) = (loaded.Epochs, loaded.Producers, loaded.Snapshots);
-        Segments = new SegmentList(openOptions.Storage, openOptions.Time, openOptions.Directory, [.. loaded.Segments])
+        Segments = new SegmentList(
+            openOptions.Storage, openOptions.Time, openOptions.Conditions, openOptions.Directory, [.. loaded.Segments])
         {
             Manifest = openOptions.Damaged is null
                 ? null

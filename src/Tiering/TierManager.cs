@@ -77,7 +77,8 @@ internal sealed class TierManager : IDisposable
         _strand.Post(() => EndJobs(static _ => true));
     }
 
-    private TierJob NewJob(string name, Func<Task> work) => new(name, work, _services, _claim);
+    private TierJob NewJob(string name, Func<Task> work, CancellationToken ended = default) =>
+        new(name, work, _services, _claim) { Ended = ended };
 
     private void RunRound()
     {
@@ -105,8 +106,9 @@ internal sealed class TierManager : IDisposable
         bool isSweepDue = ++_rounds % RoundsPerSweep == FirstSweepRound
             && _services.Image().Topics.Partition(TopicNames.RemoteLogMetadata, 0)?.Leader == _services.BrokerId;
 
-        // A node that reports unlisted segments looks more often, so that the health follows a repair.
-        if (isSweepDue || (_orphans.UnlistedTopics.Count > 0 && _rounds % FirstSweepRound == 0))
+        // A node that reports unlisted segments or a failure looks more often, so that the health follows a repair.
+        if (isSweepDue
+            || ((_orphans.UnlistedTopics.Count > 0 || _sweep.Error is not null) && _rounds % FirstSweepRound == 0))
         {
             _sweep.Start();
         }
@@ -148,9 +150,10 @@ internal sealed class TierManager : IDisposable
         CancellationTokenSource resigned = new();
         LogDescriber describer = new(partition, _services, _claim, resigned.Token);
         RemoteExpiry expiry = new(partition, _services, _remover, describer, resigned.Token);
+        (string name, CancellationToken ended) = ($"{partition.TopicPartition}", resigned.Token);
         return new LeaderJobs(
-            NewJob($"{partition.TopicPartition}: copying", () => _copier.CopyAsync(partition, resigned.Token)),
-            NewJob($"{partition.TopicPartition}: remote retention", expiry.RunAsync), expiry, describer, resigned);
+            NewJob($"{name}: copying", () => _copier.CopyAsync(partition, ended), ended),
+            NewJob($"{name}: remote retention", expiry.RunAsync, ended), expiry, describer, resigned);
     }
 
     private void EndJobs(Func<Partition, bool> isEnded)

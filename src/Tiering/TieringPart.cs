@@ -44,6 +44,7 @@ internal sealed class TieringPart : IBrokerPart
             Directory = core.Config.MetadataDirectory,
             Time = broker.Clock,
             Logger = environment.Loggers.CreateLogger("kraftsharp.tiering"),
+            Conditions = core.Conditions,
             OnFatalError = environment.OnFatalError,
         });
         MetadataBarrier barrier = new(
@@ -66,6 +67,7 @@ internal sealed class TieringPart : IBrokerPart
             Time = broker.Clock,
             Random = environment.Random.Fork(),
             Logger = environment.Loggers.CreateLogger("kraftsharp.tiering"),
+            Conditions = core.Conditions,
             Offload = environment.Offload ?? (static work => work()),
             OnStorageError = broker.OnStorageError,
             OnFatalError = environment.OnFatalError,
@@ -75,7 +77,7 @@ internal sealed class TieringPart : IBrokerPart
         _proofs = new DeletionProofs(_services, _claim);
         core.Loader.TopicRemoved += _proofs.OnTopicRemoved;
         _reads = new RemoteReads(
-            _services.Segments, _catalog, _services.Options, Stats, broker.Clock, _services.Logger);
+            _services.Segments, _catalog, _services.Options, Stats, broker.Clock, core.Conditions);
         broker.Replicas.UseTier(_reads, new TieredFollowers(_services));
         core.OwnHandlers.Amend(ListenerKind.Broker, OwnMessages.Tiers, AddSizes);
     }

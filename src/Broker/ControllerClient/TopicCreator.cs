@@ -1,28 +1,61 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.ControllerClient;
 
 /// <summary>Creates topics on demand. In the background, a name is in one request at a time. Thread-safe.</summary>
-internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwarder, TopicDefaults defaults)
+internal sealed class TopicCreator(
+    ControllerChannel controller, Forwarder forwarder, TopicDefaults defaults, TimeProvider time,
+    ConditionBoard conditions) : IDisposable
 {
+    public static readonly ConditionKind TooFewBrokers = new(
+        "too-few-brokers", "Clients wait for an internal topic, which needs more brokers",
+        "Start more brokers, or lower that key and restart.")
+    {
+        PatienceMs = RefusedMs,
+    };
+
+    private static readonly ConditionKind Refused = new(
+        "internal-topic-refused", "Clients wait for an internal topic, which cannot be created",
+        "Remove that cause, or create the topic with other settings. The broker keeps trying.");
+
+    // The brokers of a new cluster start a few seconds apart.
+    private const long RefusedMs = 10_000;
+    private const long RetryMs = 2000;
     private const short RequestVersion = 7;
     private const int MaxInFlight = 1000;
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, bool> _inFlight = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, bool> _demanded = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _retried = new(StringComparer.Ordinal);
+    private volatile bool _isDisposed;
 
-    /// <summary>True if a client of this broker has needed that internal topic while it was missing.</summary>
-    public bool WasDemanded(string name) => _demanded.ContainsKey(name);
+    /// <summary>Requests a topic as the broker. Returns the reason why it was not created, or null.</summary>
+    public async Task<ConditionCause?> CreateAsync(CreateTopicsRequest.CreatableTopic topic)
+    {
+        using RpcResult sent = await controller.SendAsync(
+            PeerMessages.CreateTopics([await defaults.CompleteAsync(topic)], RequestTimeout), RequestVersion,
+            RequestTimeout);
+        string statement = $"The creation of {topic.Name} fails";
+        return sent.Response switch
+        {
+            CreateTopicsResponse { Topics: [{ ErrorCode: ErrorCode.None or ErrorCode.TopicAlreadyExists }] } => null,
+            CreateTopicsResponse { Topics: [var result] } =>
+                RequestFailures.CauseOf(statement, result.ErrorCode, result.ErrorMessage) with
+                {
+                    PatienceMs = ErrorCodes.IsRetriable(result.ErrorCode) ? null : RefusedMs,
+                },
+            _ => RequestFailures.CauseOf(statement, sent.Status),
+        };
+    }
 
-    /// <summary>Requests a topic as the broker. The metadata shows the result.</summary>
-    public async Task CreateAsync(CreateTopicsRequest.CreatableTopic topic) => (await controller.SendAsync(
-        PeerMessages.CreateTopics([await defaults.CompleteAsync(topic)], RequestTimeout), RequestVersion,
-        RequestTimeout)).Dispose();
+    public void Dispose() => _isDisposed = true;
 
     /// <summary>Passes a client's request to the controller.</summary>
     public async ValueTask<IApiMessage?> ForwardAsync(RequestContext context, CreateTopicsRequest request)
@@ -36,14 +69,14 @@ internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwa
         return await forwarder.ForwardAsync(context, request);
     }
 
-    /// <summary>Starts creating a topic as the broker, so that a client needs no CREATE permission.</summary>
+    /// <summary>Starts creating an internal topic as the broker, so that a client needs no CREATE permission. The
+    /// attempts go on without the client, so that the health follows the cause.</summary>
     public void Start(string name)
     {
-        _demanded[name] = true;
         if (_inFlight.TryAdd(name, true))
         {
             var topic = PeerMessages.NewTopic(name, TopicDefaults.Unset, TopicDefaults.Unset);
-            ReleaseAfter(CreateAsync(topic), [topic]);
+            ReleaseAfter(CreateOwnAsync(topic), [topic]);
         }
     }
 
@@ -58,6 +91,38 @@ internal sealed class TopicCreator(ControllerChannel controller, Forwarder forwa
         {
             ReleaseAfter(SendForAsync(PeerMessages.CreateTopics(added, RequestTimeout), client, onResponse), added);
         }
+    }
+
+    private async Task CreateOwnAsync(CreateTopicsRequest.CreatableTopic topic)
+    {
+        string name = topic.Name;
+        ConditionCause? refusal = await CreateAsync(topic);
+        string? shortage = refusal is null ? null : defaults.FindShortage(name);
+        Report(TooFewBrokers, shortage is null ? null : new(shortage));
+        Report(Refused, shortage is null ? refusal : null);
+        if (refusal is not null && _retried.TryAdd(name, true))
+        {
+            _ = RetryAsync(name);
+        }
+
+        void Report(ConditionKind kind, ConditionCause? cause) =>
+            conditions.Report(kind, name, cause is null ? null : cause with { IsGone = () => IsSettled(name) });
+    }
+
+    private bool IsSettled(string name) => _isDisposed || defaults.Exists(name);
+
+    private async Task RetryAsync(string name)
+    {
+        await time.DelayAsync(RetryMs);
+        while (!IsSettled(name))
+        {
+            Start(name);
+            await time.DelayAsync(RetryMs);
+        }
+
+        _retried.TryRemove(name, out _);
+        conditions.Clear(TooFewBrokers, name);
+        conditions.Clear(Refused, name);
     }
 
     private async Task SendForAsync(

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using Microsoft.Extensions.Logging;
@@ -21,6 +22,8 @@ internal sealed record CoordinatorOptions<TState>
     public required TimeProvider Time { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    public required ConditionBoard Conditions { get; init; }
 
     public required Action<Exception> OnFatalError { get; init; }
 

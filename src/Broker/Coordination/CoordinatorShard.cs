@@ -20,7 +20,7 @@ internal sealed class CoordinatorShard<TState>
     private readonly ShardTimers _timers;
     private readonly CommitQueue _commits;
     private readonly BatchWriter _writer;
-    private readonly RepeatedFailure _failures;
+    private readonly ShardFailures _failures;
     private readonly TState _state;
     private readonly Queue<Operation> _queue = [];
     private readonly HashSet<IDeferredResponse> _pendingResponses = [];
@@ -43,7 +43,7 @@ internal sealed class CoordinatorShard<TState>
         _timers = new ShardTimers(options.Time, operation => Run(null, _ => operation()));
         _commits = new CommitQueue(options.Time, options.WriteTimeoutMs, () => _strand.Post(ExpireCommits));
         _writer = new BatchWriter(options.Compression);
-        _failures = new RepeatedFailure(options.Time);
+        _failures = new ShardFailures(options.Conditions, partition, () => IsClosed);
         _state = options.NewState(Index, _timers);
     }
 
@@ -114,11 +114,7 @@ internal sealed class CoordinatorShard<TState>
 
         if (Replay() is { } reason)
         {
-            if (!IsClosed)
-            {
-                CoordinatorLogMessages.LoadFailed(_options.Logger, Partition.TopicPartition, LeaderEpoch, reason);
-            }
-
+            _failures.LoadFailed(reason);
             return;
         }
 
@@ -225,6 +221,11 @@ internal sealed class CoordinatorShard<TState>
         {
             Replay(decision, first, next, result.BaseOffset);
             _writtenTo = result.LastOffset + 1;
+            if (deferred is null)
+            {
+                _failures.Written();
+            }
+
             if (next < decision.Records.Count)
             {
                 Append(decision, deferred, next);
@@ -287,12 +288,10 @@ internal sealed class CoordinatorShard<TState>
 
     private void Fail(CoordinatorDecision decision, IDeferredResponse? deferred, ErrorCode error)
     {
-        if (deferred is null && decision.HasWrites && error != ErrorCode.NotLeaderOrFollower
-            && _failures.ShouldWarn(error))
+        if (deferred is null && decision.HasWrites && error != ErrorCode.NotLeaderOrFollower)
         {
             // No client gets this error. After a change of the leader, the new one does the work.
-            CoordinatorLogMessages.WriteFailed(
-                _options.Logger, Partition.TopicPartition, decision.Records.Count, error);
+            _failures.WriteFailed(decision.Records.Count, error);
         }
 
         decision.Failed?.Invoke(error);

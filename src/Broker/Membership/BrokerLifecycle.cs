@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
@@ -25,7 +26,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Action<Exception> _fault;
-    private readonly RepeatedFailure _failures;
+    private readonly ConditionBoard _conditions;
     private readonly Strand _strand;
     private readonly ITimer _timer;
     private readonly TimeSpan _interval;
@@ -49,14 +50,14 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
 
     public BrokerLifecycle(
         NodeConfig config, BrokerIdentity identity, ControllerChannel controller, TimeProvider time, ILogger logger,
-        Action<Exception> onFatalError)
+        ConditionBoard conditions, Action<Exception> onFatalError)
     {
         _config = config;
         _identity = identity;
         _controller = controller;
         _time = time;
         _logger = logger;
-        _failures = new RepeatedFailure(time);
+        _conditions = conditions;
         _fault = onFatalError;
         _previousEpoch = identity.PreviousEpoch;
         _strand = new Strand { OnFatalError = onFatalError };
@@ -305,7 +306,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         using (result)
         {
             _isInFlight = false;
-            ErrorCode error = (result.Response as BrokerRegistrationResponse)?.ErrorCode ?? ErrorCode.None;
+            Report("broker's registration", (result.Response as BrokerRegistrationResponse)?.ErrorCode, result);
             if (result.Response is BrokerRegistrationResponse { ErrorCode: ErrorCode.None } response)
             {
                 Volatile.Write(ref _epoch, response.BrokerEpoch);
@@ -314,12 +315,6 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
                 BrokerLogMessages.Registered(_logger, _config.NodeId, response.BrokerEpoch);
                 SendNext();
                 return;
-            }
-
-            Enum cause = result.Response is null ? result.Status : error;
-            if (_phase != Phase.Ended && _failures.ShouldWarn(cause))
-            {
-                BrokerLogMessages.RegistrationFailed(_logger, _config.NodeId, RepeatedFailure.Explain(cause));
             }
 
             // The backoff grows slowly, because after a crash the previous session usually ends within moments.
@@ -333,6 +328,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         using (result)
         {
             _isInFlight = false;
+            Report("broker's heartbeat", (result.Response as BrokerHeartbeatResponse)?.ErrorCode, result);
             TimeSpan next = _interval;
             switch (result.Response as BrokerHeartbeatResponse)
             {
@@ -355,13 +351,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
                     _phase = Phase.Unregistered;
                     _sendAgain = true;
                     break;
-                case { } response:
-                    if (_failures.ShouldWarn(response.ErrorCode))
-                    {
-                        BrokerLogMessages.HeartbeatFailed(
-                            _logger, _config.NodeId, RepeatedFailure.Explain(response.ErrorCode));
-                    }
-
+                case not null:
                     next = _backoff;
                     _backoff = TimeSpan.FromTicks(Math.Min(_backoff.Ticks * 2, _interval.Ticks));
                     break;
@@ -379,6 +369,14 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             {
                 _timer.Change(next, Timeout.InfiniteTimeSpan);
             }
+        }
+    }
+
+    private void Report(string work, ErrorCode? error, RpcResult result)
+    {
+        if (_phase != Phase.Ended)
+        {
+            _conditions.ReportControllerRequest(work, (Enum?)error ?? result.Status);
         }
     }
 

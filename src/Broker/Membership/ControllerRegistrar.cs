@@ -1,24 +1,25 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Membership;
 
 /// <summary>Registers this controller with the active one (KIP-919) whenever the metadata does not show it.</summary>
 internal sealed class ControllerRegistrar(
-    NodeConfig config, Uuid incarnationId, ControllerChannel controller, TimeProvider time, ILogger logger,
+    NodeConfig config, Uuid incarnationId, ControllerChannel controller, ConditionBoard conditions,
     Action<Exception> onFatalError) : IMetadataSubscriber
 {
+    private const string Work = "controller's registration";
+
     private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Strand _strand = new() { OnFatalError = onFatalError };
     private readonly ControllerIdConflict _conflict = new(incarnationId);
-    private readonly RepeatedFailure _failures = new(time);
     private bool _isInFlight;
 
     public bool IsRegisteredIn(MetadataImage image) =>
@@ -37,24 +38,21 @@ internal sealed class ControllerRegistrar(
             onFatalError(new NodeConfigException($"node.id {config.NodeId} is taken: a controller that was started "
                 + "earlier keeps registering with it. Stop that controller or give this one an unused node.id."));
         }
+        else if (IsRegisteredIn(image))
+        {
+            conditions.ReportControllerRequest(Work, ErrorCode.None); // The response may have been lost.
+        }
         else if (!_isInFlight
             && image.Features.HasMetadataVersion
-            && image.Features.MetadataVersion.IsControllerRegistrationSupported
-            && !IsRegisteredIn(image))
+            && image.Features.MetadataVersion.IsControllerRegistrationSupported)
         {
             _isInFlight = true;
             controller.Send(Registration(), ControllerRegistrationRequest.HighestVersion, SendTimeout, response =>
             {
                 using (response)
                 {
-                    ErrorCode error = (response.Response as ControllerRegistrationResponse)?.ErrorCode
-                        ?? ErrorCode.None;
-                    Enum cause = response.Response is null ? response.Status : error;
-                    if (cause is not ErrorCode.None && _failures.ShouldWarn(cause))
-                    {
-                        BrokerLogMessages.ControllerRegistrationFailed(
-                            logger, config.NodeId, RepeatedFailure.Explain(cause));
-                    }
+                    ErrorCode? error = (response.Response as ControllerRegistrationResponse)?.ErrorCode;
+                    conditions.ReportControllerRequest(Work, (Enum?)error ?? response.Status);
 
                     // After a failure, the next metadata update retries. Updates arrive twice a second.
                     _strand.Post(() => _isInFlight = false);

@@ -59,7 +59,8 @@ internal sealed class BrokerPart
             core.ClusterId, environment.Random.NextUuid(), _directories, _logs.CleanShutdownBrokerEpoch,
             NodeOptionsFactory.MaxPartitions(core.Config, environment.HeapLimitBytes));
         _lifecycle = new BrokerLifecycle(
-            core.Config, _identity, _heartbeats, environment.Time, core.Logger, environment.OnFatalError);
+            core.Config, _identity, _heartbeats, environment.Time, core.Logger, core.Conditions,
+            environment.OnFatalError);
         _replicas = new ReplicaManager(new ReplicaManagerServices
         {
             Options = NodeOptionsFactory.Replication(core.Config),
@@ -69,6 +70,7 @@ internal sealed class BrokerPart
             Time = environment.Time,
             Random = environment.Random.Fork(),
             Logger = environment.Loggers.CreateLogger("kraftsharp.replication"),
+            Conditions = core.Conditions,
             BrokerEpoch = () => _lifecycle.Epoch,
             TopicReplicaOptions = TopicOptionsOf,
             SpaceOf = path => (environment.Storage as GuardedStorage)?.Find(path),
@@ -87,7 +89,8 @@ internal sealed class BrokerPart
         _groups = new GroupPart(core, _replicas);
         _transactions = new TransactionPart(core, _replicas, _groups.Coordinator);
         Forwarder forwarder = new(_forwarding, core.Loader, ForwardTimeout);
-        Creator = new TopicCreator(_forwarding, forwarder, new TopicDefaults(core.Config, core.Peers));
+        Creator = new TopicCreator(
+            _forwarding, forwarder, new TopicDefaults(core.Config, core.Peers), environment.Time, core.Conditions);
         _shares = new SharePart(core, _replicas, _groups.Coordinator, Creator);
         _telemetry = new TelemetryPart(core);
         _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
@@ -183,6 +186,7 @@ internal sealed class BrokerPart
         await _repairs.DisposeAsync();
         long epoch = _lifecycle.Epoch;
         _lifecycle.Dispose();
+        Creator.Dispose();
         _stalls.Dispose();
         _shares.Dispose();
         _directories.Dispose();

@@ -30,7 +30,7 @@ internal sealed class CleanerPart : IMetadataSubscriber
             HashSecret = core.Environment.HashSecret,
             Cleaned = stats => BrokerLogMessages.LogCleaned(
                 logger, stats.Partition, stats.EndOffset, stats.BytesRead, stats.BytesWritten, stats.DurationMs),
-            Uncleanable = (log, reason) => BrokerLogMessages.LogUncleanable(logger, log.TopicPartition, reason),
+            Conditions = core.Conditions,
             Failed = directories.HandleError,
         });
     }

@@ -22,8 +22,7 @@ internal sealed class ControllerPart
         NodeConfig config = core.Config;
         _channel = core.NewControllerChannel("controller-registration");
         _registrar = new ControllerRegistrar(
-            config, core.Environment.Random.NextUuid(), _channel, core.Environment.Time, core.Logger,
-            core.Environment.OnFatalError);
+            config, core.Environment.Random.NextUuid(), _channel, core.Conditions, core.Environment.OnFatalError);
         HandlerTable table = ControllerApis.NewTable(core.NewApiServices(), controller, silence, core.RequestLogger);
         Processor = new RequestProcessor(table, core.Environment.Time, core.RequestLogger)
         {

@@ -58,6 +58,7 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories,
             Warn = text => ReplicationLogMessages.StorageWarning(core.Logger, core.Config.NodeId, text),
             LogFailed = (_, error) => HandleError(error),
             Flushed = Flushes.Record,
+            Conditions = core.Conditions,
         });
     }
 

@@ -40,6 +40,7 @@ internal sealed class GroupPart
                 timers),
             Time = environment.Time,
             Logger = core.Logger,
+            Conditions = core.Conditions,
             OnFatalError = environment.OnFatalError,
             WriteTimeoutMs = core.Config.GetInt("offsets.commit.timeout.ms"),
             Compression = (CompressionCodec)core.Config.GetInt("offsets.topic.compression.codec"),

@@ -14,8 +14,10 @@ using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Broker.Subscription;
 using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller;
 using KRaftSharp.Quorum.Metadata;
@@ -58,7 +60,9 @@ public sealed class KafkaNode
     internal KafkaNode(NodeEnvironment environment, NodeConfig config, IReadOnlyList<PartFactory> parts)
     {
         ILogger logger = environment.Loggers.CreateLogger("kraftsharp.node");
-        _space = new SpacePart(environment, config, logger);
+        ConditionBoard conditions = environment.Conditions
+            ?? ConditionLog.NewBoard(environment.Time, environment.Loggers.CreateLogger(ConditionLog.Category));
+        _space = new SpacePart(environment, config, conditions);
         environment = environment with { Storage = _space.Storage };
         _storage = NodeStorage.Open(environment.Storage, config, environment.Random);
         MetaProperties properties = _storage.Properties;
@@ -69,18 +73,19 @@ public sealed class KafkaNode
             environment.Loggers.CreateLogger("kraftsharp.raft"), environment.Offload)
         {
             Faulted = environment.OnFatalError,
+            Conditions = conditions,
         };
         MetadataLoader loader = new(
             NodeOptionsFactory.Loader(config), quorum, NewStrand(), environment.Time,
             environment.Loggers.CreateLogger("kraftsharp.metadata"))
         {
-            Resolve = new VariableResolver(config, new(config, environment.NewConfigSources), logger).Resolve,
+            Resolve = new VariableResolver(config, new(config, environment.NewConfigSources), conditions).Resolve,
         };
         RaftStats = quorum.Stats;
         Authorizer authorizer = new(
             AuthorizerOptions.From(config), () => loader.Current, IsCurrent,
             environment.Loggers.CreateLogger(Authorizer.LoggerName));
-        _core = new NodeCore(environment, config, properties.ClusterId, quorum, loader, logger, authorizer);
+        _core = new NodeCore(environment, config, properties.ClusterId, quorum, loader, logger, authorizer, conditions);
         _userChannel = _core.NewControllerChannel("user-requests");
         UserRequests = new UserRequests(_core.NewApiServices(), _userChannel, _core.Loader);
         _silence = SilenceConfig.TimeoutMs(config) is { } timeoutMs ? NewSilenceDetector(timeoutMs, quorum) : null;
@@ -93,7 +98,7 @@ public sealed class KafkaNode
                     config, properties.ClusterId,
                     NodeStorage.ReadBootstrap(environment.Storage, _storage.MetadataDirectory)),
                 quorum, environment.Transport, NewStrand(), time, environment.Random.Fork(),
-                environment.Loggers.CreateLogger("kraftsharp.controller")));
+                environment.Loggers.CreateLogger("kraftsharp.controller"), conditions));
         }
 
         if (config.IsBroker)
@@ -120,6 +125,8 @@ public sealed class KafkaNode
     public IReadOnlyList<NodeListener> Listeners { get; }
 
     internal Authorizer Authorizer => _core.Authorizer;
+
+    internal ConditionBoard Conditions => _core.Conditions;
 
     internal UserRequests UserRequests { get; }
 
@@ -168,9 +175,6 @@ public sealed class KafkaNode
 
     /// <summary>The state of the scans for damage. Null on a dedicated controller.</summary>
     internal ScanStatus? Scan => _broker?.Scans.Status;
-
-    /// <summary>Null on a dedicated controller.</summary>
-    internal TopicCreator? Creator => _broker?.Creator;
 
     /// <summary>The client quotas. Null on a dedicated controller.</summary>
     internal ClientQuotas? Quotas => _broker?.Quotas;

@@ -6,6 +6,7 @@ using KRaftSharp.Broker.Handlers.Configs;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
@@ -16,7 +17,7 @@ namespace KRaftSharp.Broker.Node;
 /// <summary>The services that a node's broker and controller share.</summary>
 internal sealed record NodeCore(
     NodeEnvironment Environment, NodeConfig Config, string ClusterId, IQuorum Quorum, MetadataLoader Loader,
-    ILogger Logger, Authorizer Authorizer)
+    ILogger Logger, Authorizer Authorizer, ConditionBoard Conditions)
 {
     public ControllerLocator Controllers { get; } = new(Quorum);
 

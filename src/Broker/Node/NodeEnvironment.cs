@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Scheduling;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
@@ -31,6 +32,9 @@ public sealed record NodeEnvironment(
 
     /// <summary>A random value for keyed hashes. Unlike <see cref="Random"/>, clients cannot predict it.</summary>
     internal Uuid HashSecret { get; init; }
+
+    /// <summary>The board on which the process reports already. With null, the node creates one.</summary>
+    internal ConditionBoard? Conditions { get; init; }
 
     /// <summary>Null where there is no TLS.</summary>
     internal StoreCheck? CheckStores { get; init; }

@@ -66,6 +66,7 @@ internal sealed class SharePart : IDisposable
             Image = Image,
             Time = environment.Time,
             Logger = core.Logger,
+            Conditions = core.Conditions,
             OnFatalError = environment.OnFatalError,
             Sessions = new ShareSessionTable(core.Config.GetInt("group.share.max.share.sessions")),
         };
@@ -111,6 +112,7 @@ internal sealed class SharePart : IDisposable
             NewState = (partition, timers) => new ShareStateShard(partition, timers, services),
             Time = environment.Time,
             Logger = _core.Logger,
+            Conditions = _core.Conditions,
             OnFatalError = environment.OnFatalError,
             WriteTimeoutMs = _core.Config.GetInt("share.coordinator.write.timeout.ms"),
             Compression = (CompressionCodec)_core.Config.GetInt("share.coordinator.state.topic.compression.codec"),

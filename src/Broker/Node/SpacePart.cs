@@ -1,9 +1,9 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Formatting;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Configs;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Node;
 
@@ -13,9 +13,17 @@ internal sealed class SpacePart : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    private static readonly ConditionKind Full = new(
+        "disk-full", "A disk is full, so new records are refused there",
+        "Delete a topic, lower a retention, or enlarge the disk. Writes then resume.")
+    {
+        PatienceMs = 0,
+        ExplainedBy = ["metadata-disk-full", "offline-dirs"],
+    };
+
     private readonly List<Watch> _watches = [];
 
-    public SpacePart(NodeEnvironment environment, NodeConfig config, ILogger logger)
+    public SpacePart(NodeEnvironment environment, NodeConfig config, ConditionBoard conditions)
     {
         Storage = environment.Storage;
         if (config.GetLong(OwnConfigs.DiskReserve) is not 0 and long reserveBytes)
@@ -26,7 +34,7 @@ internal sealed class SpacePart : IDisposable
                     path => new DirectorySpace(environment.Storage, StorageDirectory.Absolute(path), reserveBytes)),
             ];
             Storage = new GuardedStorage(environment.Storage, spaces);
-            _watches = spaces.ConvertAll(space => new Watch(space, environment.Time, logger));
+            _watches = spaces.ConvertAll(space => new Watch(space, environment.Time, conditions));
         }
     }
 
@@ -41,11 +49,10 @@ internal sealed class SpacePart : IDisposable
     public void Dispose() => _watches.ForEach(static watch => watch.Dispose());
 
     // Each directory has its own timer, because one disk can hang.
-    private sealed class Watch(DirectorySpace space, TimeProvider time, ILogger logger) : IDisposable
+    private sealed class Watch(DirectorySpace space, TimeProvider time, ConditionBoard conditions) : IDisposable
     {
         private readonly Lock _lock = new();
         private ITimer? _timer;
-        private bool _wasLow;
         private bool _isDisposed;
 
         public string Path => space.Path;
@@ -57,7 +64,7 @@ internal sealed class SpacePart : IDisposable
                 if (!_isDisposed)
                 {
                     space.Refresh();
-                    Report(space.IsLow);
+                    conditions.Report(Full, space.Path, space.IsLow ? Cause() : null);
                     _timer ??= time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
                     _timer.Change(Interval, Timeout.InfiniteTimeSpan);
                 }
@@ -73,18 +80,8 @@ internal sealed class SpacePart : IDisposable
             }
         }
 
-        private void Report(bool isLow)
-        {
-            if (isLow && !_wasLow)
-            {
-                BrokerLogMessages.DiskIsFull(logger, space.Path, space.ReserveBytes);
-            }
-            else if (_wasLow && !isLow)
-            {
-                BrokerLogMessages.DiskHasRoom(logger, space.Path);
-            }
-
-            _wasLow = isLow;
-        }
+        private ConditionCause Cause() => new(
+            $"The disk of {space.Path} is full: it has less room than the reserve of {space.ReserveBytes} bytes "
+            + $"({OwnConfigs.DiskReserve})");
     }
 }

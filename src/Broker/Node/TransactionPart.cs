@@ -45,6 +45,7 @@ internal sealed class TransactionPart : IDisposable
             Send = SendMarkers,
             Time = environment.Time,
             Logger = core.Logger,
+            Conditions = core.Conditions,
             OnFatalError = environment.OnFatalError,
         });
         CoordinatorRuntime<TransactionState>? runtime = null;
@@ -65,6 +66,7 @@ internal sealed class TransactionPart : IDisposable
             NewState = (partition, timers) => new TransactionState(partition, timers, services),
             Time = environment.Time,
             Logger = core.Logger,
+            Conditions = core.Conditions,
             OnFatalError = environment.OnFatalError,
             WriteTimeoutMs = _options.RequestTimeoutMs,
         });

@@ -73,6 +73,18 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
             ("min.insync.replicas", Text(options.MinInSyncFor(factor))), ("retention.bytes", "-1"), CleanElections);
     }
 
+    public bool Exists(string name) => peers.Image.Topics.TryGet(name, out _);
+
+    /// <summary>Says that a coordinator's topic needs more brokers than are registered. Otherwise null.</summary>
+    public string? FindShortage(string name)
+    {
+        (string key, int brokers) = (KeyOf(name, "replication.factor"), peers.Image.Cluster.Brokers.Count);
+        return config.GetInt(key) > brokers
+            ? $"{key} is {config.GetInt(key)}, but the cluster has {brokers} {(brokers == 1 ? "broker" : "brokers")}, "
+                + $"so {name} cannot be created"
+            : null;
+    }
+
     /// <summary>Fills in what a request leaves open for one of <see cref="OwnTopics"/>.</summary>
     public async Task<CreateTopicsRequest.CreatableTopic> CompleteAsync(CreateTopicsRequest.CreatableTopic topic)
     {

@@ -1,16 +1,16 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Reports the log directories of replicas to the controller (AssignReplicasToDirs, KIP-858). Batches
 /// assignments, keeps one request in flight, and retries until it succeeds.</summary>
 internal sealed class DirectoryAssigner(
-    int brokerId, ControllerSend send, Func<long> brokerEpoch, TimeProvider time, ILogger logger,
+    int brokerId, ControllerSend send, Func<long> brokerEpoch, TimeProvider time, ConditionBoard conditions,
     Action<Exception> onFatalError) : ControllerSender(send, time, onFatalError)
 {
     private const int MaxAssignmentsPerRequest = 2250;
@@ -67,17 +67,11 @@ internal sealed class DirectoryAssigner(
 
     private void OnResponse(KeyValuePair<(Uuid TopicId, int Partition), Uuid>[] sent, RpcResult result)
     {
-        if (result.Response is not AssignReplicasToDirsResponse response || response.ErrorCode != ErrorCode.None)
+        ErrorCode? error = (result.Response as AssignReplicasToDirsResponse)?.ErrorCode;
+        conditions.ReportControllerRequest("report of the replicas' directories", (Enum?)error ?? result.Status);
+        if (error != ErrorCode.None)
         {
-            string reason = result.Response is AssignReplicasToDirsResponse { ErrorCode: var error }
-                ? error.ToString()
-                : result.Status.ToString();
-            Pause(RetryMs << Math.Min(_failures, MaxDoublings));
-            if (int.IsPow2(++_failures))
-            {
-                ReplicationLogMessages.DirectoriesNotAssigned(logger, reason, sent.Length);
-            }
-
+            Pause(RetryMs << Math.Min(_failures++, MaxDoublings));
             return;
         }
 

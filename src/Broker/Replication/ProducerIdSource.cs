@@ -1,4 +1,3 @@
-using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
@@ -13,7 +12,6 @@ public sealed class ProducerIdSource(ReplicaManager replicas)
 
     private readonly Strand _strand = new();
     private readonly Queue<TaskCompletionSource<long?>> _waiting = new();
-    private readonly RepeatedFailure _failures = new(replicas.Time);
     private long _next;
     private long _end;
     private long _spareStart;
@@ -70,6 +68,8 @@ public sealed class ProducerIdSource(ReplicaManager replicas)
         using (response)
         {
             _isRequestPending = false;
+            ErrorCode? error = (response.Response as AllocateProducerIdsResponse)?.ErrorCode;
+            replicas.Conditions.ReportControllerRequest("allocation of producer ids", (Enum?)error ?? response.Status);
             if (response.Response
                 is AllocateProducerIdsResponse { ErrorCode: ErrorCode.None, ProducerIdLen: > 0 } block)
             {
@@ -77,12 +77,6 @@ public sealed class ProducerIdSource(ReplicaManager replicas)
                 _spareEnd = block.ProducerIdStart + block.ProducerIdLen;
                 Serve();
                 return;
-            }
-
-            Enum cause = response.Response is AllocateProducerIdsResponse refused ? refused.ErrorCode : response.Status;
-            if (_failures.ShouldWarn(cause))
-            {
-                ReplicationLogMessages.NoProducerIds(replicas.Logger, RepeatedFailure.Explain(cause));
             }
 
             while (_waiting.TryDequeue(out TaskCompletionSource<long?>? waiter))

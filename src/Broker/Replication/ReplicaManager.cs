@@ -8,6 +8,7 @@ using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Broker.Replication.Throttling;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
@@ -45,7 +46,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         _strand = new Strand { OnFatalError = settings.OnStorageError };
         _brokers = new BrokerDirectory(options.InterBrokerListener, settings.BrokerEpoch);
         _isrChanges = new AlterPartitionSender(
-            options.BrokerId, settings.Controller, _brokers, settings.Time, settings.Logger, settings.OnFatalError);
+            options.BrokerId, settings.Controller, _brokers, settings.Time, settings.Conditions, settings.OnFatalError);
         _throttles = new ReplicationThrottles(options.BrokerId, options.ThrottleWindows);
         _fetchers = new FetcherManager(new FetcherServices
         {
@@ -53,6 +54,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Transport = settings.Transport,
             Time = settings.Time,
             Logger = settings.Logger,
+            Conditions = settings.Conditions,
             EndpointOf = _brokers.EndpointOf,
             BrokerEpoch = settings.BrokerEpoch,
             Throttle = _throttles.Follower,
@@ -76,7 +78,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             OnStorageError = settings.OnStorageError,
         };
         _assigner = new DirectoryAssigner(
-            options.BrokerId, settings.Controller, settings.BrokerEpoch, settings.Time, settings.Logger,
+            options.BrokerId, settings.Controller, settings.BrokerEpoch, settings.Time, settings.Conditions,
             settings.OnFatalError);
         _directories = new ReplicaDirectories(settings.Logs, _assigner, settings.IsCordoned, settings.Logger);
         _reporter = new LogReporter(settings, this);
@@ -111,6 +113,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     internal long BrokerEpoch => _managerServices.BrokerEpoch();
 
     internal Microsoft.Extensions.Logging.ILogger Logger => _managerServices.Logger;
+
+    internal ConditionBoard Conditions => _managerServices.Conditions;
 
     /// <summary>Returns the local replica, or null. Thread-safe.</summary>
     public Partition? Get(TopicPartition partition) => _partitions.Get(partition);

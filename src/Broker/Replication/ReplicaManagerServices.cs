@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol.Primitives;
@@ -25,6 +26,8 @@ public sealed record ReplicaManagerServices
     public required Prng Random { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    public required ConditionBoard Conditions { get; init; }
 
     /// <summary>Returns this broker's epoch, which is negative before registration. Thread-safe.</summary>
     public required Func<long> BrokerEpoch { get; init; }

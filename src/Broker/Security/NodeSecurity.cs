@@ -6,7 +6,9 @@ using KRaftSharp.Broker.Network.Logins;
 using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Broker.Security.Authentication;
 using KRaftSharp.Broker.Security.Tls;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
 
@@ -25,7 +27,7 @@ internal sealed class NodeSecurity : IDisposable
     private readonly SaslMechanisms _sasl;
     private readonly NodeConfig _config;
     private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly ConditionBoard _conditions;
     private readonly Lock _httpsLock = new();
     private HttpsTls? _https;
     private ITimer? _renewalTimer;
@@ -33,11 +35,12 @@ internal sealed class NodeSecurity : IDisposable
     /// <param name="javaOptions">The value of KAFKA_OPTS.</param>
     /// <exception cref="NodeConfigException">A key, a store or a JAAS entry is invalid.</exception>
     public NodeSecurity(
-        NodeConfig config, Func<MetadataImage> image, string? javaOptions, TimeProvider time, ILogger logger)
+        NodeConfig config, Func<MetadataImage> image, string? javaOptions, TimeProvider time, ILogger logger,
+        ConditionBoard conditions)
     {
-        (_config, _time, _logger) = (config, time, logger);
+        (_config, _time, _conditions) = (config, time, conditions);
         JaasEntries jaas = new(javaOptions);
-        _sasl = new SaslMechanisms(jaas, image, time, logger);
+        _sasl = new SaslMechanisms(jaas, image, time, logger, conditions);
         foreach (ListenerConfig listener in config.Listeners.Select(one => ConfigOf(one.Name)))
         {
             if (listener.UsesTls || listener.UsesSasl)
@@ -50,7 +53,10 @@ internal sealed class NodeSecurity : IDisposable
         _certificateLogins = [.. _tls.Values.Where(one => one.AsksForCertificates)];
         ToControllers = PeerOf(config.ControllerListenerNames[0], ControllerMechanism);
         ToBrokers = config.IsBroker ? PeerOf(config.InterBrokerListener, BrokerMechanism) : FromControllerToBrokers();
-        Renewal = new StoreRenewal(_tls.Values, config.NodeId, logger);
+        Renewal = new StoreRenewal(_tls.Values, config.NodeId, logger, conditions)
+        {
+            Expiry = new CertificateExpiry(config.GetLong(OwnConfigs.CertificateWarning), time, conditions),
+        };
         ListenerConfig broker = new(config, config.InterBrokerListener)
         {
             Mechanism = config.GetString(BrokerMechanism),
@@ -132,12 +138,6 @@ internal sealed class NodeSecurity : IDisposable
                 + "system trusts: set ssl.truststore.location";
         }
 
-        foreach (ListenerTls tls in _tls.Values.Where(one =>
-            one.Stores.Identity?.Certificate.NotAfter.ToUniversalTime() < _time.GetUtcNow().UtcDateTime))
-        {
-            yield return $"the certificate of listener {tls.Config.Name} has expired: replace its key store";
-        }
-
         foreach (ListenerTls tls in _tls.Values.Where(one => one.Stores.KeyCount > 1))
         {
             yield return $"the key store of listener {tls.Name} holds {tls.Stores.KeyCount} keys: the node serves with "
@@ -158,6 +158,7 @@ internal sealed class NodeSecurity : IDisposable
     {
         if (_tls.Count > 0 || HttpsTls.IsConfigured(_config))
         {
+            Renewal.Reload();
             _renewalTimer =
                 _time.CreateTimer(_ => Renewal.Reload(), null, StoreRenewal.Interval, StoreRenewal.Interval);
         }
@@ -205,7 +206,7 @@ internal sealed class NodeSecurity : IDisposable
         _readKeys[mechanismKey] = listener.UsesSasl;
         Func<string, ISaslClient>? clients =
             listener.UsesSasl ? _sasl.ClientsOf(listener with { Mechanism = _config.GetString(mechanismKey) }) : null;
-        return listener.UsesTls || listener.UsesSasl ? new(listener, TlsOf(listener), clients, _time, _logger) : null;
+        return listener.UsesTls || listener.UsesSasl ? new(listener, TlsOf(listener), clients, _conditions) : null;
     }
 
     // Kafka's controllers never connect to brokers, so their files need not describe the inter-broker listener.

@@ -2,20 +2,23 @@ using System.Net.Security;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Broker.Security.Tls;
-using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Transport;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Security;
 
-internal sealed partial class PeerSecurity(
-    ListenerConfig config, ListenerTls? tls, Func<string, ISaslClient>? clients, TimeProvider time, ILogger logger)
+internal sealed class PeerSecurity(
+    ListenerConfig config, ListenerTls? tls, Func<string, ISaslClient>? clients, ConditionBoard conditions)
     : IPeerSecurity
 {
-    private const int LogIntervalMs = 10_000;
-
-    private long _nextLogMs = long.MinValue;
+    private static readonly ConditionKind Refused = new(
+        "node-login-failing", "A node cannot log in at another node",
+        "Read that node's log output, and compare the ssl and sasl keys of both nodes.")
+    {
+        PatienceMs = ConditionKind.RefusalMs,
+        LapseMs = 15_000, // A node that stops or starts breaks a single handshake.
+    };
 
     /// <summary>Connects and sends nothing. A dedicated controller without credentials for the brokers' listener still
     /// learns from a refused connection that a broker has ended.</summary>
@@ -28,20 +31,13 @@ internal sealed partial class PeerSecurity(
 
     public ISaslClient? NewSaslClient(string host) => clients?.Invoke(host);
 
-    public void OnHandshakeFailed(PeerEndpoint peer, string reason)
+    public void OnHandshake(PeerEndpoint peer, string? failure)
     {
-        if (time.MonotonicMs() >= Volatile.Read(ref _nextLogMs))
-        {
-            Volatile.Write(ref _nextLogMs, time.MonotonicMs() + LogIntervalMs);
-            LogFailed(logger, peer.Host, peer.Port, config.Name, config.Protocol, reason);
-        }
+        string address = $"{peer.Host}:{peer.Port}";
+        conditions.Report(Refused, address, failure is null
+            ? null
+            : new($"this node could not log in at {address} (listener {config.Name}, {config.Protocol}): {failure}"));
     }
-
-    [LoggerMessage(4765, LogLevel.Warning,
-        "this node could not log in at {Host}:{Port} (listener {Listener}, {Protocol}): {Reason}. If that node is "
-        + "running, see its log output and compare the ssl and sasl keys of both nodes")]
-    private static partial void LogFailed(
-        ILogger logger, string host, int port, string listener, string protocol, string reason);
 
     private sealed class ConnectOnly : IPeerSecurity
     {
@@ -52,7 +48,7 @@ internal sealed partial class PeerSecurity(
 
         public ISaslClient? NewSaslClient(string host) => null;
 
-        public void OnHandshakeFailed(PeerEndpoint peer, string reason)
+        public void OnHandshake(PeerEndpoint peer, string? failure)
         {
         }
     }

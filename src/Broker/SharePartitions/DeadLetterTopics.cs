@@ -52,16 +52,17 @@ internal sealed class DeadLetterTopics(
     private async Task<string?> CreateIfMissingAsync(string queue)
     {
         long backoffMs = FirstBackoffMs;
+        string? refusal = null;
         for (int attempt = 0; !image().Topics.TryGet(queue, out _); attempt++)
         {
             if (attempt == MaxAttempts)
             {
-                return "the topic could not be created";
+                return refusal ?? "the topic could not be created";
             }
 
-            await creator.CreateAsync(PeerMessages.NewTopic(
+            refusal = (await creator.CreateAsync(PeerMessages.NewTopic(
                 queue, partitions: -1, replicationFactor: -1, (IsQueue, "true"),
-                ("message.timestamp.type", "CreateTime")));
+                ("message.timestamp.type", "CreateTime"))))?.Text;
             for (int poll = 0; poll < 10 && !image().Topics.TryGet(queue, out _); poll++)
             {
                 await time.DelayAsync(backoffMs / 10);

@@ -30,6 +30,7 @@ internal sealed class DeadLetters(
     {
         string queue = options.DeadLetterTopic;
         string? error = await topics.EnsureUsableAsync(queue) ?? await WriteAsync(from, records, reason, options);
+        replicas.Conditions.ReportDeadLetters(queue, error);
         if (error is not null)
         {
             SharePartitionLogMessages.DeadLettersLost(

@@ -141,9 +141,10 @@ internal sealed class SharePartition : IDisposable
 
         ErrorCode error = response.Error == ErrorCode.None ? startError : ForMembers(response.Error);
         error = error == ErrorCode.None ? Restore(response.State!, start) : error;
+        Services.Conditions.ReportState(
+            Key, "load", response.Error == ErrorCode.None ? error : response.Error, response.Message);
         if (error != ErrorCode.None)
         {
-            SharePartitionLogMessages.LoadFailed(Services.Logger, Key, response.Error, response.Message);
             Status = SharePartitionStatus.Failed;
             Error = error;
             Dispose();
@@ -221,9 +222,9 @@ internal sealed class SharePartition : IDisposable
     private void OnWritten(List<PendingWrite> written, ShareStateResult response)
     {
         ShareError? error = null;
+        Services.Conditions.ReportState(Key, "write", response.Error, response.Message);
         if (response.Error != ErrorCode.None)
         {
-            SharePartitionLogMessages.WriteFailed(Services.Logger, Key, response.Error, response.Message);
             error = new ShareError(ForMembers(response.Error), response.Message);
         }
 

@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.ShareCoordinator;
-using KRaftSharp.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.SharePartitions;
@@ -11,14 +10,6 @@ internal static partial class SharePartitionLogMessages
         "{Partition}: share partition loaded, start {StartOffset}, next {NextOffset}, leader epoch {LeaderEpoch}")]
     public static partial void Loaded(
         ILogger logger, SharePartitionKey partition, long startOffset, long nextOffset, int leaderEpoch);
-
-    [LoggerMessage(4501, LogLevel.Warning, "{Partition}: share partition could not be loaded: {Error} {Message}")]
-    public static partial void LoadFailed(
-        ILogger logger, SharePartitionKey partition, ErrorCode error, string? message);
-
-    [LoggerMessage(4502, LogLevel.Warning, "{Partition}: share state could not be written: {Error} {Message}")]
-    public static partial void WriteFailed(
-        ILogger logger, SharePartitionKey partition, ErrorCode error, string? message);
 
     [LoggerMessage(4503, LogLevel.Information, "{Partition}: share partition unloaded, leader epoch {LeaderEpoch}")]
     public static partial void Closed(ILogger logger, SharePartitionKey partition, int leaderEpoch);

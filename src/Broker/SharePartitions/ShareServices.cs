@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.ShareCoordinator;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
@@ -23,6 +24,8 @@ internal sealed record ShareServices
     public required TimeProvider Time { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    public required ConditionBoard Conditions { get; init; }
 
     public required Action<Exception> OnFatalError { get; init; }
 

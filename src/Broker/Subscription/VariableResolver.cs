@@ -1,15 +1,23 @@
 using System.Collections.Immutable;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Subscription;
 
 /// <summary>Adds this node's values of the dynamic broker configs to images: with <see cref="DynamicVariables"/>
 /// resolved, and without invalid values. Runs on the loader's strand.</summary>
-internal sealed partial class VariableResolver(NodeConfig config, DynamicVariables variables, ILogger logger)
+internal sealed class VariableResolver(NodeConfig config, DynamicVariables variables, ConditionBoard conditions)
 {
+    private static readonly ConditionKind NotApplied = new(
+        "config-not-applied", "A node cannot apply a dynamic config",
+        "Correct or delete it. Until then the node uses the previous value or, after a restart, the default.")
+    {
+        PatienceMs = 0,
+    };
+
+    private readonly Dictionary<ConfigResource, string[]> _failed = [];
     private readonly ConfigResource[] _resources = [ConfigResource.DefaultBroker, ConfigResource.Broker(config.NodeId)];
     private ConfigsImage _previous = ConfigsImage.Empty;
 
@@ -20,7 +28,13 @@ internal sealed partial class VariableResolver(NodeConfig config, DynamicVariabl
         {
             if (configs.Resources.GetValueOrDefault(resource) is { Resolved: null } set)
             {
-                configs = configs.With(resource, set with { Resolved = Resolve(resource, configs) });
+                Dictionary<string, string> causes = [];
+                configs = configs.With(resource, set with { Resolved = Resolve(resource, configs, causes) });
+                Report(resource, causes);
+            }
+            else if (_failed.ContainsKey(resource) && !configs.Resources.ContainsKey(resource))
+            {
+                Report(resource, []);
             }
         }
 
@@ -28,9 +42,27 @@ internal sealed partial class VariableResolver(NodeConfig config, DynamicVariabl
         return ReferenceEquals(configs, image.Configs) ? image : image with { Configs = configs };
     }
 
-    private ImmutableSortedDictionary<string, string> Resolve(ConfigResource resource, ConfigsImage configs)
+    /// <param name="causes">The cause for each key that is not applied.</param>
+    private void Report(ConfigResource resource, Dictionary<string, string> causes)
     {
-        ImmutableSortedDictionary<string, string> values = WithoutInvalid(resource, configs);
+        _failed.Remove(resource, out string[]? before);
+        foreach (string key in causes.Keys.Union(before ?? []))
+        {
+            conditions.Report(
+                NotApplied, resource.IsDefault ? $"{key} of all brokers" : key,
+                causes.TryGetValue(key, out string? cause) ? new($"dynamic configuration {key} {cause}") : null);
+        }
+
+        if (causes.Count > 0)
+        {
+            _failed[resource] = [.. causes.Keys];
+        }
+    }
+
+    private ImmutableSortedDictionary<string, string> Resolve(
+        ConfigResource resource, ConfigsImage configs, Dictionary<string, string> causes)
+    {
+        ImmutableSortedDictionary<string, string> values = WithoutInvalid(resource, configs, causes);
         string[] keys = DynamicVariables.KeysIn(values);
         if (keys.Length == 0 || variables.Resolve(resource, configs, ref values, Validate) is not { } error)
         {
@@ -38,19 +70,19 @@ internal sealed partial class VariableResolver(NodeConfig config, DynamicVariabl
         }
 
         // A fallback to the defaults could shorten the retention.
-        string names = string.Join(", ", keys);
-        BrokerLogMessages.VariablesNotResolved(logger, names, error);
+        causes[string.Join(", ", keys)] = $"keeps its previous value, because a variable cannot be resolved: {error}";
         return values.RemoveRange(keys).SetItems(_previous.For(resource).Where(entry => keys.Contains(entry.Key)));
     }
 
-    private ImmutableSortedDictionary<string, string> WithoutInvalid(ConfigResource resource, ConfigsImage configs)
+    private ImmutableSortedDictionary<string, string> WithoutInvalid(
+        ConfigResource resource, ConfigsImage configs, Dictionary<string, string> causes)
     {
         ImmutableSortedDictionary<string, string> values = configs.Written(resource);
         Dictionary<string, string> errors = DynamicConfigRules.FindInvalid(
             config, resource.IsDefault ? values.Clear() : configs.For(ConfigResource.DefaultBroker), values);
         foreach ((string key, string error) in errors)
         {
-            NotApplied(logger, key, error);
+            causes[key] = $"is not applied: {error}";
             values = _previous.For(resource).TryGetValue(key, out string? previous)
                 ? values.SetItem(key, previous)
                 : values.Remove(key);
@@ -58,11 +90,6 @@ internal sealed partial class VariableResolver(NodeConfig config, DynamicVariabl
 
         return values;
     }
-
-    [LoggerMessage(4284, LogLevel.Error,
-        "dynamic configuration {Key} is not applied: {Cause}. Correct or delete it; until then the previous value or, "
-        + "after a restart, the default is used")]
-    private static partial void NotApplied(ILogger logger, string key, string cause);
 
     private string? Validate(IReadOnlyDictionary<string, string> values) =>
         BrokerConfigs.CheckValues(values) ?? DynamicConfigRules.Validate(config, values);

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
@@ -12,6 +13,13 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
 {
     private const int MaxMarkersPerRequest = 1000;
     private const int RetryBackoffMs = 50;
+
+    private static readonly ConditionKind Undelivered = new(
+        "transaction-markers-failing", "Transactions cannot end, so read_committed consumers wait",
+        "Check the leader and the replicas of that partition.")
+    {
+        LapseMs = ConditionKind.DemandMs,
+    };
 
     private readonly MarkerSenderServices _services;
     private readonly Strand _strand;
@@ -40,7 +48,7 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
     });
 
     public void Cancel(int coordinatorPartition, int coordinatorEpoch) => _strand.Post(() =>
-        _deliveries.RemoveWhere(delivery => delivery.Job.CoordinatorPartition == coordinatorPartition
+        End(delivery => delivery.Job.CoordinatorPartition == coordinatorPartition
             && delivery.Job.CoordinatorEpoch <= coordinatorEpoch));
 
     public void Dispose()
@@ -48,7 +56,7 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         _strand.Post(() =>
         {
             _isClosed = true;
-            _deliveries.Clear();
+            End(static _ => true);
         });
         _timer.Dispose();
     }
@@ -82,6 +90,7 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
             var routed = new Part(part.Delivery, partitions);
             if (leader < 0)
             {
+                partitions.ForEach(partition => Report(routed, partition, ErrorCode.LeaderNotAvailable));
                 Postpone(routed);
                 continue;
             }
@@ -197,11 +206,12 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
                 MarkerJob job = part.Delivery.Job;
                 TransactionLogMessages.MarkerFenced(
                     _services.Logger, job.Prepared.TransactionalId, job.Prepared.ProducerEpoch, partition, error);
-                _deliveries.Remove(part.Delivery);
+                End(delivery => delivery == part.Delivery);
                 return;
             }
             else
             {
+                Report(part, partition, error);
                 again.Add(partition);
             }
         }
@@ -209,12 +219,22 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         if (again.Count > 0)
         {
             bool isRefused = errorOf(again[0]) == ErrorCode.ClusterAuthorizationFailed;
-            Postpone(new Part(part.Delivery, again), isRefused ? RepeatedFailure.RefusedPauseMs : RetryBackoffMs);
+            Postpone(new Part(part.Delivery, again), isRefused ? RequestFailures.RefusedPauseMs : RetryBackoffMs);
         }
     }
 
+    private void Report(Part part, TopicPartition partition, ErrorCode error)
+    {
+        ConditionCause cause = RequestFailures.CauseOf($"The write of a marker to {partition} fails", error);
+        _services.Conditions.Raise(Undelivered, $"{partition}", cause with { IsGone = () => part.Delivery.IsEnded });
+    }
+
+    private void End(Func<Delivery, bool> isEnded) =>
+        _deliveries.RemoveWhere(delivery => delivery.IsEnded = isEnded(delivery));
+
     private void CompletePartition(Delivery delivery, TopicPartition partition)
     {
+        _services.Conditions.Clear(Undelivered, partition);
         delivery.Open.Remove(partition);
         if (delivery.Open.Count == 0 && _deliveries.Remove(delivery))
         {
@@ -254,6 +274,9 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         public MarkerJob Job => job;
 
         public HashSet<TopicPartition> Open => open;
+
+        /// <summary>True if the job was given up.</summary>
+        public bool IsEnded { get; set; }
     }
 
     private sealed record Part(Delivery Delivery, List<TopicPartition> Partitions);

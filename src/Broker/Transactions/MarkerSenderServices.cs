@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
@@ -16,6 +17,8 @@ internal sealed record MarkerSenderServices
     public required TimeProvider Time { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    public required ConditionBoard Conditions { get; init; }
 
     public required Action<Exception> OnFatalError { get; init; }
 }

@@ -1,4 +1,6 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log.Cleaning;
@@ -8,11 +10,21 @@ namespace KRaftSharp.Log.Cleaning;
 /// log.cleaner.backoff.ms when idle. Only one loop cleans a log at a time. Thread-safe.</remarks>
 public sealed class LogCleaner
 {
+    private const long MaxPauseMs = 3_600_000;
+
+    private static readonly ConditionKind Uncleanable = new(
+        "compaction-failing", "The cleaner cannot compact a log, so that log keeps growing",
+        "Run 'kraftsharp partitions verify' for the topic, and check the disk and the log.cleaner keys.")
+    {
+        PatienceMs = 0,
+        ExplainedBy = ["damaged-logs"],
+    };
+
     private readonly LogCleanerServices _services;
     private readonly Lock _lock = new();
     private readonly List<Worker> _workers = [];
     private readonly HashSet<PartitionLog> _inProgress = [];
-    private readonly HashSet<PartitionLog> _uncleanable = [];
+    private readonly Dictionary<PartitionLog, (long PauseMs, long RetryAtMs)> _uncleanable = [];
     private CleanerOptions _options;
     private bool _isStopped;
 
@@ -89,6 +101,7 @@ public sealed class LogCleaner
         while (!worker.Pacer.IsStopped && !TryLeave(worker))
         {
             CleanerOptions options = Options;
+            ForgetSettled();
             if (Choose() is { } target && await CleanAsync(target, map, worker.Pacer, options))
             {
                 await worker.Pacer.NextSliceAsync(0);
@@ -112,6 +125,49 @@ public sealed class LogCleaner
         }
     }
 
+    private static bool IsGone(PartitionLog log) => !log.Options.IsCompacted || log.IsOffline || log.IsClosed;
+
+    /// <summary>Forgets the failures of logs that need no cleaning any more, as after a deletion of records.</summary>
+    private void ForgetSettled()
+    {
+        long nowMs = _services.Time.ExpiryClockMs();
+        List<PartitionLog> settled;
+        lock (_lock)
+        {
+            settled =
+            [
+                .. _uncleanable.Keys.Where(log =>
+                    IsGone(log) || !log.MeasureCleanable(nowMs).IsDue(log.Options.MinCleanableDirtyRatio)),
+            ];
+        }
+
+        settled.ForEach(Forget);
+    }
+
+    private void Forget(PartitionLog log)
+    {
+        lock (_lock)
+        {
+            _uncleanable.Remove(log);
+        }
+
+        _services.Conditions.Clear(Uncleanable, log.TopicPartition);
+    }
+
+    /// <summary>Each attempt reads the log up to the bad batch, so the pauses grow.</summary>
+    private void Postpone(PartitionLog log, string reason, Exception? bug = null)
+    {
+        lock (_lock)
+        {
+            long pauseMs = Math.Clamp(2 * _uncleanable.GetValueOrDefault(log).PauseMs, 1000, MaxPauseMs);
+            _uncleanable[log] = (pauseMs, _services.Time.MonotonicMs() + pauseMs);
+        }
+
+        _services.Conditions.Raise(
+            Uncleanable, $"{log.TopicPartition}",
+            new($"{log.TopicPartition}: compaction failed: {reason}") { IsGone = () => IsGone(log), Error = bug });
+    }
+
     /// <summary>Claims the dirtiest log that is due and not being cleaned.</summary>
     private CleanerTarget? Choose()
     {
@@ -123,14 +179,23 @@ public sealed class LogCleaner
             foreach (CleanerTarget target in _services.Targets())
             {
                 PartitionLog log = target.Log;
-                if (!log.Options.IsCompacted || log.IsOffline || log.IsClosed
-                    || _inProgress.Contains(log) || _uncleanable.Contains(log) || !target.HasRoom())
+                if (IsGone(log) || _inProgress.Contains(log) || !target.HasRoom())
                 {
                     continue;
                 }
 
                 // In a merged segment, readers would take a hole for a gap. And a repair would have to start again.
                 if (log.Damage.Any(static range => range.Kind != DamageKind.LostEnd))
+                {
+                    if (_uncleanable.ContainsKey(log))
+                    {
+                        _uncleanable[log] = (0, long.MinValue); // The repair may remove the cause.
+                    }
+
+                    continue;
+                }
+
+                if (_uncleanable.TryGetValue(log, out var failed) && _services.Time.MonotonicMs() < failed.RetryAtMs)
                 {
                     continue;
                 }
@@ -162,22 +227,27 @@ public sealed class LogCleaner
             var cleaning = new LogCleaning(target, map, pacer, _services.Time, CleanerBuffers.Of(options));
             if (await cleaning.RunAsync())
             {
+                Forget(log);
                 Finish(log, cleaning.Stats);
                 return true;
             }
         }
         catch (UncleanableLogException error)
         {
-            lock (_lock)
-            {
-                _uncleanable.Add(log);
-            }
-
-            _services.Uncleanable?.Invoke(log, error.Message);
+            Postpone(log, error.Message);
         }
         catch (StorageException error)
         {
             log.GoOffline(error);
+        }
+        catch (InvariantViolationException error)
+        {
+            _services.Failed(error);
+        }
+        catch (Exception error)
+        {
+            // For example, the memory lacks room for the offset map. The loop must live on for the other logs.
+            Postpone(log, error.Message, error);
         }
         finally
         {

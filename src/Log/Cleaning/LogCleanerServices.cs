@@ -1,4 +1,4 @@
-using KRaftSharp.Log.Storage;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Log.Cleaning;
@@ -22,9 +22,9 @@ public sealed record LogCleanerServices
     /// <summary>Called after each completed cleaning.</summary>
     public Action<CleaningStats>? Cleaned { get; init; }
 
-    /// <summary>Called with the reason when a log becomes uncleanable.</summary>
-    public Action<PartitionLog, string>? Uncleanable { get; init; }
+    public required ConditionBoard Conditions { get; init; }
 
-    /// <summary>Called when a checkpoint write fails. Logs report their own disk failures.</summary>
-    public required Action<StorageException> Failed { get; init; }
+    /// <summary>Called when a checkpoint write fails or an invariant is violated. Logs report their own disk failures.
+    /// </summary>
+    public required Action<Exception> Failed { get; init; }
 }

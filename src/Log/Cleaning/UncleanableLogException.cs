@@ -2,7 +2,7 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Cleaning;
 
-/// <summary>Thrown when a log has records that the cleaner cannot process. The cleaner then skips that log.</summary>
+/// <summary>Thrown when a log has records that the cleaner cannot process. The cleaner tries it again later.</summary>
 internal sealed class UncleanableLogException : Exception
 {
     public UncleanableLogException()

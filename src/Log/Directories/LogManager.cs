@@ -26,7 +26,7 @@ public sealed partial class LogManager : IDisposable
     {
         _options = openOptions;
         _storage = openOptions.Storage;
-        _deletion = new DelayedDeletion(openOptions.Storage, openOptions.Time);
+        _deletion = new DelayedDeletion(openOptions.Storage, openOptions.Time, openOptions.Conditions);
         _checkpoints = new LogCheckpoints(openOptions.Storage, LogsIn);
         Owners = new FolderOwners(openOptions.Storage, openOptions.Directories);
     }
@@ -158,7 +158,7 @@ public sealed partial class LogManager : IDisposable
         }
 
         string path = Retire(log, DirectoryNames.Deleted);
-        _deletion.Schedule(storage => storage.DeleteDirectory(path), log.Options.FileDeleteDelayMs);
+        _deletion.Schedule(path, storage => storage.DeleteDirectory(path), log.Options.FileDeleteDelayMs);
         return true;
     }
 
@@ -186,7 +186,7 @@ public sealed partial class LogManager : IDisposable
         Interlocked.Increment(ref _repairedCount);
     }
 
-    internal void DeleteNow(string path) => _deletion.Schedule(storage => storage.DeleteDirectory(path), 0);
+    internal void DeleteNow(string path) => _deletion.Schedule(path, storage => storage.DeleteDirectory(path), 0);
 
     internal string NewPath(string directory, TopicPartition partition, string suffix) =>
         $"{directory}/{DirectoryNames.WithSuffix(partition, _options.Random.NextUuid(), suffix)}";
@@ -324,6 +324,7 @@ public sealed partial class LogManager : IDisposable
             Random = options.SegmentJitterMs > 0 ? _options.Random.Fork() : null,
             Failed = _options.LogFailed,
             Flushed = _options.Flushed,
+            Conditions = _options.Conditions,
             Cutting = KeepAside,
             Damaged = description => _options.Warn?.Invoke($"{description} {DamagedRange.Advice}"),
             RecoveryPointLowered = log => _checkpoints.OnRecoveryPointLowered(directory, log),

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
 
@@ -39,6 +40,9 @@ public sealed record LogManagerOptions
 
     /// <summary>Receives messages that need an operator's attention.</summary>
     public Action<string>? Warn { get; init; }
+
+    /// <summary>Null outside a node.</summary>
+    public ConditionBoard? Conditions { get; init; }
 
     /// <summary>Runs the actions sequentially on the calling thread.</summary>
     public static void RunSequentially(int count, Action<int> action)

@@ -1,28 +1,40 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log.Segments;
 
-/// <summary>Deletes files after a delay of at most 49 days. The next start deletes any that remain at
-/// shutdown.</summary>
-internal sealed class DelayedDeletion(IStorage storage, TimeProvider time) : IDisposable
+/// <summary>Deletes files after a delay of at most 49 days, and repeats a deletion that fails. The next start deletes
+/// any that remain at shutdown.</summary>
+internal sealed class DelayedDeletion(IStorage storage, TimeProvider time, ConditionBoard? conditions) : IDisposable
 {
+    private const long RetryMs = 15_000;
+
+    private static readonly ConditionKind Undeleted = new(
+        "deletion-failing", "Files of deleted records stay on a disk",
+        "Check the disk, and the permissions of the files and their folder.")
+    {
+        PatienceMs = RetryMs,
+        ExplainedBy = ["offline-dirs"],
+    };
+
     private ConcurrentDictionary<long, ITimer>? _timers; // most logs never delete anything
     private long _nextId;
     private volatile bool _isDisposed;
 
-    public void Schedule(Action<IStorage> delete, long delayMs)
+    /// <param name="path">The name of the files in a report.</param>
+    public void Schedule(string path, Action<IStorage> delete, long delayMs)
     {
         if (delayMs <= 0)
         {
-            Run(delete);
+            Run(path, delete);
             return;
         }
 
         long id = Interlocked.Increment(ref _nextId);
         ITimer timer = time.CreateTimer(
-            _ => Fire(id, delete), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _ => Fire(id, path, delete), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         ConcurrentDictionary<long, ITimer> timers = Volatile.Read(ref _timers)
             ?? Interlocked.CompareExchange(ref _timers, new ConcurrentDictionary<long, ITimer>(), null) ?? _timers;
         timers[id] = timer;
@@ -40,7 +52,7 @@ internal sealed class DelayedDeletion(IStorage storage, TimeProvider time) : IDi
         _timers?.Clear();
     }
 
-    private void Fire(long id, Action<IStorage> delete)
+    private void Fire(long id, string path, Action<IStorage> delete)
     {
         if (_timers!.TryRemove(id, out ITimer? timer))
         {
@@ -49,19 +61,25 @@ internal sealed class DelayedDeletion(IStorage storage, TimeProvider time) : IDi
 
         if (!_isDisposed)
         {
-            Run(delete);
+            Run(path, delete);
         }
     }
 
-    private void Run(Action<IStorage> delete)
+    private void Run(string path, Action<IStorage> delete)
     {
         try
         {
             delete(storage);
+            conditions?.Clear(Undeleted, path);
         }
-        catch (StorageException)
+        catch (StorageException error)
         {
-            // Safe to ignore: the next start deletes the files or reports the disk failure.
+            conditions?.Raise(
+                Undeleted, path, new($"Cannot delete {path}: {error.Message}") { IsGone = () => _isDisposed });
+            if (!_isDisposed)
+            {
+                Schedule(path, delete, RetryMs);
+            }
         }
     }
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Indexes;
 using KRaftSharp.Log.Storage;
 
@@ -5,13 +6,14 @@ namespace KRaftSharp.Log.Segments;
 
 /// <summary>The segments of a log and the names of their files.</summary>
 /// <remarks>One writer publishes a new array for each change; any thread reads it.</remarks>
-internal sealed class SegmentList(IStorage storage, TimeProvider time, string directory, LogSegment[] loaded)
+internal sealed class SegmentList(
+    IStorage storage, TimeProvider time, ConditionBoard? conditions, string directory, LogSegment[] loaded)
     : IDisposable
 {
     /// <summary>Keeps a flush from writing for a dropped segment, whose successor may have the same name.</summary>
     private readonly Lock _fileNames = new();
 
-    private readonly DelayedDeletion _deletion = new(storage, time);
+    private readonly DelayedDeletion _deletion = new(storage, time, conditions);
     private volatile LogSegment[] _segments = loaded;
     private volatile string _directory = directory;
     private volatile bool _isClosed;
@@ -186,6 +188,8 @@ internal sealed class SegmentList(IStorage storage, TimeProvider time, string di
     {
         List<string> found = [.. paths.Where(storage.FileExists)];
         found.ForEach(path => storage.Rename(path, path + SegmentFiles.Deleted));
-        _deletion.Schedule(disk => found.ForEach(path => disk.Delete(path + SegmentFiles.Deleted)), deleteDelayMs);
+        _deletion.Schedule(
+            found.FirstOrDefault(_directory) + SegmentFiles.Deleted,
+            disk => found.ForEach(path => disk.Delete(path + SegmentFiles.Deleted)), deleteDelayMs);
     }
 }

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Mirror.Writing;
@@ -17,7 +18,13 @@ internal sealed class MirrorLink(
     private const int SweepsPerBroker = 6;
     private const int MinPauseMs = 20;
     private const int FailuresPerBroker = 3;
-    private const int ReportIntervalMs = 60_000;
+
+    // The status of a topic has the same cause, and gives the other three findings.
+    private static readonly ConditionKind Failing = new(
+        "mirror-failing", "A mirror cannot copy a partition", "'kraftsharp mirror status NAME' shows each topic.")
+    {
+        ExplainedBy = ["mirror-stopped", "mirror-unreachable", "mirror-behind"],
+    };
 
     private readonly Lock _lock = new();
     private readonly Alarm _alarm = new(services.Time);
@@ -26,7 +33,6 @@ internal sealed class MirrorLink(
     private readonly Dictionary<MirroredPartition, SourceFetcher> _given = [];
     private readonly Dictionary<SourceFetcher, List<MirroredPartition>> _inboxes = [];
     private long _nextSweepMs = services.NowMs + SweepMs;
-    private long _nextReportMs = long.MinValue;
     private int _sweeps;
     private bool _isClosed;
 
@@ -104,6 +110,7 @@ internal sealed class MirrorLink(
                 (used, source) = (altered, null);
             }
 
+            due.ForEach(Report);
             try
             {
                 source ??= await services.OpenSourceAsync(used);
@@ -136,14 +143,22 @@ internal sealed class MirrorLink(
         services.Image.Mirrors.Closed(partition.Topic.TopicId) is { IsFollowing: true };
 
     /// <summary>An odd response of a source must not end the node, so even a bug only delays its mirror.</summary>
-    private SourceError Failure(Exception error)
-    {
-        if (error is not MirrorException)
-        {
-            MirrorLogMessages.Crashed(services.Logger, mirror.Name, error);
-        }
+    private static SourceError Failure(Exception error) =>
+        new(error.Message) { Bug = error is MirrorException ? null : error };
 
-        return new(error.Message);
+    /// <summary>The condition ends with the next success, because a later failure starts a new series.</summary>
+    private void Report(MirroredPartition partition)
+    {
+        if (partition is { Error: { } error, Series: var series })
+        {
+            string text = $"Mirror {mirror.Name} cannot copy {partition.Name}. {error.Message}";
+            services.Conditions.Raise(Failing, $"{partition.Name}", new(text)
+            {
+                PatienceMs = error.NeedsOperator || error.Bug is not null ? 0 : null,
+                Error = error.Bug,
+                IsGone = () => partition.IsEnded || partition.Series != series || !IsFollowing(partition),
+            });
+        }
     }
 
     /// <summary>Returns the partitions to route now, or null when the link has ended.</summary>
@@ -167,12 +182,6 @@ internal sealed class MirrorLink(
         lock (_lock)
         {
             _waiting.AddRange(unrouted);
-            if (nowMs >= _nextReportMs && _waiting.Find(one => one.LastingError(nowMs) is not null) is { } failing)
-            {
-                _nextReportMs = nowMs + ReportIntervalMs;
-                MirrorLogMessages.Failing(services.Logger, mirror.Name, _waiting.Count, failing.Error!.Message);
-            }
-
             long nextMs = _waiting.Aggregate(_nextSweepMs, static (min, one) => Math.Min(min, one.RetryAtMs));
             return Math.Max(nextMs, nowMs + MinPauseMs) - nowMs;
         }

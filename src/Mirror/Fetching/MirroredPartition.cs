@@ -99,6 +99,12 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
 
     public int Failures { get; private set; }
 
+    /// <summary>Our log end at the last failure.</summary>
+    public long FailedAt { get; private set; } = -1;
+
+    /// <summary>Grows with each success that ends a series of failures.</summary>
+    public int Series { get; private set; }
+
     public long RetryAtMs { get; private set; } = long.MinValue;
 
     /// <summary>The time since which the source's metadata has suggested that the topic is gone.</summary>
@@ -140,12 +146,16 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     public void Fail(SourceError error, long nowMs)
     {
         _failingSinceMs = Failures == 0 ? nowMs : _failingSinceMs;
-        Error = error;
+        (Error, FailedAt) = (error, EndOffset);
         RetryAtMs = nowMs + (error.NeedsOperator ? 2000 : Math.Min(1000, 20 << Math.Min(Failures, 6)));
         Failures++;
     }
 
-    public void Succeed() => (Error, Failures, SourceErrorCode, DoubtSinceMs) = (null, 0, ErrorCode.None, null);
+    public void Succeed()
+    {
+        Series += Failures > 0 ? 1 : 0;
+        (Error, Failures, SourceErrorCode, DoubtSinceMs) = (null, 0, ErrorCode.None, null);
+    }
 
     /// <summary>Returns the error if it has lasted, or will last.</summary>
     public SourceError? LastingError(long nowMs) =>

@@ -102,9 +102,7 @@ internal static class SourceChecks
         ReadEnd.NewEpoch => new($"The source has a newer leader epoch of {partition.Name} than its metadata shows."),
         ReadEnd.BeyondEnd =>
             new($"The batch at offset {read.NextOffset} of {partition.Name} lies beyond the end of the source."),
-        _ => new(
-            $"The batch at offset {read.NextOffset} of {partition.Name} is damaged at the source.",
-            NeedsOperator: true),
+        _ => Damaged(partition, read.NextOffset),
     };
 
     /// <param name="producers">Those whose open transactions were copied before a long pause.</param>
@@ -152,10 +150,18 @@ internal static class SourceChecks
             partition.SourceEpoch++;
         }
 
-        return error == ErrorCode.TopicAuthorizationFailed
-            ? new($"The mirror's user needs READ on topic {partition.Name.Topic} at the source.", NeedsOperator: true)
-            : new($"The source has responded with {ErrorCodes.KafkaName(error)} for {partition.Name}.");
+        string response = $"The source has responded with {ErrorCodes.KafkaName(error)} for {partition.Name}.";
+        return error switch
+        {
+            ErrorCode.TopicAuthorizationFailed => new(
+                $"The mirror's user needs READ on topic {partition.Name.Topic} at the source.", NeedsOperator: true),
+            ErrorCode.CorruptMessage => Damaged(partition, partition.Position.Offset),
+            _ => new(response),
+        };
     }
+
+    private static SourceError Damaged(MirroredPartition partition, long offset) =>
+        new($"The batch at offset {offset} of {partition.Name} is damaged at the source.", NeedsOperator: true);
 
     private static long? LastMarkOf(MirroredPartition partition)
     {

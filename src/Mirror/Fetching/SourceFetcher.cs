@@ -361,7 +361,12 @@ internal sealed class SourceFetcher(
             return;
         }
 
-        partition.Succeed();
+        // Each attempt begins with our last batch. That the source sends it again says nothing about the next one.
+        if (partition.EndOffset > partition.FailedAt || partition.EndOffset >= partition.Lag.SourceEnd)
+        {
+            partition.Succeed();
+        }
+
         _session.Moved(partition);
         if (partition.SourceStart > partition.Partition.Log.LogStartOffset && _behindStart.Add(partition))
         {

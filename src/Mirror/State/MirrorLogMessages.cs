@@ -13,12 +13,6 @@ internal static partial class MirrorLogMessages
         + "copied. Raise the retention there")]
     public static partial void Lost(ILogger logger, string mirror, long first, long last, TopicPartition partition);
 
-    [LoggerMessage(3902, LogLevel.Warning, "mirror {Mirror} cannot copy {Count} partition(s) and retries. {Reason}")]
-    public static partial void Failing(ILogger logger, string mirror, int count, string reason);
-
-    [LoggerMessage(3903, LogLevel.Error, "mirror {Mirror} has met an unexpected error and retries")]
-    public static partial void Crashed(ILogger logger, string mirror, Exception error);
-
     [LoggerMessage(3904, LogLevel.Warning,
         "aborted the open transaction of the foreign producer {ProducerId} in {Partition}, from offset {FirstOffset}")]
     public static partial void Aborted(ILogger logger, long producerId, TopicPartition partition, long firstOffset);

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
@@ -9,7 +10,8 @@ namespace KRaftSharp.Mirror.State;
 
 /// <summary>The services that the mirrors and restores of a node share.</summary>
 internal sealed record MirrorServices(
-    MirrorStore Store, BrokerConnections Peers, TimeProvider Time, ILogger Logger, MirrorSourceFactory? Sources)
+    MirrorStore Store, BrokerConnections Peers, TimeProvider Time, ILogger Logger, MirrorSourceFactory? Sources,
+    ConditionBoard Conditions)
 {
     public MetadataImage Image => Peers.Image;
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Mirror.Connections;
 using KRaftSharp.Mirror.Copies;
 using KRaftSharp.Mirror.State;
@@ -22,6 +23,13 @@ internal sealed partial class MirrorSync(
     private static readonly TimeSpan PlanInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan TurnPoll = TimeSpan.FromMilliseconds(10);
 
+    private static readonly ConditionKind Failing = new(
+        "mirror-sync-failing", "A mirror cannot finish its rounds",
+        "Read the log output of that node. 'kraftsharp mirror status NAME' may be out of date.")
+    {
+        ExplainedBy = ["mirror-incomplete", "mirror-unreachable", "no-controller"],
+    };
+
     private readonly TaskCompletionSource _firstRound = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _turn = new(1);
@@ -30,6 +38,7 @@ internal sealed partial class MirrorSync(
     private TopicPattern? _pattern;
     private SourceReader? _source;
     private volatile MirrorException? _lastError;
+    private volatile bool _hasEnded;
 
     public MirrorDefinition Mirror => mirror;
 
@@ -51,7 +60,7 @@ internal sealed partial class MirrorSync(
                 if (time.GetElapsedTime(planned) >= PlanInterval && _lastError is null)
                 {
                     planned = time.GetTimestamp();
-                    await TryAsync(StorePlanAsync);
+                    await TryAsync("plan", StorePlanAsync);
                 }
 
                 await Task.Delay(Pause, time, _stopping.Token);
@@ -62,6 +71,7 @@ internal sealed partial class MirrorSync(
             // Another broker continues, or the mirror is deleted.
         }
 
+        _hasEnded = true;
         _firstRound.TrySetResult();
         await _turn.WaitAsync();
         await CloseAsync();
@@ -112,9 +122,6 @@ internal sealed partial class MirrorSync(
     [LoggerMessage(5150, LogLevel.Warning, "mirror {Mirror}: {Warning}")]
     private static partial void LogWarning(ILogger logger, string mirror, string warning);
 
-    [LoggerMessage(5151, LogLevel.Error, "mirror {Mirror}: a round failed")]
-    private static partial void LogFailed(ILogger logger, string mirror, Exception error);
-
     private MirrorException TimedOut() => _lastError ?? new MirrorException(
         ErrorCode.RequestTimedOut,
         $"The source ({mirror.Servers}) did not respond in time. A distant one can need a longer --timeout-ms");
@@ -145,7 +152,7 @@ internal sealed partial class MirrorSync(
 
             Dictionary<string, string> warnings = [];
             _lastError = await StepsAsync(notes, promoted, warnings, cancellation);
-            await TryAsync(() => PublishAsync(notes, warnings));
+            await TryAsync("status", () => PublishAsync(notes, warnings));
             if (_lastError?.Error is ErrorCode.SaslAuthenticationFailed)
             {
                 await CloseAsync(); // a provider of the node may have a new password
@@ -183,7 +190,8 @@ internal sealed partial class MirrorSync(
 
         async Task<MirrorException?> StepAsync(string name, Func<SyncRound, Task> step)
         {
-            MirrorException? error = await TryAsync(() => step(NewRound(notes, promoted, cancellation)));
+            MirrorException? error =
+                await TryAsync(name, () => step(NewRound(notes, promoted, cancellation)));
             if (error is null)
             {
                 _errors.Remove(name);
@@ -221,26 +229,36 @@ internal sealed partial class MirrorSync(
         }
     }
 
-    private async Task<MirrorException?> TryAsync(Func<Task> step)
+    private async Task<MirrorException?> TryAsync(string name, Func<Task> step)
     {
+        MirrorException? error = null;
+        Exception? bug = null;
         try
         {
             await step();
-            return null;
         }
-        catch (MirrorException error)
+        catch (MirrorException failure)
         {
-            return error;
+            error = failure;
         }
-        catch (Exception error) when (error is ArgumentException or InvalidDataException)
+        catch (Exception failure) when (failure is ArgumentException or InvalidDataException)
         {
-            return new MirrorException(ErrorCode.InvalidConfig, $"Broker {node.Config.NodeId}: {error.Message}");
+            error = new MirrorException(ErrorCode.InvalidConfig, $"Broker {node.Config.NodeId}: {failure.Message}");
         }
-        catch (Exception error) when (error is not (OperationCanceledException or InvariantViolationException))
+        catch (Exception failure) when (failure is not (OperationCanceledException or InvariantViolationException))
         {
-            LogFailed(logger, mirror.Name, error);
-            return new MirrorException(ErrorCode.UnknownServerError, $"See the log of broker {node.Config.NodeId}");
+            bug = failure;
+            error = new MirrorException(ErrorCode.UnknownServerError, $"See the log of broker {node.Config.NodeId}");
         }
+
+        string subject = $"the {name} of mirror {mirror.Name}";
+        node.Conditions.Report(Failing, subject, error is null ? null : new($"Cannot update {subject}: {error.Message}")
+        {
+            PatienceMs = bug is null ? null : 0,
+            Error = bug,
+            IsGone = () => _stopping.IsCancellationRequested || _hasEnded,
+        });
+        return error;
     }
 
     private async Task CloseAsync()

@@ -23,6 +23,7 @@ public static class OwnConfigs
     public const string MaxBrokerPartitions = "kraftsharp.max.broker.partitions";
     public const string SilenceTimeout = "kraftsharp.silence.timeout.ms";
     public const string MaxClockSkew = "kraftsharp.clock.max.skew.ms";
+    public const string CertificateWarning = "kraftsharp.certificate.warning.ms";
     public const string DiskReserve = "kraftsharp.disk.reserve.bytes";
     public const string DiskStallTimeout = "kraftsharp.disk.stall.timeout.ms";
     public const string RemoteStorageUrl = "kraftsharp.remote.storage.url";

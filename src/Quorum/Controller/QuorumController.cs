@@ -1,4 +1,5 @@
 using KRaftSharp.Log;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
@@ -43,7 +44,7 @@ public sealed class QuorumController : IQuorumListener
 
     public QuorumController(
         ControllerOptions options, IQuorum quorum, ITransport transport, Strand strand, TimeProvider time, Prng prng,
-        ILogger logger)
+        ILogger logger, ConditionBoard? conditions = null)
     {
         _options = options;
         _quorum = quorum;
@@ -59,7 +60,8 @@ public sealed class QuorumController : IQuorumListener
             Recovered = (topic, index, found) => RecoveryLogMessages.Elected(logger, topic, index, found),
         };
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
-        _registrations = new RegistrationTracker(_state, _sessions, logger);
+        _registrations = new RegistrationTracker(
+            _state, _sessions, logger, conditions ?? ConditionLog.NewBoard(time, logger));
         _upgrade = new KRaftVersionUpgrade(quorum, _strand);
         _decisions = new ControllerDecisions(_state, _sessions);
         _schedule = new ControllerSchedule(options);

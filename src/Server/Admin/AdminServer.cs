@@ -27,7 +27,7 @@ internal sealed class AdminServer : IAsyncDisposable
         _services = services;
         _logger = loggers.CreateLogger("kraftsharp.admin");
         _metrics = NodeMetrics.Of(services);
-        _history = new NodeHistory(services, _logger);
+        _history = new NodeHistory(services);
         _host = new Lazy<Task<AdminHost>>(StartHostAsync);
     }
 
@@ -50,7 +50,7 @@ internal sealed class AdminServer : IAsyncDisposable
 
         foreach (AdminListener listener in _listeners)
         {
-            listener.Start(EnsureStartedAsync);
+            listener.Start(() => _host.Value, _services.Node.Conditions);
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class AdminServer : IAsyncDisposable
         if (_options.OtlpEndpoint is { } collector)
         {
             (string, int) node = (_services.Node.ClusterId, _services.Node.Config.NodeId);
-            _otlp = new OtlpExport(_metrics, collector, node, _services.Time, _logger);
+            _otlp = new OtlpExport(_metrics, collector, node, _services.Time, _services.Node.Conditions);
         }
     }
 
@@ -87,21 +87,6 @@ internal sealed class AdminServer : IAsyncDisposable
             { IsCompletedSuccessfully: true } started)
         {
             await started.Result.DisposeAsync();
-        }
-    }
-
-    /// <returns>False if the web server failed to start and the connection must be closed.</returns>
-    private async Task<bool> EnsureStartedAsync()
-    {
-        try
-        {
-            await _host.Value;
-            return true;
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            AdminLogMessages.NotStarted(_logger, error);
-            return false;
         }
     }
 

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Client;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations.Balancing.Execution;
 using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol.Scheduling;
@@ -16,6 +17,15 @@ internal sealed class AutoBalancer : IDisposable
 
     /// <summary>A tool that runs reacts to the end of a move or a fence in much less time.</summary>
     private const long AbandonedMs = 30_000;
+
+    private const string Check = "the balancer";
+
+    private static readonly ConditionKind Failing = new(
+        "balancer-failing", "The automatic balancer cannot do its work",
+        "Remove the cause. The balancer tries again at its next check.")
+    {
+        ExplainedBy = ["no-controller", "unreachable-nodes", "fenced-brokers"],
+    };
 
     private readonly KafkaNode _node;
     private readonly BalanceBoard _board;
@@ -94,7 +104,7 @@ internal sealed class AutoBalancer : IDisposable
     {
         try
         {
-            await CheckAsync();
+            Report(await CheckAsync());
         }
         catch (OperationCanceledException)
         {
@@ -102,11 +112,11 @@ internal sealed class AutoBalancer : IDisposable
         }
         catch (KafkaException error)
         {
-            BalanceLogMessages.Found(_logger, $"{error.Message}; the next check tries again");
+            Report(error.Message);
         }
         catch (Exception error)
         {
-            BalanceLogMessages.Failed(_logger, error);
+            Report(error.Message, error);
             Faulted?.Invoke(error);
         }
 
@@ -121,19 +131,30 @@ internal sealed class AutoBalancer : IDisposable
         }
     }
 
-    private async Task CheckAsync()
+    private void Report(string? failure, Exception? bug = null) => _node.Conditions.Report(
+        Failing, Check, failure is null ? null : new($"The balancer's check has failed: {failure}")
+        {
+            PatienceMs = bug is null ? null : 0,
+            Error = bug,
+            IsGone = () => !IsActive,
+        });
+
+    /// <summary>Returns the last setback of a run that has moved nothing, or null.</summary>
+    private async Task<string?> CheckAsync()
     {
         RunRecord record = _board.Record;
         RunHead? head = record.Head;
         if (!IsActive || (head is { IsOfTool: true } && !await IsAbandonedAsync(record)))
         {
-            return;
+            return null;
         }
 
         bool isRequested = head?.Owner == RunHead.Request;
         long rate = head?.Rate ?? _board.Options.ThrottleBytes;
+        string? setback = null;
         RunServices services = new(
-            _cluster, Time, state => Permit(state, isRequested, rate), text => BalanceLogMessages.Found(_logger, text))
+            _cluster, Time, state => Permit(state, isRequested, rate),
+            text => BalanceLogMessages.Found(_logger, setback = text))
         {
             Planned = OnPlan,
         };
@@ -146,6 +167,7 @@ internal sealed class AutoBalancer : IDisposable
         }
 
         Rests(run.Rest);
+        return run.FinishedMoves > 0 ? null : setback;
     }
 
     private RunPermit Permit(ClusterState state, bool isRequested, long rate)

@@ -17,7 +17,4 @@ internal static partial class BalanceLogMessages
 
     [LoggerMessage(4903, LogLevel.Warning, "balancer: {Finding}")]
     public static partial void Found(ILogger logger, string finding);
-
-    [LoggerMessage(4904, LogLevel.Error, "the balancer has failed, and tries again at its next check")]
-    public static partial void Failed(ILogger logger, Exception error);
 }

@@ -1,7 +1,9 @@
+using KRaftSharp.Broker;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Server.Balancing;
 
@@ -36,8 +38,17 @@ internal sealed class DirReporter : IDisposable
                     new() { BrokerId = id, BrokerEpoch = epoch, UnknownTags = OwnMessages.DirReport.ToFields(dirs) };
                 _node.ToController.Send(
                     carrier, AssignReplicasToDirsRequest.HighestVersion,
-                    TimeSpan.FromMilliseconds(MaxPeriodMs), static result => result.Dispose());
+                    TimeSpan.FromMilliseconds(MaxPeriodMs), OnResult);
             }
         });
+    }
+
+    private void OnResult(RpcResult result)
+    {
+        using (result)
+        {
+            ErrorCode? error = (result.Response as AssignReplicasToDirsResponse)?.ErrorCode;
+            _node.Conditions.ReportControllerRequest("report of sizes for the balancer", (Enum?)error ?? result.Status);
+        }
     }
 }

@@ -88,7 +88,7 @@ internal sealed class AdminPart(
         StartAdmin();
         RegistryEndpoint endpoint = new(node, _registry, options, logins, budget, logger);
         _registryServer = new(node.Config, endpoint, logger);
-        _registryServer.Start();
+        _registryServer.Start(node.Conditions);
     }
 
     // Producers wait for a follower too. But the registry must not give way to its own writes.

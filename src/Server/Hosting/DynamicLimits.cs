@@ -3,21 +3,28 @@ using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Admission;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
 
 /// <summary>Applies static and dynamic connection limits (KIP-226, KIP-402, KIP-612).</summary>
-internal sealed class DynamicLimits(NodeConfig config, IReadOnlyList<ConnectionQuota> quotas, ILogger logger)
-    : IMetadataSubscriber
+internal sealed class DynamicLimits(
+    NodeConfig config, IReadOnlyList<ConnectionQuota> quotas, ConditionBoard conditions) : IMetadataSubscriber
 {
     private const string MaxConnections = "max.connections";
     private const string PerIp = "max.connections.per.ip";
     private const string PerIpOverrides = "max.connections.per.ip.overrides";
     private const string CreationRate = "max.connection.creation.rate";
+
+    private static readonly ConditionKind NotResolved = new(
+        "config-not-applied", "A node cannot apply a dynamic config",
+        "Correct the name, or set the key again. Until then the limit applies only to the host's earlier addresses.")
+    {
+        PatienceMs = 0,
+    };
 
     private readonly EffectiveConfigs _configs = new(config.Properties, config.NodeId);
     private readonly Lock _lock = new();
@@ -59,6 +66,7 @@ internal sealed class DynamicLimits(NodeConfig config, IReadOnlyList<ConnectionQ
     private async Task ResolveOverridesAsync(ConfigsImage configs)
     {
         Dictionary<string, IPAddress[]> resolved = [];
+        List<string> unknown = [];
         foreach (string host in Overrides(configs).Keys.Where(static host => !IPAddress.TryParse(host, out _)))
         {
             try
@@ -68,7 +76,7 @@ internal sealed class DynamicLimits(NodeConfig config, IReadOnlyList<ConnectionQ
             catch (Exception error) when (error is SocketException or ArgumentException)
             {
                 resolved[host] = _resolved.GetValueOrDefault(host, []);
-                HostingLogMessages.OverrideNotResolved(logger, host);
+                unknown.Add(host);
             }
         }
 
@@ -78,6 +86,8 @@ internal sealed class DynamicLimits(NodeConfig config, IReadOnlyList<ConnectionQ
             {
                 _resolved = resolved;
                 Apply(configs);
+                string cause = $"{PerIpOverrides}: host {string.Join(", ", unknown)} does not resolve";
+                conditions.Report(NotResolved, PerIpOverrides, unknown.Count == 0 ? null : new(cause));
             }
         }
     }

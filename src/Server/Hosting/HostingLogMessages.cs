@@ -33,9 +33,4 @@ internal static partial class HostingLogMessages
     [LoggerMessage(4289, LogLevel.Warning,
         "requests need more CPU time, because socket threads cannot handle them inline: {Reason}")]
     public static partial void NotInline(ILogger logger, string reason);
-
-    [LoggerMessage(4282, LogLevel.Warning,
-        "max.connections.per.ip.overrides: host {Host} does not resolve; its limit applies only to addresses "
-        + "that were resolved earlier")]
-    public static partial void OverrideNotResolved(ILogger logger, string host);
 }

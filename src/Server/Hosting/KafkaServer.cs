@@ -10,11 +10,13 @@ using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Broker.Security;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Mirror.Copies;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.SchemaRegistry;
@@ -52,8 +54,10 @@ public sealed class KafkaServer : IAsyncDisposable
         _services = services;
         TimeProvider time = services.Time;
         _logger = loggers.CreateLogger("kraftsharp.server");
+        ConditionBoard conditions = ConditionLog.NewBoard(time, loggers.CreateLogger(ConditionLog.Category));
         Security = new NodeSecurity(
-            config, () => Node!.Authorizer.LoginImage, Environment.GetEnvironmentVariable("KAFKA_OPTS"), time, _logger);
+            config, () => Node!.Authorizer.LoginImage, Environment.GetEnvironmentVariable("KAFKA_OPTS"), time, _logger,
+            conditions);
         StoreConfig? store = StoreConfig.From(config, needsStore: services.DefaultStore is null);
         LogWarnings(config, store);
         AdminOptions admin = AdminOptions.From(config);
@@ -73,6 +77,7 @@ public sealed class KafkaServer : IAsyncDisposable
             HeapLimitBytes = BytePool.HeapLimitBytes,
             Cores = Environment.ProcessorCount,
             HashSecret = NewSecret(),
+            Conditions = conditions,
             CheckStores = Security.Renewal.Check,
             NewConfigSources = static () => new LimitedSources(),
             OnFatalError = onFatalError,
@@ -132,7 +137,8 @@ public sealed class KafkaServer : IAsyncDisposable
         // Controllers and brokers have limits of their own, as if they were two processes.
         Dictionary<ListenerKind, ListenerServices> services = Node.Listeners.Select(static listener => listener.Kind)
             .Distinct().ToDictionary(static kind => kind, ServicesOf);
-        DynamicLimits dynamic = new(Node.Config, [.. services.Values.Select(static one => one.Quota)], _logger);
+        DynamicLimits dynamic =
+            new(Node.Config, [.. services.Values.Select(static one => one.Quota)], Node.Conditions);
         await dynamic.ApplyFileAsync();
         await Security.StartAsync();
         await _monitor.CheckVoterIsAbsentAsync();
@@ -222,6 +228,7 @@ public sealed class KafkaServer : IAsyncDisposable
             },
             _services.Time, _logger)
         {
+            Conditions = Node.Conditions,
             WrapStream = _services.Connection,
             Scheduler = NodeScheduler.Create(
                 _services.Time, () => Node.Image.Topics.ById.Values.Sum(static topic => 1 + topic.Partitions.Count)),

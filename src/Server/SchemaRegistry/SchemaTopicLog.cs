@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -18,6 +19,15 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
     private const int FetchBytes = 1024 * 1024;
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
+    private static readonly ConditionKind Failing = new(
+        "schema-topic-failing", "The schema registry cannot use its topic",
+        "Check the replicas and the configs of _schemas.")
+    {
+        PatienceMs = 15_000, // A request keeps trying for 20 seconds.
+        LapseMs = ConditionKind.DemandMs,
+        ExplainedBy = ["no-controller", "leaderless", "under-min-isr", "unreachable-nodes", "damaged-logs"],
+    };
+
     private readonly BrokerRequests _reads = new(node.Peers, "schema-reads", CallTimeout);
     private readonly BrokerRequests _writes = new(node.Peers, "schema-writes", CallTimeout);
     private readonly EffectiveConfigs _configs = new(node.Config.Properties, node.Config.NodeId);
@@ -26,7 +36,33 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
     /// <summary>Opens the topic on a node that has joined its cluster.</summary>
     public static ISchemaLog Open(KafkaNode node) => new SchemaTopicLog(node, static () => true);
 
-    public async Task<SchemaPage> ReadAsync(string topicId, long offset)
+    public Task<SchemaPage> ReadAsync(string topicId, long offset) =>
+        ReportAsync("read", ReadPageAsync(topicId, offset));
+
+    public Task<bool> AppendAsync(string topicId, long offset, IReadOnlyList<SchemaRecord> records) =>
+        ReportAsync("write", AppendAtAsync(topicId, offset, records));
+
+    private async Task<T> ReportAsync<T>(string verb, Task<T> call)
+    {
+        string subject = $"{verb}s of {SchemasTopic.Name}";
+        try
+        {
+            T result = await call;
+            node.Conditions.Clear(Failing, subject);
+            return result;
+        }
+        catch (Exception error) when (error is IOException or RegistryException { Code: 50001 }
+            && hasJoined() && !node.Peers.IsClosed)
+        {
+            node.Conditions.Raise(Failing, subject, new($"Cannot {verb} {SchemasTopic.Name}: {error.Message}")
+            {
+                PatienceMs = error is IOException ? null : 0,
+            });
+            throw;
+        }
+    }
+
+    private async Task<SchemaPage> ReadPageAsync(string topicId, long offset)
     {
         if (Find(_reads) is not { Image: var image } topic)
         {
@@ -51,7 +87,7 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
             ?? throw new IOException("its start offset has moved");
     }
 
-    public async Task<bool> AppendAsync(string topicId, long offset, IReadOnlyList<SchemaRecord> records)
+    private async Task<bool> AppendAtAsync(string topicId, long offset, IReadOnlyList<SchemaRecord> records)
     {
         PeerTopic? topic = Find(_writes);
         if (topic is null)

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Topics;
@@ -10,11 +11,18 @@ internal sealed class CatalogFailures(CatalogServices services)
 {
     private const int LastingMs = 10_000;
 
+    private static readonly ConditionKind Unavailable = new(
+        "remote-metadata-unavailable", "Tiered storage waits for __remote_log_metadata",
+        "Uploads and deletions resume when the cause is gone.")
+    {
+        PatienceMs = 0,
+        ExplainedBy = ["remote-store-stalled"],
+    };
+
     private readonly Lock _lock = new();
 
     // The oldest is first.
     private readonly List<Failure> _failures = [];
-    private bool _isLogged;
 
     /// <summary>The reason of the oldest lasting failure, or null.</summary>
     public string? Lasting
@@ -82,21 +90,9 @@ internal sealed class CatalogFailures(CatalogServices services)
                 _failures.Add(new Failure(activity, partition, services.Time.MonotonicMs(), reason));
             }
 
-            LogChange();
-        }
-    }
-
-    private void LogChange()
-    {
-        if (!_isLogged && Lasting is { } reason)
-        {
-            _isLogged = true;
-            CatalogLogMessages.Unavailable(services.Logger, reason);
-        }
-        else if (_isLogged && _failures.Count == 0)
-        {
-            _isLogged = false;
-            CatalogLogMessages.Available(services.Logger);
+            services.Conditions.Report(
+                Unavailable, TopicNames.RemoteLogMetadata,
+                Lasting is { } lasting ? new($"Tiered storage waits: {lasting}") : null);
         }
     }
 

@@ -5,20 +5,11 @@ namespace KRaftSharp.Tiering.Catalog;
 /// <summary>Log messages of the catalog of remote segments. Event ids 4880 to 4899 are never reused.</summary>
 internal static partial class CatalogLogMessages
 {
-    [LoggerMessage(4880, LogLevel.Warning, "tiered storage waits: {Reason}")]
-    public static partial void Unavailable(ILogger logger, string reason);
-
-    [LoggerMessage(4881, LogLevel.Information, "__remote_log_metadata is available again")]
-    public static partial void Available(ILogger logger);
-
     [LoggerMessage(4882, LogLevel.Information, "loaded the list of remote segments: {Count} segments")]
     public static partial void Loaded(ILogger logger, long count);
 
     [LoggerMessage(4883, LogLevel.Warning, "ignored {Path}: {Reason}. Reading __remote_log_metadata from its start")]
     public static partial void SnapshotIgnored(ILogger logger, string path, string reason);
-
-    [LoggerMessage(4884, LogLevel.Warning, "cannot write {Path}: {Reason}. The next start reads more records")]
-    public static partial void SnapshotNotSaved(ILogger logger, string path, string reason);
 
     [LoggerMessage(4885, LogLevel.Warning,
         "__remote_log_metadata-{Partition} has deleted or unreadable records before offset {Offset}. This node may not "

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -22,6 +23,8 @@ internal sealed record CatalogServices
     public required TimeProvider Time { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    public required ConditionBoard Conditions { get; init; }
 
     public required Action<Exception> OnFatalError { get; init; }
 

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 
@@ -10,6 +11,15 @@ internal sealed class SnapshotFile(CatalogServices services, CatalogState state)
     public const string Name = "remote-segments.snapshot";
 
     private const int MinRecordsBetween = 1000;
+
+    private static readonly ConditionKind Unsaved = new(
+        "remote-snapshot-failing", "A broker cannot save its list of remote segments",
+        "Check that disk. Until then, a start takes longer.")
+    {
+        PatienceMs = 0,
+        LapseMs = 3_600_000, // Only new segments cause another attempt.
+        ExplainedBy = ["disk-full", "metadata-disk-full"],
+    };
 
     private readonly Lock _lock = new();
     private readonly string _path = $"{services.Directory}/{Name}";
@@ -97,10 +107,11 @@ internal sealed class SnapshotFile(CatalogServices services, CatalogState state)
             }
 
             services.Storage.Rename(temporary, _path);
+            services.Conditions.Clear(Unsaved, _path);
         }
         catch (StorageException error)
         {
-            CatalogLogMessages.SnapshotNotSaved(services.Logger, _path, error.Message);
+            services.Conditions.Raise(Unsaved, _path, new($"Cannot write {_path}: {error.Message}"));
         }
     }
 }

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Reading;
@@ -8,7 +9,6 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Tiering.Status;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tiering.Reading;
 
@@ -20,27 +20,39 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
 
     private const long MaxMemoryBytes = 256 * 1024 * 1024;
     private const int MinFetchBytes = 1024 * 1024;
-    private const long RepeatMessageMs = 60_000;
-    private const int MaxMessages = 100;
+
+    private static readonly ConditionKind Unreadable = new(
+        "remote-object-unreadable", "An object in the remote store is missing or damaged",
+        "Consumers wait there. Restore the object, or move them past its offsets.")
+    {
+        PatienceMs = 0,
+        LapseMs = ConditionKind.DemandMs,
+    };
+
+    private static readonly ConditionKind Failing = new(
+        "remote-reads-failing", "Consumers wait for records in tiered storage",
+        "Check the store and __remote_log_metadata, or move the consumers past these offsets.")
+    {
+        LapseMs = ConditionKind.FailoverMs, // A consumer that waits asks several times a second.
+        ExplainedBy = [.. TierConditions.StoreFaults, "remote-strays"],
+    };
 
     private readonly Func<TieringOptions> _options;
     private readonly TierStats _stats;
     private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly ConditionBoard _conditions;
     private readonly RemoteServices _services;
     private readonly PendingReads _pending;
     private readonly FetchQuota _quota;
     private readonly int _maxFetchBytes;
-    private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
-    private long _loggedSinceMs;
 
     /// <param name="memoryBytes">Null for an eighth of the heap, up to 256 MiB. A quarter is for the results of reads,
     /// and the rest for the cache.</param>
     public RemoteReads(
         SegmentStore store, IRemoteCatalog catalog, Func<TieringOptions> options, TierStats stats, TimeProvider time,
-        ILogger logger, long? memoryBytes = null)
+        ConditionBoard conditions, long? memoryBytes = null)
     {
-        (_options, _stats, _time, _logger) = (options, stats, time, logger);
+        (_options, _stats, _time, _conditions) = (options, stats, time, conditions);
         long bytes = memoryBytes ?? Math.Min(MaxMemoryBytes, BytePool.HeapLimitBytes / 8);
         _services = new RemoteServices(store, catalog, bytes - (bytes / 4), time, OnBadIndex);
         _pending = new PendingReads(bytes / 4, time, FetchAsync);
@@ -158,15 +170,16 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
         }
     }
 
-    /// <summary>Logs a failure, and returns it as the client sees it. The store's wrapper logs an outage.</summary>
+    /// <summary>Reports a failure, and returns it as the client sees it. The store's monitor reports an outage.
+    /// </summary>
     private RemoteReadException Report(PartitionLog log, Exception failure, bool isTimedOut)
     {
         switch (failure)
         {
             case RemoteReadException error:
-                if (error.Error == ErrorCode.ReplicaNotAvailable && log.IsTierKnown && IsNews(error.Message))
+                if (error.Error == ErrorCode.ReplicaNotAvailable && log.IsTierKnown)
                 {
-                    RemoteReadLogMessages.NotAvailable(_logger, error.Message);
+                    _conditions.Raise(Failing, $"{log.TopicPartition}", new(error.Message));
                 }
 
                 return error;
@@ -175,47 +188,24 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
             case OperationCanceledException or ObjectDisposedException:
                 return new(ErrorCode.ReplicaNotAvailable, "The broker is stopping");
             case ObjectStoreException { IsUnreadableObject: true } error:
-                if (NoteBadObject(error))
-                {
-                    RemoteReadLogMessages.BadObject(_logger, error.Message);
-                }
-
+                NoteBadObject(error, remedy: null);
                 break;
-            case not ObjectStoreException when IsNews(failure.Message):
-                RemoteReadLogMessages.Failed(_logger, failure);
+            case not ObjectStoreException:
+                _conditions.Raise(
+                    Failing, $"{log.TopicPartition}",
+                    new($"A read of {log.TopicPartition} has failed") { PatienceMs = 0, Error = failure });
                 break;
         }
 
         return new(ErrorCode.UnknownServerError, failure.Message);
     }
 
-    private void OnBadIndex(ObjectStoreException error)
-    {
-        if (NoteBadObject(error))
-        {
-            RemoteReadLogMessages.BadIndex(_logger, error.Message);
-        }
-    }
+    private void OnBadIndex(ObjectStoreException error) =>
+        NoteBadObject(error, "Reads of this segment are slower until the object is restored.");
 
-    private bool NoteBadObject(ObjectStoreException error)
+    private void NoteBadObject(ObjectStoreException error, string? remedy)
     {
         _stats.LastBadObject = new BadObject(error.Message, _time.MonotonicMs());
-        return IsNews(error.Message);
-    }
-
-    /// <summary>Returns true for each text once a minute, and for a limited number of texts.</summary>
-    private bool IsNews(string message)
-    {
-        long nowMs = _time.MonotonicMs();
-        lock (_logged)
-        {
-            if (nowMs - _loggedSinceMs >= RepeatMessageMs)
-            {
-                _logged.Clear();
-                _loggedSinceMs = nowMs;
-            }
-
-            return _logged.Count < MaxMessages && _logged.Add(message);
-        }
+        _conditions.Raise(Unreadable, error.Message, new(error.Message) { Remedy = remedy });
     }
 }

@@ -115,8 +115,7 @@ internal sealed class NodeStore : IDisposable
     }
 
     /// <param name="node">The node that uses this store.</param>
-    public StoreMonitor MonitorFor(KafkaNode node) =>
-        new(this, node, node.TierStats()!, _services.Time, _services.Logger);
+    public StoreMonitor MonitorFor(KafkaNode node) => new(this, node, node.TierStats()!, _services.Time);
 
     public void Dispose()
     {

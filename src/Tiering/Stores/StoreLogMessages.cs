@@ -15,10 +15,4 @@ internal static partial class StoreLogMessages
     [LoggerMessage(4862, LogLevel.Warning,
         "the store was {Old} and is now {New}; remote records are unreadable unless their objects were moved too")]
     public static partial void Moved(ILogger logger, string old, string @new);
-
-    [LoggerMessage(4863, LogLevel.Warning, "tiered storage has a fault, and records stay on the local disks: {Cause}")]
-    public static partial void Faulty(ILogger logger, string? cause);
-
-    [LoggerMessage(4864, LogLevel.Information, "the store {Store} works again")]
-    public static partial void Recovered(ILogger logger, string store);
 }

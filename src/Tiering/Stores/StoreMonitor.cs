@@ -1,18 +1,26 @@
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Tiering.Status;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tiering.Stores;
 
 /// <summary>Keeps the state of a node's store current: probes it while nothing else calls it or while it fails, and
-/// logs each change. Thread-safe.</summary>
-internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats stats, TimeProvider time, ILogger logger)
+/// reports its faults. Thread-safe.</summary>
+internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats stats, TimeProvider time)
 {
     private const long IdleProbeMs = 10_000;
     private const long BadObjectMs = 600_000;
     private const int MaxStrays = 100;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
+
+    // The node's state of the store gives a finding with a forecast, which the health prefers.
+    private static readonly ConditionKind Faulty = new(
+        "remote-store-failing", "The remote store has a fault", "Check the store. Uploads resume when it works again.")
+    {
+        PatienceMs = 0,
+        ExplainedBy = TierConditions.StoreFaults,
+    };
 
     private readonly DiskForecast _forecast = new(node, time.MonotonicMs());
 
@@ -42,7 +50,6 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
 
     private async Task RunAsync()
     {
-        StoreFault logged = StoreFault.None;
         Task probe = Task.CompletedTask;
         while (true)
         {
@@ -53,25 +60,13 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
             }
 
             (StoreFault fault, string? cause) = store.Store.Judge();
-            Log(logged, fault, cause);
-            logged = fault;
+            node.Conditions.Report(Faulty, store.Store.Name, fault == StoreFault.None
+                ? null
+                : new($"Tiered storage has a fault, and records stay on the local disks: {cause}"));
             bool isIdle = store.IsConfigured && store.Store.IdleMs > IdleProbeMs;
             if (probe.IsCompleted && (fault != StoreFault.None || isIdle))
             {
                 probe = store.ProbeAsync(isFull: fault > StoreFault.Slow);
             }
         }
-    }
-
-    private void Log(StoreFault before, StoreFault now, string? cause)
-    {
-        if (now == StoreFault.None && before != now)
-        {
-            StoreLogMessages.Recovered(logger, store.Store.Name);
-        }
-        else if (before != now)
-        {
-            StoreLogMessages.Faulty(logger, cause);
-        }
-    }
-}
+    }}

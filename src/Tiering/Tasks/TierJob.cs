@@ -1,9 +1,10 @@
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Tiering.Status;
 
 namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Work that each round starts, unless it is still running. It keeps its last error. Thread-safe.</summary>
-/// <param name="name">The subject of a log message, such as "orders-0: copying".</param>
+/// <param name="name">The subject of a report, such as "orders-0: copying".</param>
 internal sealed class TierJob(string name, Func<Task> work, TierServices services, PrefixClaim claim)
 {
     private int _isRunning;
@@ -11,6 +12,9 @@ internal sealed class TierJob(string name, Func<Task> work, TierServices service
 
     /// <summary>The cause for which the last run failed, or null.</summary>
     public string? Error => _error;
+
+    /// <summary>Cancelled when no further run is due.</summary>
+    public CancellationToken Ended { get; init; }
 
     public void Start()
     {
@@ -26,13 +30,13 @@ internal sealed class TierJob(string name, Func<Task> work, TierServices service
         if (error is not null)
         {
             claim.Doubt();
-            if (_error is null)
-            {
-                TierLogMessages.JobFailed(services.Logger, name, error.Message);
-            }
         }
 
         _error = error?.Message;
+        services.Conditions.Report(TierConditions.Task, name, error is null ? null : new($"{name} failed: {_error}")
+        {
+            IsGone = () => Ended.IsCancellationRequested,
+        });
         Volatile.Write(ref _isRunning, 0);
     }
 }

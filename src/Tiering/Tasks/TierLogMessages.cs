@@ -7,9 +7,6 @@ namespace KRaftSharp.Tiering.Tasks;
 /// <summary>Log messages of copying and deleting remote segments. Event ids 4850 to 4859 are never reused.</summary>
 internal static partial class TierLogMessages
 {
-    [LoggerMessage(4850, LogLevel.Warning, "{Job} failed and will be retried: {Reason}")]
-    public static partial void JobFailed(ILogger logger, string job, string reason);
-
     [LoggerMessage(4851, LogLevel.Debug, "copied {Segment} to the store")]
     public static partial void Copied(ILogger logger, RemoteSegment segment);
 
@@ -19,9 +16,6 @@ internal static partial class TierLogMessages
     [LoggerMessage(4853, LogLevel.Information,
         "{Partition}: continues at offset {Offset}; the offsets from {LogStart} up to there are in the store")]
     public static partial void StartedFromTier(ILogger logger, TopicPartition partition, long offset, long logStart);
-
-    [LoggerMessage(4854, LogLevel.Warning, "{Partition}: cannot start from the store: {Reason}")]
-    public static partial void StartFailed(ILogger logger, TopicPartition partition, string reason);
 
     [LoggerMessage(4855, LogLevel.Information, "deleted {Count} objects that failed copies had left in the store")]
     public static partial void Swept(ILogger logger, int count);

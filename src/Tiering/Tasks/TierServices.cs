@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Storage;
@@ -49,6 +50,8 @@ internal sealed class TierServices
     public required Prng Random { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    public required ConditionBoard Conditions { get; init; }
 
     /// <summary>Runs work on another thread, if there is one.</summary>
     public required Action<Action> Offload { get; init; }

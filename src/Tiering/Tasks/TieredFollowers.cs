@@ -53,11 +53,13 @@ internal sealed class TieredFollowers(TierServices services) : ITieredFollowers
         while (!isDone && !fetched.IsRemoved && !services.Stopping.IsCancellationRequested
             && await backoff.WaitAsync());
 
-        if (error is not null)
+        string name = $"{fetched.Partition.TopicPartition}: the start from the store";
+        string cause = $"{name} failed: {error?.Message}";
+        services.Conditions.Report(TierConditions.Task, name, error is null ? null : new(cause)
         {
-            TierLogMessages.StartFailed(services.Logger, fetched.Partition.TopicPartition, error.Message);
-        }
-
+            PatienceMs = 0,
+            IsGone = () => fetched.IsRemoved || fetched.IsCaughtUp,
+        });
         ended(fetched);
     }
 }

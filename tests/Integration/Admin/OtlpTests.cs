@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Text;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum;
 using KRaftSharp.Server.Admin.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -40,7 +41,9 @@ public sealed class OtlpTests
     {
         Uri address = new($"http://127.0.0.1:{ProxySpy.WatchFreePort()}/v1/metrics");
         LagSource source = new();
-        await using OtlpExport export = new([source], address, ("a", 1), TimeProvider.System, NullLogger.Instance);
+        await using OtlpExport export = new(
+            [source], address, ("a", 1), TimeProvider.System,
+            ConditionLog.NewBoard(TimeProvider.System, NullLogger.Instance));
         using HttpListener collector = new();
         collector.Prefixes.Add($"http://{address.Authority}/");
         collector.Start();

@@ -7,6 +7,7 @@ using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -231,7 +232,9 @@ public sealed class ProviderFailureTests : IDisposable
             [JwksCache.UrlKey] = _provider.Url,
             ["sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms"] = $"{retryMs}",
         });
-        JwksCache keys = new(new(config, "PLAINTEXT"), JaasConfig.Parse(""), TimeProvider.System, NullLogger.Instance);
+        JwksCache keys = new(
+            new(config, "PLAINTEXT"), JaasConfig.Parse(""), TimeProvider.System,
+            ConditionLog.NewBoard(TimeProvider.System, NullLogger.Instance));
         await keys.StartAsync();
         return keys;
     }

@@ -33,11 +33,13 @@ tests:
       - {series: 'kafka_consumergroup_current_offset', values: 7+0x20 7+0x20}
       - {series: 'kafka_consumergroup_members', values: 1+0x20 1+0x20}
       - {series: 'kafka_topic_partition_current_offset{topic="t.g.dlq"}', values: 3+0x20 4+0x20}
+      - {series: 'kraftsharp_lasting_failures{code="compaction-failing"}', values: _x21 1+0x20}
+      - {series: 'kraftsharp_certificate_expiry_timestamp_seconds', values: 1800+0x41}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 20m, exp_samples: []}
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 40m
-        exp_samples: [{labels: '{}', value: 24}]
+        exp_samples: [{labels: '{}', value: 26}]
   # A point has each topic, but not all of one.
   - interval: 1m
     input_series:

@@ -8,6 +8,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Tests.Property.Simulation.Network;
 using KRaftSharp.Tests.Property.Simulation.World;
@@ -64,6 +65,7 @@ internal sealed class ReplicaMachine(SimWorld world, int id, ModelController con
                 RetentionCheckIntervalMs = 1000,
             },
             Logs = _logs,
+            Conditions = ConditionLog.NewBoard(process.Time, logger),
             Transport = process.Transport,
             Controller = (request, _, _, completion) => controller.Send(this, request, completion),
             Time = process.Time,

@@ -1,5 +1,7 @@
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Broker.Network.Streams;
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Quorum;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Network.Admission;
@@ -14,6 +16,9 @@ internal sealed record ListenerServices(
     public Func<IConnectionStream, IConnectionStream> WrapStream { get; init; } = static stream => stream;
 
     public NodeScheduler Scheduler { get; init; } = NodeScheduler.Create(Time, static () => 0);
+
+    /// <summary>The node's board. By default, the listeners have one of their own.</summary>
+    public ConditionBoard Conditions { get; init; } = ConditionLog.NewBoard(Time, Logger);
 
     public long NextConnectionId() => Interlocked.Increment(ref _lastConnectionId);
 }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using KRaftSharp.Broker.Network.Admission;
 using KRaftSharp.Broker.Network.Logins;
 using KRaftSharp.Broker.Network.Streams;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Network.Listeners;
@@ -12,6 +13,13 @@ namespace KRaftSharp.Broker.Network.Listeners;
 internal sealed class SocketListener : IAsyncDisposable
 {
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(50);
+
+    public static readonly ConditionKind NotAccepting = new(
+        "accept-failing", "A listener cannot accept connections", "Raise the limit of open files (ulimit -n).")
+    {
+        PatienceMs = ConditionKind.RefusalMs,
+        LapseMs = ConditionKind.RefusalMs,
+    };
 
     private readonly NodeListener _listener;
     private readonly ListenerServices _services;
@@ -98,11 +106,14 @@ internal sealed class SocketListener : IAsyncDisposable
             try
             {
                 await AcceptOneAsync(listening);
+                _services.Conditions.Clear(NotAccepting, _listener.Name);
             }
             catch (SocketException error) when (!_isStopped)
             {
                 // Too many open files, or the peer went away before it was accepted.
-                BrokerLogMessages.AcceptFailed(_services.Logger, _listener.Name, error.SocketErrorCode);
+                _services.Conditions.Raise(
+                    NotAccepting, _listener.Name,
+                    new($"{_listener.Name}: failed to accept a connection: {error.SocketErrorCode}"));
                 await Task.Delay(AcceptPause, _services.Time);
             }
             catch (Exception error) when (_isStopped && error is SocketException or ObjectDisposedException)

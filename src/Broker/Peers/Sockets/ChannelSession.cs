@@ -146,6 +146,7 @@ internal sealed class ChannelSession(
                 _replaceAtMs = lifetimeMs > 0 ? lastSentMs + (long)(lifetimeMs * UsedLifetime) : null;
             }
 
+            security.OnHandshake(channel.Target, null);
             return versions;
         }
         catch (Exception error) when (
@@ -153,7 +154,7 @@ internal sealed class ChannelSession(
         {
             if (!_closing.IsCancellationRequested)
             {
-                security.OnHandshakeFailed(channel.Target, error.GetBaseException().Message);
+                security.OnHandshake(channel.Target, error.GetBaseException().Message);
             }
 
             throw new IOException(error.Message, error);

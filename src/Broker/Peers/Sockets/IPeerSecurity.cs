@@ -15,5 +15,6 @@ internal interface IPeerSecurity
     /// <summary>Returns null if the listener does not use SASL.</summary>
     ISaslClient? NewSaslClient(string host);
 
-    void OnHandshakeFailed(PeerEndpoint peer, string reason);
+    /// <param name="failure">Null if the handshake and the login have succeeded.</param>
+    void OnHandshake(PeerEndpoint peer, string? failure);
 }

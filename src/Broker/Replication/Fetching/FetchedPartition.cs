@@ -32,6 +32,9 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// <summary>True while a new log start is being checkpointed.</summary>
     public bool IsSavingStart { get; set; }
 
+    /// <summary>True from an error until the next response is applied.</summary>
+    public bool HasFailed { get; set; }
+
     /// <summary>The last backoff after an error. It doubles within the epoch.</summary>
     public int RetryMs { get; set; }
 

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Throttling;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,8 @@ internal sealed class FetcherServices
     public required TimeProvider Time { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    public required ConditionBoard Conditions { get; init; }
 
     /// <summary>Returns a broker's inter-broker endpoint, or null if it is unknown.</summary>
     public required Func<int, PeerEndpoint?> EndpointOf { get; init; }

@@ -18,6 +18,8 @@ internal sealed class FollowerStep(
     /// <summary>The error of the append or truncation. Set before the round is notified.</summary>
     public ErrorCode Error { get; private set; }
 
+    public string? ErrorMessage { get; private set; }
+
     /// <summary>True if the disk had no room for the records. The offsets of the response still apply, so that
     /// retention and deletions go on.</summary>
     public bool LacksRoom { get; private set; }
@@ -47,7 +49,7 @@ internal sealed class FollowerStep(
                 }
                 else
                 {
-                    Append(log, state.LeaderId);
+                    Append(log);
                 }
             }
         }
@@ -94,7 +96,7 @@ internal sealed class FollowerStep(
         }
     }
 
-    private void Append(PartitionLog log, int leaderId)
+    private void Append(PartitionLog log)
     {
         LacksRoom = data.Records is { Length: > 0 } offered
             && !fetched.Partition.Space.AdmitAsFollower(offered.Span, fetched.Partition.View);
@@ -109,9 +111,7 @@ internal sealed class FollowerStep(
             LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch);
             if (!result.IsSuccess)
             {
-                Error = result.Error;
-                ReplicationLogMessages.AppendFailed(
-                    logger, log.TopicPartition, leaderId, result.Error, result.ErrorMessage);
+                (Error, ErrorMessage) = (result.Error, result.ErrorMessage);
                 return;
             }
 

@@ -13,7 +13,6 @@ internal sealed class ReplicaFetcher : IDisposable
     private const short MaxFetchVersion = 18;
     private const int ThrottlePauseMs = 200;
     private const int FullDiskPauseMs = 3000;
-    private const int ReportIntervalMs = 30_000;
     private const int RetriesPerMs = 20; // each retry costs a timer and a part of a request
 
     private readonly int _leaderId;
@@ -22,10 +21,10 @@ internal sealed class ReplicaFetcher : IDisposable
     private readonly Dictionary<(Uuid TopicId, int Index), FetchedPartition> _partitions = [];
     private readonly List<FetchedPartition> _listed = [];
     private readonly FollowerSession _session = new();
+    private readonly FetchFailures _failures;
     private readonly ITimer _retry;
     private IRpcChannel? _channel;
     private int _delayedCount;
-    private long _nextReportMs = long.MinValue;
     private bool _isBusy;
     private bool _isBackingOff;
     private bool _lastRequestFailed;
@@ -38,6 +37,7 @@ internal sealed class ReplicaFetcher : IDisposable
         _leaderId = leaderId;
         _services = services;
         _strand = new Strand { OnFatalError = services.OnStorageError };
+        _failures = new FetchFailures(services.Conditions, leaderId, () => _isDisposed);
         _retry = services.Time.CreateTimer(
             static state =>
             {
@@ -69,6 +69,7 @@ internal sealed class ReplicaFetcher : IDisposable
         {
             // The leader may never respond, and the next partition must not wait for that.
             _isAbandoned = _isBusy;
+            _failures.ClearLeader();
             _channel?.Disconnect();
         }
     });
@@ -143,6 +144,7 @@ internal sealed class ReplicaFetcher : IDisposable
         long brokerEpoch = _services.BrokerEpoch();
         if (brokerEpoch < 0 || _services.EndpointOf(_leaderId) is not { } endpoint)
         {
+            _failures.LeaderFailed(brokerEpoch < 0 ? ErrorCode.BrokerIdNotRegistered : ErrorCode.ListenerNotFound);
             BackOff();
             return;
         }
@@ -243,10 +245,11 @@ internal sealed class ReplicaFetcher : IDisposable
             return;
         }
 
-        (_lastRequestFailed, _nextReportMs) = (false, long.MinValue);
+        _lastRequestFailed = false;
         if (response.ErrorCode != ErrorCode.None)
         {
             ReplicationLogMessages.SessionLost(_services.Logger, _leaderId, response.ErrorCode);
+            _failures.LeaderFailed(response.ErrorCode);
             bool isSessionError = response.ErrorCode is ErrorCode.FetchSessionIdNotFound
                 or ErrorCode.InvalidFetchSessionEpoch or ErrorCode.FetchSessionTopicIdError;
             result.Dispose();
@@ -255,6 +258,7 @@ internal sealed class ReplicaFetcher : IDisposable
             return;
         }
 
+        _failures.ClearLeader();
         _session.Accepted(response.SessionId);
         var round = new FetchRound(
             ended => _strand.Post(
@@ -289,6 +293,7 @@ internal sealed class ReplicaFetcher : IDisposable
                 round.Add(new FollowerStep(fetched, data, round, _services.Logger));
                 break;
             case ErrorCode.OffsetOutOfRange:
+                _failures.Failed(fetched, data.ErrorCode, null); // It lasts if the lookups fail.
                 Pause(fetched);
                 new RangeLookup(fetched, _channel!, _services, Resume).Start();
                 break;
@@ -302,8 +307,9 @@ internal sealed class ReplicaFetcher : IDisposable
         }
     }
 
-    private void PauseAfterError(FetchedPartition fetched, ErrorCode error)
+    private void PauseAfterError(FetchedPartition fetched, ErrorCode error, string? message = null)
     {
+        _failures.Failed(fetched, error, message);
         ReplicationLogMessages.FetchFailed(_services.Logger, fetched.Partition.TopicPartition, _leaderId, error);
         bool isTransient = error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownLeaderEpoch
             or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch
@@ -357,11 +363,12 @@ internal sealed class ReplicaFetcher : IDisposable
             }
             else if (step.Error == ErrorCode.None)
             {
+                _failures.Succeeded(step.Fetched);
                 List(step.Fetched);
             }
             else
             {
-                PauseAfterError(step.Fetched, step.Error);
+                PauseAfterError(step.Fetched, step.Error, step.ErrorMessage);
             }
         }
 
@@ -375,11 +382,9 @@ internal sealed class ReplicaFetcher : IDisposable
 
     private void OnUnreachable(RpcStatus status)
     {
-        long nowMs = _services.Time.MonotonicMs();
-        if (!_isAbandoned && nowMs >= _nextReportMs)
+        if (!_isAbandoned)
         {
-            _nextReportMs = nowMs + ReportIntervalMs;
-            ReplicationLogMessages.LeaderUnreachable(_services.Logger, _leaderId, status);
+            _failures.LeaderFailed(status);
         }
 
         StartSession();

@@ -1,15 +1,15 @@
 using KRaftSharp.Broker.Replication.Core;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Transport;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>Sends ISR proposals to the controller in batches, with one request in flight.</summary>
 internal sealed class AlterPartitionSender(
-    int brokerId, ControllerSend send, IReplicaEligibility brokers, TimeProvider time, ILogger logger,
+    int brokerId, ControllerSend send, IReplicaEligibility brokers, TimeProvider time, ConditionBoard conditions,
     Action<Exception> onFatalError) : ControllerSender(send, time, onFatalError)
 {
     private const short MaxVersion = 3;
@@ -76,20 +76,16 @@ internal sealed class AlterPartitionSender(
 
     private void OnResponse((Partition Partition, IsrProposal Proposal)[] sent, RpcResult result)
     {
-        if (result.Response is not AlterPartitionResponse response || response.ErrorCode != ErrorCode.None)
+        ErrorCode? error = (result.Response as AlterPartitionResponse)?.ErrorCode;
+        conditions.ReportControllerRequest("change of in-sync replicas", (Enum?)error ?? result.Status);
+        if (result.Response is not AlterPartitionResponse { ErrorCode: ErrorCode.None } response)
         {
-            string reason = result.Response is AlterPartitionResponse { ErrorCode: var error }
-                ? error.ToString()
-                : result.Status.ToString();
-            ReplicationLogMessages.AlterPartitionFailed(logger, reason, sent.Length);
             foreach ((Partition partition, IsrProposal proposal) in sent)
             {
                 _queued.TryAdd(partition.TopicPartition, (partition, proposal));
             }
 
-            Pause(result.Response is AlterPartitionResponse { ErrorCode: ErrorCode.ClusterAuthorizationFailed }
-                ? RepeatedFailure.RefusedPauseMs
-                : RetryMs);
+            Pause(error == ErrorCode.ClusterAuthorizationFailed ? RequestFailures.RefusedPauseMs : RetryMs);
             return;
         }
 

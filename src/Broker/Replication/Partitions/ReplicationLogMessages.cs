@@ -1,6 +1,5 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
-using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
@@ -37,23 +36,12 @@ internal static partial class ReplicationLogMessages
     public static partial void ResetToLeaderRange(
         ILogger logger, TopicPartition partition, long offset, long endOffset);
 
-    [LoggerMessage(4307, LogLevel.Information, "replica fetch from broker {Leader} failed: {Status}; retrying")]
-    public static partial void LeaderUnreachable(ILogger logger, int leader, RpcStatus status);
-
     [LoggerMessage(4308, LogLevel.Debug, "{Partition}: fetch from broker {Leader} failed: {Error}; retrying")]
     public static partial void FetchFailed(
         ILogger logger, TopicPartition partition, int leader, ErrorCode error);
 
     [LoggerMessage(4309, LogLevel.Debug, "fetch session with broker {Leader} failed: {Error}; starting a new one")]
     public static partial void SessionLost(ILogger logger, int leader, ErrorCode error);
-
-    [LoggerMessage(4310, LogLevel.Error,
-        "{Partition}: cannot append records fetched from broker {Leader}: {Error} {Message}")]
-    public static partial void AppendFailed(
-        ILogger logger, TopicPartition partition, int leader, ErrorCode error, string? message);
-
-    [LoggerMessage(4311, LogLevel.Debug, "AlterPartition failed: {Error}; retrying for {Count} partitions")]
-    public static partial void AlterPartitionFailed(ILogger logger, string error, int count);
 
     [LoggerMessage(4312, LogLevel.Information, "{Partition}: deleted the local replica (topic id {TopicId})")]
     public static partial void Deleted(ILogger logger, TopicPartition partition, Uuid topicId);
@@ -66,10 +54,6 @@ internal static partial class ReplicationLogMessages
 
     [LoggerMessage(4316, LogLevel.Debug, "{Partition}: requesting ISR [{Isr}] at partition epoch {PartitionEpoch}")]
     public static partial void IsrRequested(ILogger logger, TopicPartition partition, string isr, int partitionEpoch);
-
-    [LoggerMessage(4317, LogLevel.Warning,
-        "cannot report the log directories of {Count} replicas to the controller: {Error}; retrying")]
-    public static partial void DirectoriesNotAssigned(ILogger logger, string error, int count);
 
     [LoggerMessage(4318, LogLevel.Warning, "{Partition}: replica is offline because its log directory has failed")]
     public static partial void ReplicaLost(ILogger logger, TopicPartition partition);
@@ -90,7 +74,4 @@ internal static partial class ReplicationLogMessages
 
     [LoggerMessage(4383, LogLevel.Information, "{Partition}: took back the leadership, because the disk works again")]
     public static partial void Reclaimed(ILogger logger, TopicPartition partition);
-
-    [LoggerMessage(4315, LogLevel.Warning, "cannot allocate producer ids from the controller: {Error}")]
-    public static partial void NoProducerIds(ILogger logger, string error);
 }

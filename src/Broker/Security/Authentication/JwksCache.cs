@@ -1,14 +1,14 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Security;
-using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
 
 namespace KRaftSharp.Broker.Security.Authentication;
 
 /// <summary>The signing keys of an identity provider. Logins start the refreshes, and a refresh that brings no usable
 /// key keeps the previous ones. Thread-safe.</summary>
-internal sealed partial class JwksCache
+internal sealed class JwksCache
 {
     public const string UrlKey = "sasl.oauthbearer.jwks.endpoint.url";
 
@@ -22,10 +22,18 @@ internal sealed partial class JwksCache
     private const int KnownKeyWaitMs = 1000;
     private const int UnknownKeyWaitMs = 5000;
 
+    private static readonly ConditionKind Stale = new(
+        "token-keys-stale", "A listener cannot refresh the keys of its identity provider",
+        $"Check the provider at {UrlKey}. Until it is back, tokens with a new key are rejected.")
+    {
+        PatienceMs = 0, // A refresh has retries of its own.
+        LapseMs = 600_000, // Only logins start a refresh.
+    };
+
     private readonly Lock _lock = new();
     private readonly ListenerConfig _config;
     private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly ConditionBoard _conditions;
     private readonly Uri _url;
     private readonly OAuthHttp _http;
     private readonly long _backoffMs;
@@ -38,9 +46,9 @@ internal sealed partial class JwksCache
     private long _waitUntilMs;
     private long _earlyRefreshAtMs;
 
-    public JwksCache(ListenerConfig config, JaasEntry entry, TimeProvider time, ILogger logger)
+    public JwksCache(ListenerConfig config, JaasEntry entry, TimeProvider time, ConditionBoard conditions)
     {
-        (_config, _time, _logger, _url) = (config, time, logger, OAuthHttp.UrlOf(config.GetString, UrlKey));
+        (_config, _time, _conditions, _url) = (config, time, conditions, OAuthHttp.UrlOf(config.GetString, UrlKey));
         _http = new OAuthHttp(config.GetString, entry.Options);
         _backoffMs = config.GetLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms");
         _maxBackoffMs = config.GetLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms");
@@ -135,10 +143,9 @@ internal sealed partial class JwksCache
             await _time.DelayAsync(delayMs);
         }
 
-        if (await LoadWithRetriesAsync() is { } error)
-        {
-            LogNotRefreshed(_logger, _config.Name, error);
-        }
+        _conditions.Report(Stale, _config.Name, await LoadWithRetriesAsync() is { } error
+            ? new($"Listener {_config.Name} could not refresh its keys, and keeps the previous ones: {error}")
+            : null);
     }
 
     // Kafka retries after every error of a key set, whatever the status.
@@ -193,9 +200,4 @@ internal sealed partial class JwksCache
         _keys = keys;
         return null;
     }
-
-    [LoggerMessage(4763, LogLevel.Warning,
-        "listener {Listener} could not refresh its keys from sasl.oauthbearer.jwks.endpoint.url, and keeps the "
-        + "previous ones: {Reason}")]
-    private static partial void LogNotRefreshed(ILogger logger, string listener, string reason);
 }

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Security.Principals;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
@@ -8,7 +9,7 @@ namespace KRaftSharp.Broker.Security.Authentication;
 
 /// <summary>Creates the server and client sides of a node's SASL mechanisms from its config.</summary>
 internal sealed partial class SaslMechanisms(
-    JaasEntries jaas, Func<MetadataImage> image, TimeProvider time, ILogger logger)
+    JaasEntries jaas, Func<MetadataImage> image, TimeProvider time, ILogger logger, ConditionBoard conditions)
 {
     private const string ValidatorClass = "sasl.server.callback.handler.class";
     private const string LoginClass = "sasl.login.callback.handler.class";
@@ -128,7 +129,7 @@ internal sealed partial class SaslMechanisms(
                 + $"remove {cause} to accept unsigned tokens in a test");
         }
 
-        _keySets.Add(new JwksCache(config, ForProvider(config, entry, JwksCache.UrlKey), time, logger));
+        _keySets.Add(new JwksCache(config, ForProvider(config, entry, JwksCache.UrlKey), time, conditions));
         return _keySets[^1];
     }
 

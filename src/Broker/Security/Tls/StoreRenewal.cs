@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
 
@@ -6,15 +7,24 @@ namespace KRaftSharp.Broker.Security.Tls;
 
 /// <summary>Reloads key stores and trust stores when their files or dynamic configs (KIP-226) change. An invalid store
 /// never replaces a working one. Thread-safe.</summary>
-internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> listeners, int nodeId, ILogger logger)
+internal sealed partial class StoreRenewal(
+    IReadOnlyCollection<ListenerTls> listeners, int nodeId, ILogger logger, ConditionBoard conditions)
     : IMetadataSubscriber
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
+    private static readonly ConditionKind Refused = new(
+        "tls-renewal-refused", "A listener refuses its new certificate or trust store",
+        "Correct the file or the config. The listener takes it within seconds, without a restart.")
+    {
+        PatienceMs = ConditionKind.RefusalMs, // A key and its certificate are replaced one after the other.
+    };
+
     private readonly Lock _lock = new();
     private readonly List<IRenewedTls> _others = [];
-    private readonly Dictionary<IRenewedTls, string> _errors = [];
     private volatile IReadOnlyDictionary<string, string> _dynamic = new Dictionary<string, string>();
+
+    public required CertificateExpiry Expiry { private get; init; }
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
@@ -49,6 +59,21 @@ internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> list
         }
     }
 
+    /// <summary>Returns the end of the first certificate to expire, for each listener that has one.</summary>
+    public List<(string Listener, DateTimeOffset End)> Ends()
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. from listener in _others.Concat(listeners)
+                   let certificate = listener.Stores.FirstToExpire
+                   where certificate is not null
+                   select (listener.Name, new DateTimeOffset(certificate.NotAfter.ToUniversalTime())),
+            ];
+        }
+    }
+
     /// <summary>Adds stores that belong to no Kafka listener.</summary>
     public void Add(IRenewedTls other)
     {
@@ -65,6 +90,7 @@ internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> list
             foreach (IRenewedTls listener in _others.Concat(listeners))
             {
                 Reload(listener);
+                Expiry.Check(listener.Name, listener.Stores);
             }
         }
     }
@@ -74,7 +100,7 @@ internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> list
         try
         {
             TlsStores stores = listener.Prepare(_dynamic);
-            _errors.Remove(listener);
+            conditions.Clear(Refused, listener.Name);
             if (stores != listener.Stores)
             {
                 listener.Stores = stores;
@@ -84,18 +110,13 @@ internal sealed partial class StoreRenewal(IReadOnlyCollection<ListenerTls> list
         }
         catch (NodeConfigException error)
         {
-            if (_errors.GetValueOrDefault(listener) != error.Message)
-            {
-                _errors[listener] = error.Message;
-                LogKept(logger, listener.Name, error.Message);
-            }
+            conditions.Raise(
+                Refused, listener.Name,
+                new($"Listener {listener.Name} keeps its previous TLS stores. {error.Message}"));
         }
     }
 
     [LoggerMessage(4761, LogLevel.Information,
         "listener {Listener} reloaded its TLS stores; the certificate expires at {Expiry:u}")]
     private static partial void LogReloaded(ILogger logger, string listener, DateTime? expiry);
-
-    [LoggerMessage(4762, LogLevel.Warning, "listener {Listener} keeps its previous TLS stores. {Reason}")]
-    private static partial void LogKept(ILogger logger, string listener, string reason);
 }

@@ -40,6 +40,7 @@ internal sealed class TlsStores
         (Identity, Context) = ChooseServerKey(TlsIdentity.Rank(keys, CertificateUsage.Server), names, trial);
         ClientIdentity = TlsIdentity.Rank([Identity, .. keys.Except([Identity])], CertificateUsage.Client, trusted)[0];
         ClientContext = ClientIdentity == Identity ? Context : ClientIdentity.NewContext();
+        FirstToExpire = ChainOf(Identity).Concat(ChainOf(ClientIdentity)).MinBy(static one => one.NotAfter);
     }
 
     public string Fingerprint { get; }
@@ -51,6 +52,9 @@ internal sealed class TlsStores
 
     /// <summary>The key with which the node connects to others.</summary>
     public TlsIdentity? ClientIdentity { get; }
+
+    /// <summary>The certificate that ends first, among the node's own and their issuers. Null without a key.</summary>
+    public X509Certificate2? FirstToExpire { get; }
 
     /// <summary>Null for the authorities of the system.</summary>
     public X509Certificate2Collection? Trusted { get; }
@@ -119,6 +123,19 @@ internal sealed class TlsStores
     /// <summary>Returns the reason why the trust store rejects a certificate, or null.</summary>
     public string? Check(X509Certificate2 certificate, X509Certificate2Collection intermediates, string usage) =>
         CertificateTrust.Check(certificate, intermediates, Trusted, usage);
+
+    // A store may hold old and unrelated CAs. Of the issuers with one name, the newest counts.
+    private IEnumerable<X509Certificate2> ChainOf(TlsIdentity key)
+    {
+        List<X509Certificate2> chain = [key.Certificate];
+        while (key.Chain.Concat(Trusted ?? []).Where(one => one.Subject == chain[^1].Issuer)
+            .MaxBy(static one => one.NotAfter) is { } issuer && !chain.Exists(one => one.Subject == issuer.Subject))
+        {
+            chain.Add(issuer);
+        }
+
+        return chain;
+    }
 
     // Of several keys, the first that fits the cipher suites serves.
     private static (TlsIdentity, SslStreamCertificateContext) ChooseServerKey(

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller.State;
@@ -6,16 +7,27 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
 /// <summary>Updates sessions and writes log messages after a broker registers or unregisters.</summary>
-internal sealed class RegistrationTracker(ControllerState state, BrokerSessions sessions, ILogger logger)
+internal sealed class RegistrationTracker(
+    ControllerState state, BrokerSessions sessions, ILogger logger, ConditionBoard conditions)
 {
+    private static readonly ConditionKind Rejected = new(
+        "registration-rejected", "The controller rejects the registration of a broker",
+        "Check that broker's node.id, cluster id, version and log directories.")
+    {
+        PatienceMs = ConditionKind.RefusalMs,
+        LapseMs = ConditionKind.FailoverMs, // The broker may have given up.
+    };
+
     public void OnDecision(in ControllerRequestContext context, IApiMessage request, IApiMessage response, long nowMs)
     {
         if (request is BrokerRegistrationRequest registration && response is BrokerRegistrationResponse result)
         {
+            string subject = $"broker {registration.BrokerId}";
             if (result.ErrorCode == ErrorCode.None)
             {
                 sessions.Touch(registration.BrokerId, result.BrokerEpoch, context.ConnectionId, nowMs);
                 state.Reports.Registered(registration.BrokerId);
+                conditions.Clear(Rejected, subject);
 
                 // The broker of this node logs its epoch itself.
                 LogLevel level = registration.BrokerId == state.Options.NodeId ? LogLevel.Debug : LogLevel.Information;
@@ -24,8 +36,13 @@ internal sealed class RegistrationTracker(ControllerState state, BrokerSessions 
             }
             else
             {
-                ControllerLogMessages.RegistrationRejected(
-                    logger, state.Options.NodeId, registration.BrokerId, ErrorCodes.KafkaName(result.ErrorCode));
+                // After a crash, the broker's previous session has to end first.
+                bool waits = result.ErrorCode == ErrorCode.DuplicateBrokerRegistration;
+                string error = ErrorCodes.KafkaName(result.ErrorCode);
+                conditions.Raise(Rejected, subject, new($"The controller rejects {subject} with {error}")
+                {
+                    PatienceMs = waits ? ConditionKind.RefusalMs + state.Options.BrokerSessionTimeoutMs : null,
+                });
             }
         }
         else if (request is UnregisterBrokerRequest removal && state.Image.Cluster.Broker(removal.BrokerId) is null)

@@ -21,11 +21,6 @@ internal static partial class ControllerLogMessages
     public static partial void BrokerRegistered(
         ILogger logger, LogLevel level, int nodeId, int brokerId, long brokerEpoch);
 
-    [LoggerMessage(2404, LogLevel.Warning,
-        "Controller {NodeId} rejected the registration of broker {BrokerId}: {Error}. Check the broker's "
-        + "node.id, cluster id, version and log directories.")]
-    public static partial void RegistrationRejected(ILogger logger, int nodeId, int brokerId, string error);
-
     [LoggerMessage(2405, LogLevel.Debug, "Controller {NodeId} is writing {Records} bootstrap records.")]
     public static partial void Bootstraps(ILogger logger, int nodeId, int records);
 

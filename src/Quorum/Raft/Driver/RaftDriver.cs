@@ -1,4 +1,5 @@
 using KRaftSharp.Log;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
@@ -52,6 +53,13 @@ public sealed class RaftDriver : IQuorum
     /// <summary>Called once after a disk failure or an invariant violation. The replica is closed, and the node must
     /// stop.</summary>
     public Action<Exception>? Faulted { get; init; }
+
+    /// <summary>The node's board. By default, the driver has one of its own.</summary>
+    public ConditionBoard Conditions
+    {
+        get => _context.Conditions;
+        init => _context = _context with { Conditions = value };
+    }
 
     public int NodeId => _context.Options.NodeId;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
@@ -17,6 +18,16 @@ namespace KRaftSharp.Quorum.Raft.Driver;
 /// <summary>Feeds the replica its inputs and carries out its effects. Everything runs on the driver's strand.</summary>
 internal sealed class ReplicaLoop
 {
+    private const string Metadata = "the metadata log";
+
+    private static readonly ConditionKind Rejected = new(
+        "metadata-copy-failing", "A node gets damaged metadata from the quorum's leader",
+        "Check the leader's disk, and restart the leader.")
+    {
+        PatienceMs = ConditionKind.RefusalMs,
+        LapseMs = ConditionKind.FailoverMs, // A node that becomes the leader fetches no more.
+    };
+
     private readonly DriverContext _context;
     private readonly MetadataLog _log;
     private readonly QuorumStateFile _stateFile;
@@ -33,7 +44,6 @@ internal sealed class ReplicaLoop
     private readonly RoleLog _roleLog;
     private readonly ITimer _timer;
     private readonly Queue<RaftInput> _inputs = new();
-    private readonly RepeatCount _rejections = new();
     private readonly TaskCompletionSource _handedOver = new();
 
     private volatile LeaderTerm? _term;
@@ -276,12 +286,12 @@ internal sealed class ReplicaLoop
                 if (result is RaftInput.SnapshotInstalled)
                 {
                     _flush.Truncated();
-                    _rejections.Reset();
+                    _context.Conditions.Clear(Rejected, Metadata);
                     _context.Logger.SnapshotInstalled(_context.Options.NodeId, id);
                 }
-                else if (result is RaftInput.SnapshotRejected && _rejections.Add())
+                else if (result is RaftInput.SnapshotRejected)
                 {
-                    _context.Logger.SnapshotRejected(_context.Options.NodeId, id, _rejections.Value);
+                    _context.Conditions.Raise(Rejected, Metadata, new($"The leader's snapshot at {id} is corrupt"));
                 }
 
                 _inputs.Enqueue(result);
@@ -296,18 +306,15 @@ internal sealed class ReplicaLoop
         long before = _log.EndOffset;
         if (_log.TryAppend(records, _replica.Leader.Epoch))
         {
-            _rejections.Reset();
+            _context.Conditions.Clear(Rejected, Metadata);
             _context.Stats.Fetches.Record(_log.EndOffset - before);
             _flush.Request();
             _inputs.Enqueue(RaftInput.LogChanged.Instance);
             return;
         }
 
-        if (_rejections.Add())
-        {
-            _context.Logger.AppendRejected(_context.Options.NodeId, _log.EndOffset, _rejections.Value);
-        }
-
+        _context.Conditions.Raise(
+            Rejected, Metadata, new($"The leader's batches at offset {before} are corrupt or not contiguous"));
         _inputs.Enqueue(RaftInput.AppendRejected.Instance);
     }
 

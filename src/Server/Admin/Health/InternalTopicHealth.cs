@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Operations;
@@ -21,7 +22,6 @@ internal static class InternalTopicHealth
     public static IReadOnlyList<TopicFault>? FaultsOf(KafkaNode node)
     {
         (MetadataImage image, NodeConfig config) = (node.Image, node.Config);
-        int brokers = image.Cluster.Brokers.Count;
         TopicFault[] faults =
         [
             .. from name in TopicDefaults.OwnTopics
@@ -29,16 +29,10 @@ internal static class InternalTopicHealth
                from text in Check(name, image, config)
                select new TopicFault(name, text),
 
-            // Only on demand: many small clusters never use transactions or share groups, and leave those keys alone.
-            .. from name in TopicDefaults.OwnTopics
-               where node.Creator?.WasDemanded(name) == true && !image.Topics.TryGet(name, out _)
-               let key = TopicDefaults.KeyOf(name, "replication.factor")
-               where config.GetInt(key) > brokers
-               select new TopicFault(
-                   name,
-                   $"{key} is {config.GetInt(key)}, but the cluster has {Amounts.Of(brokers, "broker")}. "
-                   + "Start more brokers, or lower that key and restart.",
-                   IsMissing: true),
+            // A node of an older release reads only this list.
+            .. from condition in node.Conditions.Read()
+               where condition.Code == TopicCreator.TooFewBrokers.Code
+               select new TopicFault(condition.Subject, $"{condition.Cause} {condition.Remedy}", IsMissing: true),
         ];
         return faults.Length > 0 ? faults : null;
     }
@@ -51,7 +45,7 @@ internal static class InternalTopicHealth
             string[] texts = [.. faults.Select(fault => fault.Text)];
             string names = string.Join(", ", topics);
             (string id, string message) = faults.Key
-                ? ("too-few-brokers", $"Clients wait for {names}, which cannot be created")
+                ? (TopicCreator.TooFewBrokers.Code, $"Clients wait for {names}, which cannot be created")
                 : ("internal-topics", $"The settings of {names} can lose records");
             yield return new HealthReason(HealthStatus.Yellow, id, message, topics)
             {

@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Network.Listeners;
+using KRaftSharp.Log.Conditions;
 
 namespace KRaftSharp.Server.Admin.Http;
 
@@ -13,6 +15,13 @@ internal sealed class AdminListener : IAsyncDisposable
     // Further connections wait in the socket's backlog.
     private const int MaxWaiting = 16;
     private static readonly TimeSpan AcceptBackoff = TimeSpan.FromMilliseconds(100);
+
+    private static readonly ConditionKind NotStarted = new(
+        "web-server-down", "The admin endpoint or the schema registry of a node does not serve",
+        "Remove the cause, and restart the node.")
+    {
+        PatienceMs = 0,
+    };
 
     private readonly Socket _socket;
     private readonly Channel<Socket> _accepted = Channel.CreateBounded<Socket>(MaxWaiting);
@@ -55,8 +64,9 @@ internal sealed class AdminListener : IAsyncDisposable
         }
     }
 
-    /// <param name="ensureStarted">Starts the web server if needed. Returns false if it cannot start.</param>
-    public void Start(Func<Task<bool>> ensureStarted) => _loop = AcceptAsync(ensureStarted);
+    /// <param name="ensureStarted">Starts the web server if needed.</param>
+    public void Start(Func<Task> ensureStarted, ConditionBoard conditions) =>
+        _loop = AcceptAsync(() => TryStartAsync(ensureStarted, conditions), conditions);
 
     public async ValueTask DisposeAsync()
     {
@@ -71,13 +81,30 @@ internal sealed class AdminListener : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task AcceptAsync(Func<Task<bool>> ensureStarted)
+    /// <returns>False if the web server failed to start and the connection must be closed.</returns>
+    private async Task<bool> TryStartAsync(Func<Task> ensureStarted, ConditionBoard conditions)
+    {
+        try
+        {
+            await ensureStarted();
+            return true;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            conditions.Raise(
+                NotStarted, Url, new($"The web server at {Url} failed to start: {error.Message}") { Error = error });
+            return false;
+        }
+    }
+
+    private async Task AcceptAsync(Func<Task<bool>> ensureStarted, ConditionBoard conditions)
     {
         while (!_stop.IsCancellationRequested)
         {
             try
             {
                 Socket accepted = await _socket.AcceptAsync(_stop.Token);
+                conditions.Clear(SocketListener.NotAccepting, Url);
                 await HandOverAsync(accepted, ensureStarted);
             }
             catch (OperationCanceledException)
@@ -90,6 +117,8 @@ internal sealed class AdminListener : IAsyncDisposable
             {
                 // The peer disconnected, or no file descriptor is free. On macOS, a socket for both families reports
                 // the first with an ArgumentException.
+                conditions.Raise(
+                    SocketListener.NotAccepting, Url, new($"{Url}: failed to accept a connection: {error.Message}"));
                 await Task.Delay(AcceptBackoff);
             }
         }

@@ -16,16 +16,6 @@ internal static partial class AdminLogMessages
     [LoggerMessage(4082, LogLevel.Error, "admin HTTP: {Method} {Path} failed with an internal error")]
     public static partial void Failed(ILogger logger, string method, string path, Exception error);
 
-    [LoggerMessage(4083, LogLevel.Error, "admin HTTP: the web server failed to start")]
-    public static partial void NotStarted(ILogger logger, Exception error);
-
-    [LoggerMessage(4084, LogLevel.Warning,
-        "OTLP export to {Collector} failed and is retried each interval; check kraftsharp.otlp.endpoint")]
-    public static partial void ExportFailed(ILogger logger, string collector, Exception? error);
-
-    [LoggerMessage(4088, LogLevel.Warning, "a sample for the console's history failed; its charts will have a gap")]
-    public static partial void SampleFailed(ILogger logger, Exception error);
-
     [LoggerMessage(4089, LogLevel.Information,
         "admin HTTP: Failed authentication with {Sender} (invalid username or password)")]
     public static partial void LoginFailed(ILogger logger, IPAddress sender);

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Admin.Json;
@@ -37,6 +38,10 @@ internal sealed record NodeSample(
     /// <summary>Null if the cluster's own topics have the settings that this node wants.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TopicFault>? TopicFaults { get; init; }
+
+    /// <summary>The node's lasting failures. Null if it has none, and on an older release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Condition>? Conditions { get; init; }
 }
 
 /// <summary>The topics of a mirror that are not current on one node, for one kind of cause.</summary>

@@ -20,6 +20,7 @@ internal static class NodeMetrics
         new FlushMetrics(services.Node), new ConnectionMetrics(services.Listeners), new GroupMetrics(services),
         new InvariantMetrics(services.Node), new TieringMetrics(services.Node, services.Store),
         new MirrorMetrics(services.Node), new ScanMetrics(services.Node),
+        new ConditionMetrics(services.Node.Conditions, services.Logins.Security.Renewal),
         new BalanceMetrics(services.Node, services.Balancer),
         new ExporterMetrics(services.Node), new ElectionMetrics(services.Node),
         new IdleMetrics(services.Time, IdleMetrics.ReadProcess), new HttpMetrics(services.Budget, services.Registry),

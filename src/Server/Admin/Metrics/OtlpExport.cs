@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Connections;
-using KRaftSharp.Server.Admin.Http;
-using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
@@ -22,11 +21,15 @@ internal sealed class OtlpExport : IAsyncDisposable
     private const int MinSeriesLimit = 2000;
     private static readonly TimeSpan MaxSnapshotAge = TimeSpan.FromMilliseconds(500);
 
+    private static readonly ConditionKind Failing = new(
+        "otlp-export-failing", "The metrics of a node do not reach their collector",
+        "Check the collector, and kraftsharp.otlp.endpoint.");
+
     private readonly IReadOnlyList<IMetricsSource> _sources;
     private readonly Uri _endpoint;
     private readonly (string ClusterId, int Id) _node;
     private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly ConditionBoard _conditions;
     private readonly Meter _meter = new(Name);
     private readonly Dictionary<string, (int Limit, HashSet<int> Seen)> _series = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
@@ -42,9 +45,9 @@ internal sealed class OtlpExport : IAsyncDisposable
     /// <param name="endpoint">The collector: gRPC without a path, HTTP with one.</param>
     public OtlpExport(
         IReadOnlyList<IMetricsSource> sources, Uri endpoint, (string ClusterId, int Id) node, TimeProvider time,
-        ILogger logger)
+        ConditionBoard conditions)
     {
-        (_sources, _endpoint, _node, _time, _logger) = (sources, endpoint, node, time, logger);
+        (_sources, _endpoint, _node, _time, _conditions) = (sources, endpoint, node, time, conditions);
         _timer = new PeriodicTimer(TimeSpan.FromMinutes(1), time);
         _provider = CreateProvider();
         Publish(Prepare());
@@ -104,18 +107,14 @@ internal sealed class OtlpExport : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        bool wasAccepted = true;
         while (await _timer.WaitForNextTickAsync())
         {
             Task<bool> export = ExportAsync();
             await ((Task)export).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             bool isAccepted = export.IsCompletedSuccessfully && await export;
-            if (wasAccepted && !isAccepted)
-            {
-                AdminLogMessages.ExportFailed(_logger, _endpoint.Authority, export.Exception);
-            }
-
-            wasAccepted = isAccepted;
+            _conditions.Report(Failing, _endpoint.Authority, isAccepted
+                ? null
+                : new($"The OTLP export to {_endpoint.Authority} has failed") { Error = export.Exception });
         }
     }
 

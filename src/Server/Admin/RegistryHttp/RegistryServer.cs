@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.SchemaRegistry;
@@ -10,18 +11,18 @@ namespace KRaftSharp.Server.Admin.RegistryHttp;
 internal sealed class RegistryServer(NodeConfig config, RegistryEndpoint endpoint, ILogger logger) : IAsyncDisposable
 {
     private readonly List<AdminListener> _listeners = [];
-    private Lazy<Task<bool>>? _started;
+    private Lazy<Task>? _started;
     private RegistryHost? _host;
 
     /// <exception cref="NodeConfigException">An address is invalid, or a required one cannot be bound.</exception>
-    public void Start()
+    public void Start(ConditionBoard conditions)
     {
         Bind(OwnConfigs.RegistryListeners);
         Bind(OwnConfigs.RegistryOptionalListeners);
-        _started = new Lazy<Task<bool>>(StartHostAsync);
+        _started = new Lazy<Task>(() => (_host = new RegistryHost(_listeners, endpoint)).StartAsync());
         foreach (AdminListener listener in _listeners)
         {
-            listener.Start(() => _started.Value);
+            listener.Start(() => _started.Value, conditions);
             RegistryLogMessages.Listening(logger, listener.Url);
         }
     }
@@ -59,19 +60,4 @@ internal sealed class RegistryServer(NodeConfig config, RegistryEndpoint endpoin
                 RegistryLogMessages.NotListening(logger, url, cause.Message);
             }
         }
-    }
-
-    private async Task<bool> StartHostAsync()
-    {
-        try
-        {
-            await (_host = new RegistryHost(_listeners, endpoint)).StartAsync();
-            return true;
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            RegistryLogMessages.Failed(logger, error);
-            return false;
-        }
-    }
-}
+    }}

@@ -155,7 +155,11 @@ internal sealed class AdminServices : IDisposable
     {
         lock (_sampler)
         {
-            return Store is null ? _sampler.Take() : _sampler.Take() with { Store = Store.State() };
+            return _sampler.Take() with
+            {
+                Store = Store?.State(),
+                Conditions = Node.Conditions.Read() is { Count: > 0 } conditions ? conditions : null,
+            };
         }
     }
 

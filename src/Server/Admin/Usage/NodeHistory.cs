@@ -1,15 +1,14 @@
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Mirror.Copies;
-using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
-using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
 /// <summary>Records the last 24 hours of this node, its mirrors and its busiest topics and groups, in memory.
 /// Thread-safe.</summary>
-internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDisposable
+internal sealed class NodeHistory(AdminServices services) : IDisposable
 {
     public const string LagAge = "lag_age_ms";
 
@@ -18,6 +17,13 @@ internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDis
 
     // With very many topics and groups, their figures are reused so that sampling takes about 1 % of a core.
     private const int CostFactor = 100;
+
+    private static readonly ConditionKind Unsampled = new(
+        "history-failing", "A node records no history, so the console's charts have a gap",
+        "Read the node's log output.")
+    {
+        ExplainedBy = ["no-controller", "unreachable-nodes", "leaderless"],
+    };
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopped = new();
@@ -92,10 +98,12 @@ internal sealed class NodeHistory(AdminServices services, ILogger logger) : IDis
                 await Task.Delay(TimeSpan.FromMilliseconds(waitMs), services.Time, stopped);
                 _ = services.Sample(); // or the first live rates would be averages since the last visitor
                 Record(_sampler.Take(), await Usage.OfAsync(services.Node.Config.NodeId, CostFactor));
+                services.Node.Conditions.Clear(Unsampled, "the history");
             }
             catch (Exception error) when (!stopped.IsCancellationRequested)
             {
-                AdminLogMessages.SampleFailed(logger, error);
+                services.Node.Conditions.Raise(
+                    Unsampled, "the history", new($"A sample has failed: {error.Message}") { Error = error });
             }
         }
     }

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Tests.Unit.Client;
@@ -90,9 +91,9 @@ public sealed class HousekeepingTests
         Begin("open");
         _cluster.Fence(FollowerOf(_ofIds));
 
-        _cluster.Advance(3 * TimeoutMs);
+        _cluster.Advance((3 * TimeoutMs) + (int)ConditionKind.FailoverMs);
 
-        Assert.Contains("NotEnoughReplicas", Assert.Single(_log.Messages, line => line.Contains("cannot write 1 ")));
+        Assert.Contains("NOT_ENOUGH_REPLICAS", Assert.Single(_log.Messages, line => line.Contains("write of 1 ")));
     }
 
     [Fact]

@@ -34,6 +34,9 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
 
     public ErrorCode FetchError { get; set; }
 
+    /// <summary>The offset of a batch that the source refuses. It still serves those before it.</summary>
+    public (long Offset, ErrorCode Error) Refused { get; set; } = (long.MaxValue, ErrorCode.None);
+
     /// <summary>False to serve a fetch with an old leader epoch, as Kafka 2.1 does in a session.</summary>
     public bool FencesFetches { get; set; } = true;
 
@@ -146,6 +149,7 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
         Fetches++;
         int epoch = FencesFetches ? asked.CurrentLeaderEpoch : Epoch;
         ErrorCode error = FetchError == ErrorCode.None ? Check(epoch) : FetchError;
+        error = asked.FetchOffset >= Refused.Offset ? Refused.Error : error;
         bool isInRange = asked.FetchOffset >= Start && asked.FetchOffset <= End;
         return error != ErrorCode.None || !isInRange
             ? new() { ErrorCode = error == ErrorCode.None ? ErrorCode.OffsetOutOfRange : error }
@@ -154,7 +158,7 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
                 HighWatermark = End,
                 LogStartOffset = Start,
                 Records = Batches.Where(batch => View(batch).LastOffset >= asked.FetchOffset).Take(4)
-                    .SelectMany(batch => batch).ToArray(),
+                    .TakeWhile(batch => View(batch).BaseOffset < Refused.Offset).SelectMany(batch => batch).ToArray(),
             };
     }
 

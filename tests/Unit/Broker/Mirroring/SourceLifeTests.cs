@@ -38,6 +38,26 @@ public sealed class SourceLifeTests
         Assert.Equal((isSame, isSame ? 3 : 2), (Stored.IsFollowing, Cluster.Log(1).LogEndOffset));
     }
 
+    [Theory]
+    [InlineData(ErrorCode.CorruptMessage, true, "The batch at offset 2 of orders-0 is damaged at the source.")]
+    [InlineData(ErrorCode.KafkaStorageError, false, "The source has responded with KAFKA_STORAGE_ERROR for orders-0.")]
+    public void Batch_IsRefusedAtEachAttempt_IsNamedUntilItArrives(ErrorCode error, bool isStopped, string reason)
+    {
+        Source.Add(2);
+        Source.Add();
+        Source.Refused = (2, error);
+        _mirror.Start();
+        Cluster.Advance(35_000);
+
+        Assert.Equal((isStopped, reason), (_mirror.Status.State == MirrorState.Stopped, _mirror.Status.Reason));
+        Assert.EndsWith(reason, Assert.Single(Cluster.Nodes[1].Conditions.Read()).Cause);
+
+        Source.Refused = (long.MaxValue, ErrorCode.None);
+        _mirror.CatchUp();
+        Assert.Null(_mirror.Status.Reason);
+        Assert.Empty(Cluster.Nodes[1].Conditions.Read());
+    }
+
     [Fact]
     public void Topic_GetsAnId_IsKnownByItFromThenOn()
     {

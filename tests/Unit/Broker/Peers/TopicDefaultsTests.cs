@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
@@ -71,10 +72,53 @@ public sealed class TopicDefaultsTests
 
         cluster.Call<FindCoordinatorResponse>(
             new FindCoordinatorRequest { KeyType = coordinator, CoordinatorKeys = ["g:AAAAAAAAAAcAAAAAAAAABw:0"] });
-        cluster.Advance(1000);
+        cluster.Advance(5000);
+        Assert.Empty(Faults(cluster));
+        cluster.Advance(10_000);
 
         var reason = Assert.Single(InternalTopicHealth.Reasons(InternalTopicHealth.FaultsOf(cluster.Nodes[1]) ?? []));
         Assert.StartsWith($"{key} is 4, but the cluster has 3 brokers", Assert.Single(reason.Details!));
+    }
+
+    [Fact]
+    public void Creation_ControllerRefuses_IsAConditionWithItsReason()
+    {
+        ManualCluster cluster = new("offsets.topic.segment.bytes=1000");
+
+        cluster.Call<FindCoordinatorResponse>(new FindCoordinatorRequest { CoordinatorKeys = ["g"] });
+        cluster.Advance(15_000);
+
+        Condition condition = Assert.Single(cluster.Nodes[1].Conditions.Read());
+        Assert.Equal(("internal-topic-refused", "__consumer_offsets"), (condition.Code, condition.Subject));
+        Assert.Matches("INVALID_CONFIG.*segment.bytes", condition.Cause);
+    }
+
+    [Fact]
+    public void Creation_CordonIsLifted_SucceedsWithoutAClientAndEndsTheCondition()
+    {
+        ManualCluster cluster = new("offsets.topic.replication.factor=3");
+        Cordon("*");
+        cluster.Call<FindCoordinatorResponse>(new FindCoordinatorRequest { CoordinatorKeys = ["g"] });
+        cluster.Advance(15_000);
+        Assert.Contains("cordoned", Assert.Single(cluster.Nodes[1].Conditions.Read()).Cause);
+
+        Cordon("");
+        cluster.Advance(5000);
+
+        Assert.Empty(cluster.Nodes[1].Conditions.Read());
+        Assert.True(cluster.Nodes[1].Image.Topics.TryGet("__consumer_offsets", out _));
+
+        void Cordon(string directories)
+        {
+            IncrementalAlterConfigsRequest.AlterConfigsResource broker = new()
+            {
+                ResourceType = 4,
+                ResourceName = "1",
+                Configs = [new() { Name = "cordoned.log.dirs", Value = directories }],
+            };
+            cluster.Call<IncrementalAlterConfigsResponse>(new IncrementalAlterConfigsRequest { Resources = [broker] });
+            cluster.Advance(1000);
+        }
     }
 
     private static IEnumerable<string> Faults(ManualCluster cluster) =>

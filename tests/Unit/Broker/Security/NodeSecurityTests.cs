@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Security;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Tests.Unit.Broker.Config;
@@ -108,6 +109,7 @@ public sealed class NodeSecurityTests
         Assert.Null(security.CheckPassword("a", "x") ?? security.CheckPassword("c", ""));
     }
 
-    private static NodeSecurity Create(string changes, string? javaOptions = null) =>
-        new(TestConfigs.Parse(changes), () => MetadataImage.Empty, javaOptions, new ManualTime(), NullLogger.Instance);
+    private static NodeSecurity Create(string changes, string? javaOptions = null) => new(
+        TestConfigs.Parse(changes), () => MetadataImage.Empty, javaOptions, new ManualTime(), NullLogger.Instance,
+        ConditionLog.NewBoard(new ManualTime(), NullLogger.Instance));
 }

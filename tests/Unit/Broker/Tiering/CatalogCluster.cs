@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Tests.Unit.Broker.Config;
@@ -38,6 +39,7 @@ internal sealed class CatalogCluster
             Directory = "/a",
             Time = _time,
             Logger = Log,
+            Conditions = ConditionLog.NewBoard(_time, Log),
             OnFatalError = error => Cluster.Post(_ => throw error, null),
         });
         Cluster.Run(() => Cluster.Nodes[node].Subscribe(catalog));

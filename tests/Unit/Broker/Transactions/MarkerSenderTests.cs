@@ -3,6 +3,7 @@ using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -25,6 +26,7 @@ public sealed class MarkerSenderTests : IDisposable
         Send = (broker, request, completion) => _sent.Add(new Sent(broker, request, completion)),
         Time = _time,
         Logger = NullLogger.Instance,
+        Conditions = ConditionLog.NewBoard(_time, NullLogger.Instance),
         OnFatalError = static error => Assert.Fail(error.ToString()),
     });
 

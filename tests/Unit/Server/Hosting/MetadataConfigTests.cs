@@ -3,9 +3,11 @@ using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Admission;
 using KRaftSharp.Broker.Subscription;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
 using KRaftSharp.Server.Hosting;
@@ -22,6 +24,8 @@ public sealed class MetadataConfigTests
     private readonly RecordingLoggers _log = new();
     private readonly ConnectionQuota _quota = new(new ConnectionRates(QuotaWindows.Default, null), null);
     private MetadataImage _image = MetadataImage.Empty;
+
+    private ConditionBoard Board => ConditionLog.NewBoard(new ManualTime(), _log);
 
     [Fact]
     public void Guard_RunningBrokerGetsATieredReplica_AbortsBeforeTheReplicasSeeIt()
@@ -84,7 +88,7 @@ public sealed class MetadataConfigTests
         File.WriteAllText(file, "limit=app:2");
         NodeConfig config = TestConfigs.Parse(
             "config.providers=f~config.providers.f.class=org.apache.kafka.common.config.provider.FileConfigProvider");
-        VariableResolver resolver = new(config, new(config, () => new LimitedSources()), _log);
+        VariableResolver resolver = new(config, new(config, () => new LimitedSources()), Board);
         ConfigRecord record = Set(ConfigResource.Broker(1), Overrides, $"${{f:{file}:limit}}");
         for (int round = 0; round < 2; round++)
         {
@@ -108,7 +112,7 @@ public sealed class MetadataConfigTests
     {
         const string Other = "log.cleaner.min.compaction.lag.ms";
         NodeConfig config = TestConfigs.Parse($"{Other}=100");
-        VariableResolver running = new(config, new(config, null), _log);
+        VariableResolver running = new(config, new(config, null), Board);
         Publish(new Counter(), Set(ConfigResource.DefaultBroker, "log.retention.bytes", "7"));
         Publish(new Counter(), Set(ConfigResource.DefaultBroker, key, valid));
         _image = running.Resolve(_image);
@@ -117,7 +121,7 @@ public sealed class MetadataConfigTests
         Assert.Equal(valid, running.Resolve(_image).Configs.For(ConfigResource.DefaultBroker)[key]);
         Assert.Contains($"{key} is not applied", Assert.Single(_log.Messages));
 
-        MetadataImage restarted = new VariableResolver(config, new(config, null), _log).Resolve(_image);
+        MetadataImage restarted = new VariableResolver(config, new(config, null), Board).Resolve(_image);
         Assert.Equal(["log.retention.bytes"], restarted.Configs.For(ConfigResource.DefaultBroker).Keys);
         new MetadataGuard(config, new Counter(), error => Assert.Fail(error.Message))
             .OnMetadataUpdate(MetadataDelta.Between(MetadataImage.Empty, restarted), restarted);
@@ -141,7 +145,8 @@ public sealed class MetadataConfigTests
     private static ConfigRecord Set(ConfigResource resource, string key, string value) =>
         new() { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = key, Value = value };
 
-    private DynamicLimits Limits(string overrides) => new(TestConfigs.Parse($"{Overrides}={overrides}"), [_quota], _log)
+    private DynamicLimits Limits(string overrides) => new(
+        TestConfigs.Parse($"{Overrides}={overrides}"), [_quota], Board)
     {
         Resolve = host => Task.FromResult<IPAddress[]>(
             host == "unknown" ? throw new SocketException() : [IPAddress.Parse("192.0.2.1")]),

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
@@ -19,5 +20,7 @@ internal sealed record DriverContext(
     ILogger Logger,
     Strand Strand)
 {
+    public ConditionBoard Conditions { get; init; } = ConditionLog.NewBoard(Time, Logger);
+
     public RaftStats Stats { get; } = new(Time);
 }

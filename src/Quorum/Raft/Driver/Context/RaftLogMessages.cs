@@ -15,21 +15,12 @@ internal static partial class RaftLogMessages
     [LoggerMessage(3003, LogLevel.Information, "Quorum {NodeId}: log truncated from {EndOffset} to {NewEndOffset}")]
     public static partial void Truncated(this ILogger logger, int nodeId, long endOffset, long newEndOffset);
 
-    [LoggerMessage(3004, LogLevel.Warning,
-        "Quorum {NodeId}: rejected corrupt or non-contiguous batches from the leader at offset {EndOffset} "
-        + "(attempt {Count}); retrying. If this goes on, check the leader's disk and restart the leader")]
-    public static partial void AppendRejected(this ILogger logger, int nodeId, long endOffset, long count);
-
     [LoggerMessage(3005, LogLevel.Information, "Quorum {NodeId}: installed the leader's snapshot at {Snapshot}")]
     public static partial void SnapshotInstalled(this ILogger logger, int nodeId, LogPoint snapshot);
 
     [LoggerMessage(3006, LogLevel.Information,
         "Quorum {NodeId}: published a snapshot of {SizeBytes} bytes at {Snapshot}")]
     public static partial void SnapshotFrozen(this ILogger logger, int nodeId, LogPoint snapshot, long sizeBytes);
-
-    [LoggerMessage(3007, LogLevel.Warning,
-        "Quorum {NodeId}: the leader's snapshot at {Snapshot} is corrupt (attempt {Count}); retrying")]
-    public static partial void SnapshotRejected(this ILogger logger, int nodeId, LogPoint snapshot, long count);
 
     [LoggerMessage(3020, LogLevel.Warning, "Quorum {NodeId}: {Damage}. {Outcome} Check the disk.")]
     public static partial void DamageAtStart(this ILogger logger, int nodeId, string damage, string outcome);

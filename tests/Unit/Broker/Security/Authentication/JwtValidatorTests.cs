@@ -4,6 +4,7 @@ using System.Text;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Security.Authentication;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum;
 using KRaftSharp.Tests.Unit.Broker.Config;
 using KRaftSharp.Tests.Unit.Protocol.Security;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -27,7 +28,8 @@ public sealed class JwtValidatorTests : IDisposable
             TestConfigs.Parse($"sasl.oauthbearer.jwks.endpoint.url=file:{_file}"
                 + "~sasl.oauthbearer.expected.audience=kafka~sasl.oauthbearer.expected.issuer=idp"), "PLAINTEXT");
         JaasEntry entry = JaasConfig.Parse("");
-        _validator = new(config, entry, new JwksCache(config, entry, _time, NullLogger.Instance), _time);
+        JwksCache keys = new(config, entry, _time, ConditionLog.NewBoard(_time, NullLogger.Instance));
+        _validator = new(config, entry, keys, _time);
     }
 
     public void Dispose() => File.Delete(_file);

@@ -9,7 +9,9 @@ using KRaftSharp.Broker.Security.Tls;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Client.Security;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Tests.Unit.Broker.Config;
 using KRaftSharp.Tests.Unit.Protocol.Security;
@@ -159,8 +161,52 @@ public sealed class ListenerTlsTests : IDisposable
         Assert.Equal("CN=New", Assert.Single(security.HttpsStores()!.Trusted!).Subject);
     }
 
-    private static NodeSecurity NewNode(string lines, TimeProvider time) =>
-        new(TestConfigs.Parse(lines), () => MetadataImage.Empty, null, time, NullLogger.Instance);
+    [Fact]
+    public async Task Renewal_HasAnotherSubject_IsAConditionUntilTheFileIsRight()
+    {
+        string file = Write(KeyAndPem(Leaf("CN=kafka")));
+        ManualTime time = new();
+        ConditionBoard board = ConditionLog.NewBoard(time, NullLogger.Instance);
+        using NodeSecurity security =
+            NewNode($"{Listener}ssl.keystore.type=PEM~ssl.keystore.location={file}", time, board);
+        await security.StartAsync();
+
+        File.WriteAllText(file, KeyAndPem(Leaf("CN=other")));
+        time.Advance(4000);
+        Assert.Empty(board.Read());
+        time.Advance(6000);
+        Assert.Contains("the subject changes from CN=kafka to CN=other", Assert.Single(board.Read()).Cause);
+
+        File.WriteAllText(file, KeyAndPem(Leaf("CN=kafka")));
+        time.Advance(2000);
+        Assert.Empty(board.Read());
+
+        static string KeyAndPem(X509Certificate2 certificate) => KeyPem(certificate) + Pem(certificate);
+    }
+
+    [Theory]
+    [InlineData(-8, false, null)]
+    [InlineData(-6, false, "certificate-expiring: The certificate CN=kafka of listener S expires at")]
+    [InlineData(1, false, "certificate-expired: The certificate CN=kafka of listener S has expired at")]
+    [InlineData(-7.5, true, "certificate-expiring: The certificate CN=Old of listener S expires at")]
+    public async Task Certificate_OrItsIssuerNearsItsEnd_IsACondition(double days, bool hasOldIssuer, string? found)
+    {
+        X509Certificate2 old = new TestCertificate("CN=Old") { IsAuthority = true, HasExpired = true }.Create();
+        X509Certificate2 own = Leaf("CN=kafka", hasOldIssuer ? old : null);
+        DateTimeOffset end = own.NotAfter.ToUniversalTime();
+        ManualTime time = new(end.AddDays(days).ToUnixTimeMilliseconds());
+        ConditionBoard board = ConditionLog.NewBoard(time, NullLogger.Instance);
+        using NodeSecurity security = NewNode($"{Listener}{Keys(own)}~{Trust(old)}", time, board);
+
+        await security.StartAsync();
+
+        Assert.Equal(found, board.Read().Select(one => $"{one.Code}: {one.Cause[..^22]}").SingleOrDefault());
+        Assert.Equal([("S", hasOldIssuer ? old.NotAfter.ToUniversalTime() : end)], security.Renewal.Ends());
+    }
+
+    private static NodeSecurity NewNode(string lines, TimeProvider time, ConditionBoard? board = null) => new(
+        TestConfigs.Parse(lines), () => MetadataImage.Empty, null, time, NullLogger.Instance,
+        board ?? ConditionLog.NewBoard(time, NullLogger.Instance));
 
     private static ListenerTls NewListener(string lines) => new(new(TestConfigs.Parse(Listener + lines), "S"));
 

@@ -1,0 +1,45 @@
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Broker.Replication.Fetching;
+
+/// <summary>Reports the results of one fetcher to the node's board. On the fetcher's strand.</summary>
+internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Func<bool> isDisposed)
+{
+    private const string Title = "A follower cannot copy from its leader";
+
+    private static readonly ConditionKind OfLeader = new(
+        "replication-failing", Title,
+        "Check the network to that broker, and the address of its inter-broker listener.");
+
+    private static readonly ConditionKind OfPartition = new(
+        "replication-failing", Title, "Read the log output of the leader, and check the disks of both brokers.");
+
+    private readonly string _leader = $"broker {leaderId}";
+
+    /// <summary>Call when the leader has responded, and when nothing is fetched from it any more.</summary>
+    public void ClearLeader() => conditions.Clear(OfLeader, _leader);
+
+    public void LeaderFailed(Enum result)
+    {
+        ConditionCause cause = RequestFailures.CauseOf($"The fetch from {_leader} fails", result);
+        conditions.Raise(OfLeader, _leader, cause with { IsGone = isDisposed });
+    }
+
+    public void Succeeded(FetchedPartition fetched)
+    {
+        if (fetched.HasFailed)
+        {
+            fetched.HasFailed = false;
+            conditions.Clear(OfPartition, fetched.Partition.TopicPartition);
+        }
+    }
+
+    public void Failed(FetchedPartition fetched, ErrorCode error, string? message)
+    {
+        string name = $"{fetched.Partition.TopicPartition}";
+        fetched.HasFailed = true;
+        ConditionCause cause = RequestFailures.CauseOf($"The copy of {name} from {_leader} fails", error, message);
+        conditions.Raise(OfPartition, name, cause with { IsGone = () => fetched.IsRemoved || fetched.IsAbandoned });
+    }
+}

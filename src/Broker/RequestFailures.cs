@@ -1,0 +1,60 @@
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Broker;
+
+/// <summary>Turns the result of a request between nodes into the cause of a condition. A result is an
+/// <see cref="ErrorCode"/>, or the status of a request without a response.</summary>
+internal static class RequestFailures
+{
+    /// <summary>The pause after a refusal that only an operator can end.</summary>
+    public const int RefusedPauseMs = 2000;
+
+    // One kind for all of them, because they usually fail for the same reason.
+    private static readonly ConditionKind ToController = new(
+        "controller-requests-failing", "The requests of a node to the controller fail",
+        "Check the network to the controller's listener, and read the controller's log output.")
+    {
+        LapseMs = ConditionKind.DemandMs,
+    };
+
+    private static readonly string[] Outages = ["no-controller", "unreachable-nodes", "node-login-failing"];
+
+    /// <summary>Reports the result of a request to the active controller.</summary>
+    /// <param name="work">The name of the request for an operator, such as "heartbeat".</param>
+    public static void ReportControllerRequest(this ConditionBoard conditions, string work, Enum result) =>
+        conditions.Report(ToController, work, result is ErrorCode.None ? null : CauseOf($"The {work} fails", result));
+
+    /// <param name="statement">The start of the cause, such as "The heartbeat fails".</param>
+    public static ConditionCause CauseOf(string statement, Enum result, string? message = null)
+    {
+        string text = result is ErrorCode error
+            ? $"{statement} with {ErrorCodes.KafkaName(error)}{(message is null ? "" : $": {message}")}"
+            : $"{statement} without a response ({result})";
+        return result is ErrorCode.ClusterAuthorizationFailed or ErrorCode.TopicAuthorizationFailed
+            ? new(text)
+            {
+                Remedy = "Add this node's principal to super.users on all nodes.",
+                PatienceMs = ConditionKind.RefusalMs,
+            }
+            : new(text) { ExplainedBy = FindingsFor(result) };
+    }
+
+    private static string[] FindingsFor(Enum result) => result switch
+    {
+        not ErrorCode or ErrorCode.NetworkException or ErrorCode.NotController or ErrorCode.NotLeaderOrFollower
+            or ErrorCode.UnknownLeaderEpoch or ErrorCode.FencedLeaderEpoch => Outages,
+        ErrorCode.RequestTimedOut => [.. Outages, "under-min-isr"],
+        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend => ["under-min-isr"],
+        ErrorCode.LeaderNotAvailable => ["leaderless"],
+        ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator =>
+        [
+            .. Outages, "leaderless", "under-min-isr", "coordinator-unloaded", "too-few-brokers",
+            "internal-topic-refused",
+        ],
+        ErrorCode.KafkaStorageError => ["offline-dirs", "offline-replicas", "disk-full", "damaged-logs"],
+        ErrorCode.CorruptMessage => ["damaged-logs"],
+        ErrorCode.DuplicateBrokerRegistration => ["registration-rejected"],
+        _ => [],
+    };
+}

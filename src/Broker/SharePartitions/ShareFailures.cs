@@ -1,0 +1,43 @@
+using KRaftSharp.Broker.ShareCoordinator;
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Broker.SharePartitions;
+
+/// <summary>Reports the failures of share partitions to the node's board.</summary>
+internal static class ShareFailures
+{
+    private static readonly ConditionKind State = new(
+        "share-state-failing", "A share group cannot read or write its state",
+        "Check the replicas of __share_group_state, and read the log output of its leaders.")
+    {
+        LapseMs = ConditionKind.DemandMs,
+    };
+
+    // No attempt follows a loss, so it stays for long enough to be noticed.
+    private static readonly ConditionKind DeadLetters = new(
+        "dead-letters-failing", "Dead letters of a share group do not reach their queue",
+        "Create or repair that topic. The log output names the dropped offsets.")
+    {
+        PatienceMs = 0,
+        LapseMs = 600_000,
+    };
+
+    /// <param name="work">A noun, such as "load".</param>
+    public static void ReportState(
+        this ConditionBoard conditions, SharePartitionKey key, string work, ErrorCode error, string? message)
+    {
+        if (error == ErrorCode.None)
+        {
+            conditions.Clear(State, key);
+        }
+        else
+        {
+            conditions.Raise(State, $"{key}", RequestFailures.CauseOf($"{key}: the {work} fails", error, message));
+        }
+    }
+
+    /// <param name="error">Null for a success.</param>
+    public static void ReportDeadLetters(this ConditionBoard conditions, string queue, string? error) =>
+        conditions.Report(DeadLetters, queue, error is null ? null : new($"Cannot write to {queue}: {error}"));
+}

@@ -1,0 +1,99 @@
+using System.Text.RegularExpressions;
+using KRaftSharp.Log.Conditions;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace KRaftSharp.Tests.Unit.Architecture;
+
+/// <summary>Keeps a node from logging a lasting failure while its health is Green, and from retrying in silence.
+/// </summary>
+public sealed partial class ConditionTests
+{
+    private const string Advice = "Report to the ConditionBoard, or give the reason in OffBoard";
+
+    private static readonly string[] Waits =
+        ["CreateTimer", "DelayAsync", "Delay", "PeriodicTimer", "Backoff", "NewBackoff", "SlicePacer", "Alarm"];
+
+    // A new project counts as a part of the node until it is named here.
+    private static IEnumerable<string> NodeFiles => SourceTree.CSharpFiles.Where(file =>
+        file.StartsWith("src/", StringComparison.Ordinal) && !OutsideTheNode().IsMatch(file));
+
+    [Fact]
+    public void Warnings_OfANode_ComeFromTheBoardOrHaveAReason()
+    {
+        var warnings =
+            from method in NodesOf<MethodDeclarationSyntax>()
+            from attribute in method.AttributeLists.SelectMany(list => list.Attributes)
+            where attribute.Name.ToString() == "LoggerMessage" && !QuietOrFatal().IsMatch(attribute.ToString())
+            select $"{method.FirstAncestorOrSelf<TypeDeclarationSyntax>()!.Identifier}.{method.Identifier}";
+
+        AssertListed(
+            warnings.Except(["ConditionLog.Lasts"]), [.. OffBoard.Events.Values, .. OffBoard.Judged.Values]);
+    }
+
+    [Fact]
+    public void Messages_WithoutAnAttribute_DoNotExist() => Assert.Empty(
+        from call in NodesOf<InvocationExpressionSyntax>()
+        where call.Expression is MemberAccessExpressionSyntax access && DirectLogging().IsMatch(access.ToString())
+        select $"{call.SyntaxTree.FilePath}: {call.Expression}");
+
+    [Fact]
+    public void Timers_OfANode_ReportToTheBoardOrHaveAReason()
+    {
+        HashSet<string> reporting =
+        [
+            "Conditions", nameof(ConditionBoard),
+            .. from kind in Kinds() select kind.FirstAncestorOrSelf<TypeDeclarationSyntax>()!.Identifier.Text
+               into owner
+               where owner.EndsWith("Failures", StringComparison.Ordinal)
+               select owner,
+        ];
+        var silent =
+            from file in NodeFiles
+            let names = SourceTree.Parse(file).Members.SelectMany(member => member.DescendantNodes())
+                .OfType<SimpleNameSyntax>().Select(name => name.Identifier.Text).ToHashSet()
+            where names.Overlaps(Waits) && !names.Overlaps(reporting)
+            select Path.GetFileNameWithoutExtension(file);
+
+        AssertListed(silent, OffBoard.Timers.Values);
+    }
+
+    [Fact]
+    public void Codes_OfAllKindsAndJudgedWarnings_AreInTheManual()
+    {
+        string manual = string.Concat(
+            from page in (string[])["troubleshooting", "mirror", "tiered-storage"]
+            select File.ReadAllText(Path.Combine(SourceTree.Root, "docs", $"{page}.md")));
+        string[] codes =
+        [
+            .. from kind in Kinds()
+               let first = kind.DescendantNodes().OfType<ArgumentSyntax>().First().Expression
+               select ((LiteralExpressionSyntax)first).Token.ValueText,
+        ];
+
+        Assert.NotEmpty(codes);
+        Assert.All(codes.Concat(OffBoard.Judged.Keys), code => Assert.Contains($"`{code}`", manual));
+    }
+
+    private static IEnumerable<T> NodesOf<T>() =>
+        NodeFiles.SelectMany(file => SourceTree.Parse(file).DescendantNodes().OfType<T>());
+
+    private static IEnumerable<FieldDeclarationSyntax> Kinds() => NodesOf<FieldDeclarationSyntax>()
+        .Where(field => field.Declaration.Type.ToString() == nameof(ConditionKind));
+
+    private static void AssertListed(IEnumerable<string> found, IEnumerable<string[]> lists)
+    {
+        (string[] all, string[] listed) = ([.. found], [.. lists.SelectMany(names => names)]);
+        Assert.True(!all.Except(listed).Any(), $"{Advice}: {string.Join(", ", all.Except(listed))}");
+        Assert.True(!listed.Except(all).Any(), $"Remove from OffBoard: {string.Join(", ", listed.Except(all))}");
+    }
+
+    [GeneratedRegex("^src/(Protocol|Client|Cli/|Testing/|Aspire|Schemas/|CloudStores/)|/Backup/")]
+    private static partial Regex OutsideTheNode();
+
+    [GeneratedRegex(@"LogLevel\.(Trace|Debug|Information|Critical)")]
+    private static partial Regex QuietOrFatal();
+
+    [GeneratedRegex(@"\.Log(Warning|Error)$|[lL]og(ger)?\.Log$|^LoggerMessage\.Define")]
+    private static partial Regex DirectLogging();
+}

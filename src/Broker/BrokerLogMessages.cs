@@ -137,14 +137,6 @@ internal static partial class BrokerLogMessages
     [LoggerMessage(4062, LogLevel.Information, "node {Node}: {Signal}: shutting down")]
     public static partial void ServerStopping(ILogger logger, int node, string signal);
 
-    [LoggerMessage(4168, LogLevel.Warning,
-        "node {Node}: its clock differs from that of node {Other} by {Seconds} s, and no majority confirms it. It "
-        + "deletes nothing by age until the clocks agree. Check the time service of the machines")]
-    public static partial void ClockIsWrong(ILogger logger, int node, int other, long seconds);
-
-    [LoggerMessage(4169, LogLevel.Information, "node {Node}: its clock agrees with the other nodes again")]
-    public static partial void ClockIsRight(ILogger logger, int node);
-
     [LoggerMessage(4170, LogLevel.Information, "{Partition}: deleted the {Kind} {First} to {Last} because of {Reason}")]
     public static partial void RetentionDeleted(
         ILogger logger, TopicPartition partition, string kind, long first, long last, string reason);

@@ -1,3 +1,5 @@
+using KRaftSharp.Broker.Peers;
+
 namespace KRaftSharp.Broker.Clocks;
 
 /// <summary>The clocks of the other nodes, and the rule that a majority confirms a clock. Immutable.</summary>
@@ -5,6 +7,9 @@ namespace KRaftSharp.Broker.Clocks;
 /// shows at once, without a new reading.</remarks>
 internal sealed class ClockReadings
 {
+    // Five minutes. A node that is gone for good must not stop the retention of the others for good.
+    private const int MaxSilentRounds = 150;
+
     private readonly (int Node, long BaseMs)[] _others;
     private readonly int _majority;
     private readonly long _maxSkewMs;
@@ -18,6 +23,16 @@ internal sealed class ClockReadings
         _maxSkewMs = maxSkewMs;
         _majorityBaseMs = others.Where(one => CountNear(others, one.BaseMs) >= _majority)
             .Min(static one => (long?)one.BaseMs);
+    }
+
+    /// <summary>Takes the nodes that count from the table of <see cref="PeerWatch"/>.</summary>
+    public static ClockReadings Of(IEnumerable<PeerState> table, long maxSkewMs)
+    {
+        PeerState[] counted =
+            [.. table.Where(static peer => peer is { SendsNoTime: false, SilentRounds: <= MaxSilentRounds })];
+        (int, long)[] heard =
+            [.. from peer in counted where peer.ClockBaseMs is not null select (peer.Node, peer.ClockBaseMs!.Value)];
+        return new ClockReadings(heard, counted.Length - heard.Length, maxSkewMs);
     }
 
     public bool Confirms(long ownBaseMs) => 1 + CountNear(_others, ownBaseMs) >= _majority;

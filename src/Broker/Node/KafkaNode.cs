@@ -46,7 +46,7 @@ public sealed class KafkaNode
     private readonly SpacePart _space;
     private readonly ControllerChannel _userChannel;
     private readonly SilenceDetector? _silence;
-    private readonly ClockWatch? _clocks;
+    private readonly ClockCheck? _clocks;
 
     /// <exception cref="NodeConfigException">The storage is unformatted or belongs to another node or
     /// cluster.</exception>
@@ -89,7 +89,8 @@ public sealed class KafkaNode
         _userChannel = _core.NewControllerChannel("user-requests");
         UserRequests = new UserRequests(_core.NewApiServices(), _userChannel, _core.Loader);
         _silence = SilenceConfig.TimeoutMs(config) is { } timeoutMs ? NewSilenceDetector(timeoutMs, quorum) : null;
-        _clocks = config.GetInt(OwnConfigs.MaxClockSkew) is > 0 and int maxSkewMs ? NewClockWatch(maxSkewMs) : null;
+        _clocks = config.GetInt(OwnConfigs.MaxClockSkew) is > 0 and int maxSkewMs ? NewClockCheck(maxSkewMs) : null;
+        Watch = NewPeerWatch();
         TimeProvider time = _clocks?.Clock ?? environment.Time;
         if (config.IsController)
         {
@@ -132,6 +133,8 @@ public sealed class KafkaNode
 
     internal BrokerConnections Peers => _core.Peers;
 
+    internal PeerWatch Watch { get; }
+
     internal NodeEnvironment Environment => _core.Environment;
 
     /// <summary>Null on a node that is only a broker.</summary>
@@ -141,7 +144,7 @@ public sealed class KafkaNode
 
     internal OwnHandlers OwnHandlers => _core.OwnHandlers;
 
-    /// <inheritdoc cref="ClockWatch.Wrong"/>
+    /// <inheritdoc cref="ClockCheck.Wrong"/>
     internal IReadOnlyList<WrongClock> WrongClocks => _clocks?.Wrong ?? [];
 
     public IQuorum Quorum => _core.Quorum;
@@ -225,12 +228,9 @@ public sealed class KafkaNode
         }));
         _core.Loader.Subscribe(Authorizer);
         _core.Loader.Subscribe(Peers);
-        if (_clocks is not null)
-        {
-            // Before the broker, so that the other nodes count by the time it has partitions.
-            _core.Loader.Subscribe(_clocks);
-        }
 
+        // Before the broker, so that the other clocks count by the time it has partitions.
+        _core.Loader.Subscribe(Watch);
         _controller?.Start(_core.Loader);
         Task unfenced = _broker?.StartAsync(_core.Loader) ?? Task.CompletedTask;
         await _core.Quorum.StartAsync();
@@ -255,7 +255,7 @@ public sealed class KafkaNode
         Peers.Close();
         _userChannel.Dispose();
         _silence?.Dispose();
-        _clocks?.Dispose();
+        Watch.Dispose();
         _controller?.Shutdown();
         await _core.Quorum.ShutdownAsync();
         _space.Dispose();
@@ -275,14 +275,19 @@ public sealed class KafkaNode
         _broker?.ControllerChanged();
     }
 
-    private ClockWatch NewClockWatch(int maxSkewMs)
+    private ClockCheck NewClockCheck(int maxSkewMs)
     {
-        PeerNodes nodes = new(Config, Environment.ControllerTransport, Environment.Transport);
-        ClockWatch watch = new(maxSkewMs, nodes, Quorum, Environment.Time, _core.Logger);
-        watch.Serve(OwnHandlers);
-        return watch;
+        ClockCheck check = new(Config.NodeId, maxSkewMs, Environment.Time, Conditions);
+        check.Serve(OwnHandlers);
+        return check;
     }
 
+    private PeerWatch NewPeerWatch() =>
+        new(new PeerNodes(Config, Environment.ControllerTransport, Environment.Transport), Quorum, Environment.Time)
+        {
+            Changed = _clocks is null ? null : _clocks.OnChanged,
+            Polled = _clocks is null ? null : _clocks.OnPolled,
+        };
     private SilenceDetector NewSilenceDetector(int timeoutMs, RaftDriver quorum)
     {
         NodeEnvironment environment = _core.TrackedEnvironment;

@@ -9,7 +9,6 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Topics;
-using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Health;
@@ -28,10 +27,9 @@ namespace KRaftSharp.Server.Hosting;
 /// <summary>The health report and the mirrors of a server, and its optional admin endpoint, schema registry and OTLP
 /// export.</summary>
 internal sealed class AdminPart(
-    AdminOptions options, KafkaNode node, ITransport transport, ITransport toControllers, ILoggerFactory loggers,
-    IReadOnlyList<SocketListener> listeners, UserLogins logins) : IAsyncDisposable
+    AdminOptions options, KafkaNode node, ILoggerFactory loggers, IReadOnlyList<SocketListener> listeners,
+    UserLogins logins) : IAsyncDisposable
 {
-    private readonly PeerWatch _watch = new(node, toControllers, transport, TimeProvider.System);
     private readonly MirrorService _mirrors =
         new(node, LoginsOf(node.Config), TimeProvider.System, loggers.CreateLogger("kraftsharp.mirror"));
 
@@ -60,7 +58,7 @@ internal sealed class AdminPart(
         _registry = new LocalRegistry(node, TimeProvider.System, budget.Registry, logger);
 
         // A node without an endpoint needs the services only when someone asks for the health.
-        _services = new(() => new AdminServices(node, TimeProvider.System, options, listeners, logins, _watch)
+        _services = new(() => new AdminServices(node, TimeProvider.System, options, listeners, logins)
         {
             Budget = budget,
             Registry = _registry,
@@ -69,7 +67,7 @@ internal sealed class AdminPart(
             Mirrors = _mirrors,
             Balancer = _balancer,
         });
-        _watch.Start();
+        node.Watch.Start();
         Store?.Start();
         OwnHandlers own = node.OwnHandlers;
         own.Serve(ListenerKind.Broker, OwnMessages.Outage, (_, _) => ReportAsync(isFull: false));
@@ -101,7 +99,7 @@ internal sealed class AdminPart(
         // The census of all partitions is too slow for a socket thread.
         HealthResult? health = isFull
             ? (await Task.Run(() => new Overview(_services!.Value).TakeAsync())).Health
-            : (await _watch.FindOutageAsync())?.Health([], []);
+            : (await new ReachabilityCheck(node).FindOutageAsync())?.Health([], []);
         return health is null ? null : JsonSerializer.SerializeToUtf8Bytes(health, AdminJson.Default.HealthResult);
     }
 
@@ -131,7 +129,7 @@ internal sealed class AdminPart(
 
     public async ValueTask DisposeAsync()
     {
-        _watch.Dispose();
+        node.Watch.Dispose();
         _mirrors.Dispose();
         _balancer.Dispose();
         await (Interlocked.Exchange(ref _registryServer, null)?.DisposeAsync() ?? default);

@@ -99,7 +99,7 @@ public sealed class KafkaServer : IAsyncDisposable
         }
 
         Logins = new UserLogins(Node, Security, time, _logger);
-        _admin = new AdminPart(admin, Node, transport, _monitor, loggers, _listeners, Logins)
+        _admin = new AdminPart(admin, Node, loggers, _listeners, Logins)
         {
             Store = _store?.MonitorFor(Node),
             Stores = services.Stores,

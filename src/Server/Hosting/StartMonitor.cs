@@ -1,11 +1,11 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
-using KRaftSharp.Server.Admin.Health;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;

@@ -87,7 +87,7 @@ internal static class OffBoard
         ],
         ["The health judges its result: no-controller, unreachable-nodes, fenced-brokers or leaderless"] =
         [
-            "SilenceDetector", "PeerWatch", "ClockWatch", "LivenessProbes", "Elections", "LogReporter",
+            "SilenceDetector", "PeerWatch", "LivenessProbes", "Elections", "LogReporter",
         ],
         ["The health judges its result: damaged-logs, scan-incomplete or offline-dirs"] =
         [

@@ -15,7 +15,7 @@ namespace KRaftSharp.Server.Admin.Kafka;
 /// cluster.</summary>
 /// <param name="nodeId">This node. It is preferred when any broker can serve a request.</param>
 internal sealed class KafkaGateway(
-    BrokerConnections peers, TimeProvider time, int nodeId, UserRequests users, PeerWatch watch,
+    BrokerConnections peers, TimeProvider time, int nodeId, UserRequests users, ReachabilityCheck watch,
     ControllerDryRun dryRun)
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);

@@ -17,7 +17,7 @@ internal sealed class Overview(AdminServices services)
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMilliseconds(1700);
     private static readonly TimeSpan OutageLimit = TimeSpan.FromMilliseconds(500);
 
-    private readonly PeerSamples _peers = new(services.Node, services.Peers, services.Watch, services.Time);
+    private readonly PeerSamples _peers = new(services.Node, services.Peers, services.Time);
 
     public async Task<OverviewData> TakeAsync()
     {

@@ -14,7 +14,8 @@ namespace KRaftSharp.Server.Admin.Peers;
 
 /// <summary>Calls the admin endpoints of other nodes, so that any node can show their local state.</summary>
 internal sealed class PeerCalls(
-    KafkaNode node, ConfigCalls brokerConfigs, TimeProvider time, PeerClient client, PeerWatch watch) : IDisposable
+    KafkaNode node, ConfigCalls brokerConfigs, TimeProvider time, PeerClient client, ReachabilityCheck watch)
+    : IDisposable
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(800);
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);

@@ -11,7 +11,7 @@ namespace KRaftSharp.Server.Admin.Peers;
 
 /// <summary>Collects the samples of the other nodes over their Kafka listeners, so that the health covers their
 /// disks and logs without admin endpoints.</summary>
-internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, PeerWatch watch, TimeProvider time)
+internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvider time)
 {
     private const sbyte BrokerEndpoint = 1;
     private const sbyte ControllerEndpoint = 2;
@@ -41,7 +41,7 @@ internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, PeerWatch
         isExpected &= broker is null || (node.Config.IsBroker && !broker.IsFenced);
         using CancellationTokenSource limit = new(isExpected ? Patience : ShortPatience, time);
         Task<(bool HasResponded, NodeSample? Sample)> asking = broker is null
-            ? SendAsync(watch.SlowChannelTo(id), ControllerEndpoint)
+            ? SendAsync(node.Watch.SlowChannelTo(id), ControllerEndpoint)
             : SendAsync(node.Peers.ChannelTo(id, "health"), BrokerEndpoint);
         await ((Task)asking).WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (asking is not { IsCompletedSuccessfully: true, Result: (true, var sample) })

@@ -29,16 +29,16 @@ internal sealed class AdminServices : IDisposable
     /// <param name="listeners">The node's Kafka listeners, used to list connections.</param>
     public AdminServices(
         KafkaNode node, TimeProvider time, AdminOptions options, IReadOnlyList<SocketListener> listeners,
-        UserLogins logins, PeerWatch watch)
+        UserLogins logins)
     {
-        Watch = watch;
+        Watch = new ReachabilityCheck(node);
         Logins = logins;
         Guard = new AdminGuard(options, logins, node.Authorizer, time);
         Listeners = listeners;
         Node = node;
         Time = time;
         Kafka = new KafkaGateway(
-            node.Peers, time, node.Config.NodeId, node.UserRequests, watch,
+            node.Peers, time, node.Config.NodeId, node.UserRequests, Watch,
             new ControllerDryRun(NodeOptionsFactory.Controller(node.Config, node.ClusterId, []), time.WallClockMs));
         Effective = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId);
         Configs = new ConfigCalls(Kafka);
@@ -46,7 +46,7 @@ internal sealed class AdminServices : IDisposable
         Offsets = new OffsetCalls(Kafka, time);
         Groups = new GroupCalls(Kafka);
         Records = new RecordCalls(Kafka, time, Effective);
-        Peers = new PeerCalls(node, Configs, time, new PeerClient(options, logins.Security, Guard.Signatures), watch);
+        Peers = new PeerCalls(node, Configs, time, new PeerClient(options, logins.Security, Guard.Signatures), Watch);
         Acls = new AclCalls(Kafka);
         Shares = new ShareOffsetCalls(Kafka);
         Lags = new LagCalls(Groups, Offsets, Shares);
@@ -88,7 +88,7 @@ internal sealed class AdminServices : IDisposable
 
     public PeerCalls Peers { get; }
 
-    public PeerWatch Watch { get; }
+    public ReachabilityCheck Watch { get; }
 
     public AclCalls Acls { get; }
 

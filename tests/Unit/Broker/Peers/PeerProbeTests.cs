@@ -1,10 +1,9 @@
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Transport;
-using KRaftSharp.Server.Admin.Health;
-using KRaftSharp.Server.Admin.Json;
 
-namespace KRaftSharp.Tests.Unit.Server.Admin;
+namespace KRaftSharp.Tests.Unit.Broker.Peers;
 
 public sealed class PeerProbeTests
 {
@@ -21,9 +20,9 @@ public sealed class PeerProbeTests
 
         foreach (TimeSpan wait in new[] { PeerProbe.Patience, PeerProbe.ShortPatience })
         {
-            Task<UnreachableNode?> probing = probe.ProbeAsync();
+            Task<PeerSilence?> probing = probe.ProbeAsync();
             _time.Advance((long)wait.TotalMilliseconds);
-            Assert.Equal(new UnreachableNode(2, heardMs, "does not respond"), await probing);
+            Assert.Equal(new PeerSilence(2, heardMs, RpcStatus.TimedOut), await probing);
         }
 
         Assert.Single(_channel.Pending);
@@ -35,14 +34,30 @@ public sealed class PeerProbeTests
     public async Task Probe_NodeHasRefused_GivesItsNextLifeTimeToConnect()
     {
         using PeerProbe probe = new(_channel, _time);
-        Assert.Equal("refuses the connection", (await RespondAsync(probe, RpcStatus.Refused))!.Cause);
+        Assert.Equal(RpcStatus.Refused, (await RespondAsync(probe, RpcStatus.Refused))!.Status);
 
         Assert.Null(await RespondAsync(probe, RpcStatus.Ok, PeerProbe.Patience / 2));
     }
 
-    private Task<UnreachableNode?> RespondAsync(PeerProbe probe, RpcStatus status, TimeSpan delay = default)
+    [Fact]
+    public void Poll_NobodyWaitsForIt_StillFindsTheSilence()
     {
-        Task<UnreachableNode?> probing = probe.ProbeAsync();
+        using PeerProbe probe = new(_channel, _time);
+        probe.Poll(countsRound: true);
+        Assert.Null(probe.FailingSince);
+
+        _time.Advance(2000);
+        probe.Poll(countsRound: true);
+
+        Assert.Equal((_time.GetTimestamp() - 2000, 2), (probe.FailingSince, probe.State.SilentRounds));
+        _channel.Pending.Dequeue()(new RpcResult(RpcStatus.Ok, null, 0, null));
+        Assert.Empty(_channel.Pending);
+        Assert.Equal(new PeerState(2) { SendsNoTime = true }, probe.State);
+    }
+
+    private Task<PeerSilence?> RespondAsync(PeerProbe probe, RpcStatus status, TimeSpan delay = default)
+    {
+        Task<PeerSilence?> probing = probe.ProbeAsync();
         _time.Advance((long)delay.TotalMilliseconds);
         _channel.Pending.Dequeue()(new RpcResult(status, null, 0, null));
         return probing;

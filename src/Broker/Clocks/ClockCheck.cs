@@ -1,0 +1,48 @@
+using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Clocks;
+
+/// <summary>Gives the table of <see cref="PeerWatch"/> to <see cref="Clock"/>, and finds the wrong clocks.</summary>
+internal sealed class ClockCheck(int nodeId, int maxSkewMs, TimeProvider machine, ConditionBoard conditions)
+{
+    private static readonly ConditionKind Skew = new(
+        "clock-skew", "No majority agrees with the clock of a node",
+        "It deletes nothing by age until the clocks agree. Check the time service of the machines.")
+    {
+        PatienceMs = 0,
+    };
+
+    private WrongClock[] _suspects = [];
+    private volatile WrongClock[] _wrong = [];
+
+    public CheckedClock Clock { get; } = new(machine);
+
+    /// <summary>The clocks that were wrong in the last two rounds. One round is normal after a sleep.</summary>
+    public IReadOnlyList<WrongClock> Wrong => _wrong;
+
+    public void Serve(OwnHandlers handlers)
+    {
+        foreach (ListenerKind kind in (ListenerKind[])[ListenerKind.Broker, ListenerKind.Controller])
+        {
+            handlers.Serve(kind, OwnMessages.Clock, (_, _) => Task.FromResult<long?>(machine.WallClockMs()));
+        }
+    }
+
+    public void OnChanged(IReadOnlyList<PeerState> table) => Clock.Readings = ClockReadings.Of(table, maxSkewMs);
+
+    public void OnPolled()
+    {
+        WrongClock[] suspects = Clock.Readings?.FindWrong(nodeId, machine.WallClockMs() - machine.MonotonicMs()) ?? [];
+        _wrong = Array.FindAll(suspects, one => _suspects.Any(earlier => earlier.Node == one.Node));
+        _suspects = suspects;
+        conditions.Report(Skew, $"node {nodeId}", Array.Find(_wrong, one => one.Node == nodeId) is { } own
+            ? new($"The clock of node {nodeId} differs from that of node {own.OtherNode} by {own.AheadMs / 1000} s, "
+                + "and no majority confirms it")
+            : null);
+    }
+}

@@ -1,0 +1,163 @@
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Quorum.Transport;
+
+namespace KRaftSharp.Broker.Peers;
+
+/// <summary>The one poll of the other voters and brokers: who responds, and with which time. It needs no controller.
+/// Thread-safe.</summary>
+/// <remarks>No fencing and no election depends on it. Pulses cannot replace it: they reach only voters, and some of
+/// Kafka's keys turn them off.</remarks>
+internal sealed class PeerWatch(PeerNodes nodes, IQuorum quorum, TimeProvider time) : IMetadataSubscriber, IDisposable
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private readonly SortedList<int, Peer> _peers = [];
+    private ClusterImage? _cluster;
+    private VoterSet? _voters;
+    private ITimer? _timer;
+    private long _committedAt;
+    private bool _isDisposed;
+
+    /// <summary>Receives the table after each change, from the first metadata on. Calls do not overlap.</summary>
+    public Action<IReadOnlyList<PeerState>>? Changed { get; init; }
+
+    /// <summary>Called after each round.</summary>
+    public Action? Polled { get; init; }
+
+    /// <summary>The timestamp at which this node last applied a metadata record.</summary>
+    public long CommittedAt => Volatile.Read(ref _committedAt);
+
+    /// <summary>Starts the rounds before the first metadata, which a node without a quorum never gets.</summary>
+    public void Start()
+    {
+        lock (_lock)
+        {
+            _timer ??= _isDisposed ? null : time.CreateTimer(_ => RunRound(), null, Period, Period);
+        }
+    }
+
+    public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
+    {
+        Volatile.Write(ref _committedAt, time.GetTimestamp());
+        lock (_lock)
+        {
+            if (!ReferenceEquals(image.Cluster, _cluster) || !ReferenceEquals(quorum.Voters, _voters))
+            {
+                _cluster = image.Cluster;
+                Start();
+                Connect();
+                Publish();
+            }
+        }
+    }
+
+    /// <summary>Asks all nodes now. Each task takes at most <see cref="PeerProbe.Patience"/>, and has null for a node
+    /// that responds.</summary>
+    public Dictionary<int, Task<PeerSilence?>> Probe()
+    {
+        lock (_lock)
+        {
+            Connect();
+            return _peers.ToDictionary(static peer => peer.Key, static peer => peer.Value.Probe.ProbeAsync());
+        }
+    }
+
+    /// <inheritdoc cref="PeerProbe.FailingSince"/>
+    public long? FailingSince(int id)
+    {
+        lock (_lock)
+        {
+            return _peers.GetValueOrDefault(id)?.Probe.FailingSince;
+        }
+    }
+
+    /// <summary>Returns a connection to a polled node for requests that would delay the poll, or null.</summary>
+    public IRpcChannel? SlowChannelTo(int id)
+    {
+        lock (_lock)
+        {
+            return _peers.GetValueOrDefault(id) is { } peer
+                ? peer.SlowChannel ??= peer.Transport.Open(peer.Probe.Target, "samples")
+                : null;
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _timer?.Dispose();
+            Connect();
+        }
+    }
+
+    private void RunRound()
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+            {
+                return;
+            }
+
+            if (_cluster is null)
+            {
+                Connect();
+            }
+
+            foreach (Peer peer in _peers.Values)
+            {
+                // A node that is cut off itself keeps its readings, or it would become its own majority.
+                peer.Probe.Poll(countsRound: quorum.HasWorkingLeader);
+            }
+
+            Publish();
+            Polled?.Invoke();
+        }
+    }
+
+    private void Connect()
+    {
+        _voters = quorum.Voters;
+        var wanted = _isDisposed ? [] : nodes.In(_cluster ?? MetadataImage.Empty.Cluster, _voters);
+        foreach ((int id, Peer peer) in _peers.ToArray())
+        {
+            if (wanted.GetValueOrDefault(id).Endpoint != peer.Probe.Target)
+            {
+                _peers.Remove(id);
+                peer.Probe.Dispose();
+                peer.SlowChannel?.Dispose();
+            }
+        }
+
+        foreach ((int id, (PeerEndpoint endpoint, ITransport transport)) in wanted)
+        {
+            if (!_peers.ContainsKey(id))
+            {
+                PeerProbe probe = new(transport.Open(endpoint, "poll"), time) { Responded = Publish };
+                _peers.Add(id, new Peer(probe, transport));
+                probe.Poll(countsRound: false);
+            }
+        }
+    }
+
+    private void Publish()
+    {
+        lock (_lock)
+        {
+            // Without the voters, the table would lack nodes that count.
+            if (!_isDisposed && _cluster is not null && _voters is { Count: > 0 })
+            {
+                Changed?.Invoke([.. _peers.Values.Select(static peer => peer.Probe.State)]);
+            }
+        }
+    }
+
+    private sealed record Peer(PeerProbe Probe, ITransport Transport)
+    {
+        public IRpcChannel? SlowChannel { get; set; }
+    }
+}

@@ -1,4 +1,3 @@
-using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
 using Microsoft.Extensions.Logging;
 

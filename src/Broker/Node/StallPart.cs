@@ -34,6 +34,7 @@ internal sealed class StallPart : IDisposable
             Storage = environment.Storage,
             Time = environment.Time,
             Logger = replicas.Logger,
+            Conditions = core.Conditions,
             BrokerEpoch = () => replicas.BrokerEpoch,
             Partitions = () => replicas.Partitions,
             Find = replicas.Get,

@@ -50,6 +50,7 @@ internal static class OffBoard
             "ReplicationLogMessages.CheckpointFailed", "ReplicationLogMessages.ReplicaLost",
         ],
         ["offline-replicas"] = ["ReplicaDirectories.LogRefused"],
+        ["disk-hanging"] = ["ReplicationLogMessages.DiskHangs"],
         ["damaged-logs"] = ["RepairLogMessages.Waits"],
         ["scan-incomplete"] = ["ScanLedger.LogUnverified"],
         ["no-controller"] = ["RoleLog.Waiting", "HostingLogMessages.NotJoinedYet"],
@@ -87,7 +88,7 @@ internal static class OffBoard
         ],
         ["The health judges its result: no-controller, unreachable-nodes, fenced-brokers or leaderless"] =
         [
-            "SilenceDetector", "PeerWatch", "LivenessProbes", "Elections", "LogReporter",
+            "SilenceDetector", "PeerWatch", "LivenessProbes", "Elections", "RaftTiming", "LogReporter",
         ],
         ["The health judges its result: damaged-logs, scan-incomplete or offline-dirs"] =
         [

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol.Scheduling;
 
@@ -16,6 +17,15 @@ internal sealed class DiskMonitor : IDisposable
 
     // A request that began just before the leader moved counts as stuck two ticks later.
     private const int ClosingTicks = 3;
+
+    // A busy disk can hold a write for a few seconds.
+    private const int LastingTicks = 20;
+
+    private static readonly ConditionKind Hanging = new(
+        "disk-hanging", "The writes to a disk hang", "Check that disk. Its replicas resume when it works again.")
+    {
+        PatienceMs = 0,
+    };
 
     private readonly StallServices _services;
     private readonly Strand _strand;
@@ -123,6 +133,15 @@ internal sealed class DiskMonitor : IDisposable
             _stalledSince = _table.Tick - StallTable.StalledTicks;
             _services.Spawn(() =>
                 ReplicationLogMessages.DiskHangs(_services.Logger, count, first.TopicPartition, first.LogDirectory));
+        }
+        else if (_table.Tick - _stalledSince == LastingTicks)
+        {
+            long since = _stalledSince;
+            ConditionCause cause = new($"The writes to {first.TopicPartition} in {first.LogDirectory} do not return")
+            {
+                IsGone = () => _stalled.Count == 0 || _stalledSince != since,
+            };
+            _services.Spawn(() => _services.Conditions.Raise(Hanging, first.LogDirectory, cause));
         }
     }
 

@@ -19,7 +19,8 @@ internal sealed class MirrorPart : IBrokerPart
         NodeCore core = node.Core;
         MirrorServices services = new(
             new MirrorStore(node.UserRequests, core.Loader, core.Environment.OtherThread), core.Peers,
-            core.Environment.Time, core.Environment.Loggers.CreateLogger("kraftsharp.mirror"), sources, core.Conditions);
+            core.Environment.Time, core.Environment.Loggers.CreateLogger("kraftsharp.mirror"), sources,
+            core.Conditions);
         if (node.Broker is { } broker)
         {
             _leaders = new MirrorLeaders(services, broker.Replicas);

@@ -82,7 +82,7 @@ internal static class OffBoard
         ["It sets a deadline or a pace, and repeats no failed work"] =
         [
             "CheckedClock", "CommitQueue", "SocketConnection", "ConnectionLogin", "RequestMemory", "PipelineThrottle",
-            "FairQueue", "StallPart", "Backoff", "DeadlineWheel", "ShareGroups", "PendingReads", "RemoteCache",
+            "FairQueue", "Backoff", "DeadlineWheel", "ShareGroups", "PendingReads", "RemoteCache",
             "OffsetWaiters", "RequestBudget", "TurnQueue", "HttpTransfers", "UserLogins", "EventHub", "EventRoutes",
             "CachedSample", "LineBurst", "ServerRun", "ReplicaMove", "ReplicaMoves",
         ],

@@ -227,8 +227,10 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             }
 
             // DeleteRecords can move the log start into a batch. A copy that begins there gets the whole batch.
-            bool holdsLogStart = expected == log.StartOffset && batch.LastOffset >= expected;
-            if (batch.BaseOffset < 0 || (batch.BaseOffset < expected && !holdsLogStart))
+            bool isStart = expected == log.StartOffset;
+            long? next = batch.BaseOffset == expected ? null : BatchOrder.BaseOffsetOf(records[batches.BytesUsed..]);
+            if (BatchOrder.Judge(expected, batch.BaseOffset, batch.LastOffset, next: next, isStart: isStart)
+                == OrderVerdict.Damaged)
             {
                 return LogAppendResult.Failed(
                     ErrorCode.OffsetOutOfRange,

@@ -272,9 +272,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         while (scanner.MoveNext())
         {
             BatchInfo batch = scanner.Info;
-            if (batch.BaseOffset < expected || batch.LastOffset >= limitOffset
-                || batch.LastOffset - segment.BaseOffset > int.MaxValue
-                || (batch.BaseOffset > expected && Losses.HasGrownOffset(segment, scanner, expected)))
+            if (!scanner.IsInOrder(expected, Math.Min(limitOffset, Losses.CleanEnd(scanner, expected, length)), length)
+                || batch.LastOffset - segment.BaseOffset > int.MaxValue)
             {
                 scanner.RejectCurrent();
                 break;

@@ -23,12 +23,13 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         }
     }
 
-    /// <summary>Tells a damaged base offset from a gap before the current batch. It then overlaps the next batch, or
-    /// passes the end that the log had at its clean shutdown.</summary>
-    public bool HasGrownOffset(LogSegment segment, BatchScanner batch, long expected) =>
-        SegmentCheck.OverlapsNext(segment.File, batch.Header, batch.BatchPosition)
-        || (openOptions.HadCleanShutdown && batch.Position == segment.File.Length
-            && expected + batch.LastOffset - batch.BaseOffset + 1 == openOptions.RecoveryPoint);
+    /// <summary>Returns the end that the log had at its clean shutdown, if the current batch is the last of its file
+    /// and would end there without a gap. Otherwise that checkpoint may be old, and limits nothing.</summary>
+    public long CleanEnd(BatchScanner batch, long expected, long fileBytes) =>
+        openOptions.HadCleanShutdown && batch.Position == fileBytes
+        && expected + batch.LastOffset - batch.BaseOffset + 1 == openOptions.RecoveryPoint
+            ? openOptions.RecoveryPoint
+            : long.MaxValue;
 
     public bool IsShortened(LogSegment segment) =>
         segment.SizeBytes < _listed.GetValueOrDefault(segment.BaseOffset).Size;

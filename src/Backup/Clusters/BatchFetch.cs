@@ -68,9 +68,9 @@ internal sealed class BatchFetch(
                 request, new VersionRange(4, topic.Id.IsZero ? LastVersionWithNames : short.MaxValue));
             var result = (FetchResponse)response.Message!;
             FetchResponse.PartitionData? data = result.Responses.SelectMany(one => one.Partitions).FirstOrDefault();
-            if (data is { ErrorCode: ErrorCode.None, Records: { IsEmpty: false } bytes })
+            if (data is { ErrorCode: ErrorCode.None, Records.IsEmpty: false })
             {
-                return new FetchedBatches(ErrorCode.None, bytes, response) { WasInterrupted = _attempts > 1 };
+                return new(ErrorCode.None, ForeignResponse.Of(data), response) { WasInterrupted = _attempts > 1 };
             }
 
             response.Dispose();

@@ -3,6 +3,7 @@ using KRaftSharp.Backup.Format;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -71,9 +72,9 @@ internal sealed record SourceTopic(
 }
 
 /// <param name="Error">None, OffsetOutOfRange, or UnknownTopicId for a topic that is deleted.</param>
-/// <param name="Bytes">The records as the broker has sent them.</param>
-/// <param name="Buffer">The owner of the bytes.</param>
-internal sealed record FetchedBatches(ErrorCode Error, ReadOnlyMemory<byte> Bytes = default, IDisposable? Buffer = null)
+/// <param name="Response">The records as the broker has sent them.</param>
+/// <param name="Buffer">The owner of their bytes.</param>
+internal sealed record FetchedBatches(ErrorCode Error, ForeignResponse Response = default, IDisposable? Buffer = null)
     : IDisposable
 {
     /// <summary>True if an attempt has failed first, so that the log may be another by now.</summary>

@@ -93,8 +93,7 @@ internal sealed class PartitionCopy
         CopyEnd? end = null;
         while (end is null && (Position < Plan.TailEnd || _read.RepeatsLastBatch))
         {
-            cancellation.ThrowIfCancellationRequested();
-            end = await retries.RunAsync(() => FetchAsync(cancellation), cancellation);
+            end = await retries.RunAsync(() => AdvanceAsync(cancellation), cancellation);
         }
 
         if (end is null or CopyEnd.Complete)
@@ -105,9 +104,24 @@ internal sealed class PartitionCopy
         return end ?? CopyEnd.Complete;
     }
 
+    /// <summary>Takes responses until one adds to the copy. The check of a gap is thus one call, and its retries end.
+    /// </summary>
+    private async Task<CopyEnd?> AdvanceAsync(CancellationToken cancellation)
+    {
+        long position = Position;
+        CopyEnd? end;
+        do
+        {
+            end = await FetchAsync(cancellation);
+        }
+        while (end is null && Position == position && Position < Plan.TailEnd);
+        return end;
+    }
+
     /// <summary>Takes one response. Returns null to continue.</summary>
     private async Task<CopyEnd?> FetchAsync(CancellationToken cancellation)
     {
+        cancellation.ThrowIfCancellationRequested();
         using FetchedBatches fetched =
             await _source.FetchAsync(Plan.Topic, Plan.Partition.Partition, _read.FetchOffset, cancellation);
         switch (fetched)
@@ -117,25 +131,28 @@ internal sealed class PartitionCopy
                 return null;
             case { Error: not ErrorCode.None }:
                 return fetched.Error == ErrorCode.OffsetOutOfRange ? CopyEnd.OutOfRange : CopyEnd.TopicDeleted;
-            case { Bytes.IsEmpty: true }:
+            case { Response.Records.IsEmpty: true } when _read.Gap.AskedOffset is null:
                 // Nothing is skipped on a guess: the next point asks for this offset again.
                 (HasGap, End) = (HasGap || Position < End, Math.Min(End, Position));
                 return CopyEnd.Complete;
             case { WasInterrupted: true } when _read is { IsStart: false, RepeatsLastBatch: false }:
-                _read = _read with { RepeatsLastBatch = true };
+                _read = _read with { RepeatsLastBatch = true, Gap = default };
                 return null;
         }
 
-        ForeignRead read = new(_read, fetched.Bytes, highWatermark: long.MaxValue, checksCrc: true);
+        ForeignRead read = new(_read, fetched.Response, checksCrc: true);
         if (read.End == ReadEnd.OtherLog)
         {
             return CopyEnd.Truncated;
         }
 
-        if (read.Batches.IsEmpty && (read.End != ReadEnd.Exhausted || !read.HasCompared))
+        bool hasRepeated = _read.RepeatsLastBatch && read is { HasCompared: true, End: ReadEnd.Exhausted };
+        if (read.Batches.IsEmpty && !read.IsPreliminary && !hasRepeated)
         {
+            _read = _read with { Gap = default };
             throw new KafkaException(
-                ErrorCode.CorruptMessage, $"the leader of {Plan.Partition} sends a damaged batch at offset {Position}");
+                ErrorCode.CorruptMessage,
+                $"the leader of {Plan.Partition} sends a damaged batch at offset {read.DamagedOffset}");
         }
 
         if ((await CheckEpochAsync(read, cancellation) ?? CheckExpiry(read)) is { } interrupted)
@@ -146,7 +163,9 @@ internal sealed class PartitionCopy
         // A point of an older release has no mark.
         LastMark ??= Position == End ? read.RepeatedMark : null;
         _read = _read with { RepeatsLastBatch = false };
-        return await TakeAsync(read.Batches);
+        CopyEnd? end = await TakeAsync(read.Batches);
+        _read = _read with { Gap = read.Gap };
+        return end;
     }
 
     /// <summary>Checks a response that can be from another leader.</summary>

@@ -71,18 +71,26 @@ internal sealed class ReplicaCursor(RepairSource source, long committedEnd)
 
     private bool TryTake(ReadOnlyMemory<byte> records)
     {
-        long next = 0;
+        long expected = _offset;
         var batches = new RecordBatchEnumerator(records.Span);
         while (batches.MoveNext() && batches.Current.IsCrcValid())
         {
             BatchInfo batch = BatchInfo.Of(batches.Current);
-            if (batch.BaseOffset < next || batch.LastOffset < Math.Max(_offset, batch.BaseOffset))
+            OrderVerdict verdict = BatchOrder.Judge(
+                expected, batch.BaseOffset, batch.LastOffset,
+                next: BatchOrder.BaseOffsetOf(records.Span[batches.BytesUsed..]), isStart: _batches.Count == 0);
+            if (verdict == OrderVerdict.Damaged)
             {
                 return false;
             }
 
+            if (verdict == OrderVerdict.NeedsNext && _batches.Count > 0)
+            {
+                break; // the next read begins with it, and can bring the batch after it
+            }
+
             _batches.Enqueue((batch, records.Slice(batches.Position, batch.SizeBytes)));
-            next = batch.LastOffset + 1;
+            expected = batch.LastOffset + 1;
         }
 
         return _batches.Count > 0;

@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Integrity;
 
@@ -50,7 +51,7 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
 
             OffsetSum += batch.LastOffset;
             visit?.Invoke(batch, _next.Position);
-            _previous = new(_next, batch.BaseOffset > _next.Offset, batch.LeaderEpoch, _previous?.Epoch ?? -1);
+            _previous = new(_next, batch.BaseOffset, batch.LeaderEpoch, _previous?.Epoch ?? -1);
             _next = new BatchLocation((int)scanner.Position, batch.LastOffset + 1);
         }
 
@@ -69,10 +70,11 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
 
     private BatchLocation? FindDisorder(in BatchInfo batch)
     {
-        if (batch.BaseOffset < _next.Offset)
+        if (_previous is { } before && BatchOrder.Judge(
+            before.Place.Offset, before.BaseOffset, _next.Offset - 1, next: batch.BaseOffset) == OrderVerdict.Damaged)
         {
-            // A base offset that has grown looks like a gap, so either of the two batches may be the wrong one.
-            return _previous is { FollowsGap: true } moved ? _next with { Offset = moved.Place.Offset } : _next;
+            // The range takes in both batches, because either may be the wrong one.
+            return _next with { Offset = before.Place.Offset };
         }
 
         // Old data of Apache Kafka can lack epochs or start them again, so only a single outlier counts.
@@ -82,7 +84,8 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
             return middle.Place;
         }
 
-        return batch.LastOffset >= segment.NextOffset || batch.LastOffset < batch.BaseOffset ? _next : null;
+        OrderVerdict verdict = BatchOrder.Judge(_next.Offset, batch.BaseOffset, batch.LastOffset, segment.NextOffset);
+        return verdict == OrderVerdict.Damaged ? _next : null;
     }
 
     private BatchLocation Suspect(BatchLocation place)
@@ -94,5 +97,5 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
     // Damage reaches to the next index entry, and none follows this position.
     private BatchLocation AllFrom(long offset) => new(segment.SizeBytes, offset);
 
-    private readonly record struct PreviousBatch(BatchLocation Place, bool FollowsGap, int Epoch, int EpochBefore);
+    private readonly record struct PreviousBatch(BatchLocation Place, long BaseOffset, int Epoch, int EpochBefore);
 }

@@ -69,6 +69,31 @@ internal sealed class BatchScanner : IDisposable
 
     public BatchInfo Info => new(BaseOffset, LastOffset, SizeBytes, MaxTimestampMs, LeaderEpoch);
 
+    /// <summary>Returns the base offset of the batch at a position of a file, or null if none begins there.</summary>
+    /// <param name="held">The bytes from that position on that are in memory.</param>
+    public static long? BaseOffsetAt(IStorageFile file, long position, long fileBytes, ReadOnlySpan<byte> held)
+    {
+        Span<byte> buffer = stackalloc byte[SizeUpToMagic];
+        return position >= fileBytes
+            ? null
+            : BatchOrder.BaseOffsetOf(held.Length >= buffer.Length ? held : buffer[..file.Read(buffer, position)]);
+    }
+
+    /// <summary>Applies <see cref="BatchOrder"/> to the current batch. A gap stands if no batch follows.</summary>
+    /// <param name="fileBytes">The end of the batches in the file, which can lie beyond that of the scan.</param>
+    public bool IsInOrder(long expected, long endOffset, long fileBytes)
+    {
+        (long first, long last) = (BaseOffset, LastOffset);
+        OrderVerdict verdict = BatchOrder.Judge(expected, first, last, endOffset);
+        if (verdict == OrderVerdict.NeedsNext)
+        {
+            Span<byte> held = _chunk.AsSpan(0, _chunkLength)[(int)Math.Min(Position - _chunkAt, _chunkLength)..];
+            verdict = BatchOrder.Judge(expected, first, last, next: BaseOffsetAt(_file, Position, fileBytes, held));
+        }
+
+        return verdict != OrderVerdict.Damaged;
+    }
+
     public bool MoveNext()
     {
         long at = Position;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Records;
 using static KRaftSharp.Protocol.Records.RecordBatchLayout;
 
@@ -8,29 +7,21 @@ namespace KRaftSharp.Log.Segments;
 /// <summary>Tells intact batches from damaged ones, for a thread that holds their segment.</summary>
 internal static class SegmentCheck
 {
-    /// <summary>Tests the offsets of a batch against its neighbors, because no checksum covers the base offset.
-    /// </summary>
-    /// <remarks>A gap is legal. A base offset that has grown looks like one, but overlaps the next batch.</remarks>
-    /// <param name="bytes">At least the header of the batch. More can save a read.</param>
+    /// <summary>Applies <see cref="BatchOrder"/> to a batch of a segment.</summary>
+    /// <param name="bytes">The file from the batch on: at least its header. More can save a read.</param>
     /// <param name="expected">The offset after the previous batch.</param>
     public static bool IsInOrder(LogSegment segment, ReadOnlySpan<byte> bytes, long position, long expected)
     {
         (long first, long last, long size) = Parse(bytes);
-        return first >= expected && last >= first && last < segment.NextOffset
-            && (first == expected || position + size >= segment.SizeBytes
-                || !OverlapsNext(segment.File, bytes, position));
-    }
+        OrderVerdict verdict = BatchOrder.Judge(expected, first, last, segment.NextOffset);
+        if (verdict == OrderVerdict.NeedsNext)
+        {
+            long? next = BatchScanner.BaseOffsetAt(
+                segment.File, position + size, segment.SizeBytes, bytes[(int)Math.Min(size, bytes.Length)..]);
+            verdict = BatchOrder.Judge(expected, first, last, next: next);
+        }
 
-    public static bool OverlapsNext(IStorageFile file, ReadOnlySpan<byte> bytes, long position)
-    {
-        (_, long last, long size) = Parse(bytes);
-        Span<byte> buffer = stackalloc byte[SizeUpToMagic];
-        ReadOnlySpan<byte> next = size + SizeUpToMagic <= bytes.Length
-            ? bytes[(int)size..]
-            : buffer[..file.Read(buffer, position + size)];
-        return next.Length >= SizeUpToMagic && next[MagicAt] <= CurrentMagic
-            && BinaryPrimitives.ReadInt32BigEndian(next[LengthAt..]) >= MinLength
-            && BinaryPrimitives.ReadInt64BigEndian(next) <= last;
+        return verdict != OrderVerdict.Damaged;
     }
 
     /// <summary>Returns the first damaged batch of a read, which must hold its first batch. Otherwise null.</summary>
@@ -75,7 +66,7 @@ internal static class SegmentCheck
         long expected = start.Offset;
         while (scanner.MoveNext())
         {
-            if (!IsInOrder(segment, scanner.Header, scanner.BatchPosition, expected))
+            if (!scanner.IsInOrder(expected, segment.NextOffset, segment.SizeBytes))
             {
                 scanner.RejectCurrent();
                 break;

@@ -53,13 +53,20 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     /// <summary>The stored epoch if the source lacks it, until a batch has shown why; otherwise -1.</summary>
     public int AbsentEpoch { get; set; } = -1;
 
+    /// <inheritdoc cref="ReadPosition.Gap"/>
+    public GapCheck Gap { get; set; }
+
     public ReadPosition Position => new(Math.Max(EndOffset, SkipTo))
     {
         IsStart = SkipTo > EndOffset || partition.Log.LogStartOffset >= EndOffset,
         RepeatsLastBatch = RepeatsLastBatch,
         MinEpoch = AbsentEpoch,
         MaxEpoch = SourceEpoch,
+        Gap = Gap,
     };
+
+    /// <inheritdoc cref="ReadPosition.FirstOffset"/>
+    public long FirstOffset => Position.FirstOffset;
 
     public long FetchOffset => Position.FetchOffset;
 

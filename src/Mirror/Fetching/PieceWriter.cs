@@ -103,12 +103,12 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
     private Task<CopyResult> AppendAsync(MirroredPartition partition, Memory<byte> batches)
     {
         // The start can pass the fetch offset while the source responds. The batches are valid all the same.
-        long start = Math.Min(partition.SourceStart, partition.FetchOffset);
+        long start = Math.Min(partition.SourceStart, partition.FirstOffset);
         return batches.IsEmpty && start <= partition.Partition.Log.LogStartOffset
             ? Task.FromResult(new CopyResult(ErrorCode.None, null, partition.EndOffset))
             : writer.AppendAsync(
                 partition.Partition,
-                new CopyAppend(partition.Topic.Owner, partition.LeaderEpoch, partition.FetchOffset, start, batches));
+                new CopyAppend(partition.Topic.Owner, partition.LeaderEpoch, partition.FirstOffset, start, batches));
     }
 
     /// <summary>Returns the pieces that may be appended.</summary>

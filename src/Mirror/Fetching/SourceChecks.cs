@@ -13,6 +13,7 @@ namespace KRaftSharp.Mirror.Fetching;
 /// </summary>
 internal static class SourceChecks
 {
+    private const int PassingDisputes = 3;
     private const string Remedy =
         " The records here are kept. Run a failover, or delete the topic here to copy it again.";
 
@@ -82,7 +83,8 @@ internal static class SourceChecks
         {
             LastMark = partition.RepeatsLastBatch ? LastMarkOf(partition) : null,
         };
-        ForeignRead read = new(from, data.Records ?? default, data.HighWatermark, checksCrc: false);
+        ForeignRead read = new(from, ForeignResponse.Of(data), checksCrc: false);
+        partition.Gap = read.Gap;
         if (read.HasCompared)
         {
             (partition.RepeatsLastBatch, partition.AbsentEpoch) = (false, -1);
@@ -100,9 +102,11 @@ internal static class SourceChecks
             $"The source has lost records of {partition.Name}, or the topic was created again: it has other records "
             + $"around offset {read.NextOffset}, at which the copy ends."),
         ReadEnd.NewEpoch => new($"The source has a newer leader epoch of {partition.Name} than its metadata shows."),
-        ReadEnd.BeyondEnd =>
-            new($"The batch at offset {read.NextOffset} of {partition.Name} lies beyond the end of the source."),
-        _ => Damaged(partition, read.NextOffset),
+        ReadEnd.Disputed => new(
+            $"The batch at offset {read.DamagedOffset} of {partition.Name} is damaged at the source: its offsets lie "
+            + "beyond the end of the log, or other batches contradict them.",
+            NeedsOperator: partition.Failures >= PassingDisputes),
+        _ => Damaged(partition, read.DamagedOffset),
     };
 
     /// <param name="producers">Those whose open transactions were copied before a long pause.</param>
@@ -126,7 +130,7 @@ internal static class SourceChecks
             return ErrorOf(partition, start?.ErrorCode ?? ErrorCode.UnknownServerError);
         }
 
-        if (start.Offset > partition.FetchOffset)
+        if (start.Offset > partition.FirstOffset)
         {
             partition.SkipTo = start.Offset;
             return null;

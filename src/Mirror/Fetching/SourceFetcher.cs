@@ -100,7 +100,7 @@ internal sealed class SourceFetcher(
         }
 
         _owned[partition.Name] = partition;
-        (partition.RepeatsLastBatch, partition.AbsentEpoch) = (!partition.Position.IsStart, -1);
+        (partition.RepeatsLastBatch, partition.AbsentEpoch, partition.Gap) = (!partition.Position.IsStart, -1, default);
         _upstreamDueMs = partition.Upstream is null ? _upstreamDueMs : long.MinValue;
         _unchecked.Add(partition);
     }
@@ -326,6 +326,7 @@ internal sealed class SourceFetcher(
         if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
         {
             _session.Remove(partition);
+            partition.Gap = default;
             _behindStart.Remove(partition);
             _outOfRange.Add(partition);
             return null;

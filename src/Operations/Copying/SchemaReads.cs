@@ -29,8 +29,8 @@ internal static class SchemaReads
     {
         ReadPosition at = new(await OffsetAsync(OffsetSpec.Earliest)) { IsStart = true };
         long end = await OffsetAsync(OffsetSpec.Latest);
-        ItemCall<TopicPartition, byte[], FetchResponse> fetch = new(
-            new LeaderRoute(admin.Calls.Cluster), _ => RequestAt(at.Offset),
+        ItemCall<TopicPartition, Piece, FetchResponse> fetch = new(
+            new LeaderRoute(admin.Calls.Cluster), _ => RequestAt(at.FetchOffset),
             (response, _) => [(Partition, BatchesOf(response, at))])
         {
             Versions = WithNames,
@@ -38,8 +38,8 @@ internal static class SchemaReads
         SchemaIds ids = new();
         while (at.Offset < end)
         {
-            byte[] batches = await admin.Calls.EachAsync([Partition], fetch, cancellation).SingleValueAsync();
-            at = new(Add(ids, batches, at.Offset));
+            Piece piece = await admin.Calls.EachAsync([Partition], fetch, cancellation).SingleValueAsync();
+            at = (piece.Batches is [] ? at : new(Add(ids, piece.Batches, at.Offset))) with { Gap = piece.Gap };
         }
 
         return ids;
@@ -69,16 +69,18 @@ internal static class SchemaReads
         return new() { Topics = [new() { Topic = Partition.Topic, Partitions = [wanted] }] };
     }
 
-    private static Outcome<byte[]> BatchesOf(FetchResponse response, ReadPosition at)
+    private static Outcome<Piece> BatchesOf(FetchResponse response, ReadPosition at)
     {
         // A quota gives a response without the partition.
         FetchResponse.PartitionData data = response.Responses.SelectMany(topic => topic.Partitions).FirstOrDefault()
             ?? new() { ErrorCode = response.ErrorCode };
-        ForeignRead read = new(at, data.Records ?? default, data.HighWatermark, checksCrc: true);
-        return data.ErrorCode != ErrorCode.None || !read.Batches.IsEmpty
-            ? Outcome.Of(data.ErrorCode, null, read.Batches.ToArray())
-            : Outcome.Failed<byte[]>(
+        ForeignRead read = new(at, ForeignResponse.Of(data), checksCrc: true);
+        return data.ErrorCode != ErrorCode.None || !read.Batches.IsEmpty || read.IsPreliminary
+            ? Outcome.Of(data.ErrorCode, null, new Piece(read.Batches.ToArray(), read.Gap))
+            : Outcome.Failed<Piece>(
                 read.End == ReadEnd.Exhausted ? ErrorCode.OffsetNotAvailable : ErrorCode.InvalidRecord,
-                $"{Partition} has no valid batch at offset {at.Offset}");
+                $"{Partition} has no valid batch at offset {read.DamagedOffset}");
     }
+
+    private sealed record Piece(byte[] Batches, GapCheck Gap);
 }

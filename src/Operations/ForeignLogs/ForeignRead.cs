@@ -7,70 +7,54 @@ namespace KRaftSharp.Operations.ForeignLogs;
 internal sealed class ForeignRead
 {
     private readonly ReadPosition _from;
+    private readonly ForeignResponse _response;
+    private long? _damagedOffset;
 
     /// <param name="checksCrc">False if the receiver of the batches does that.</param>
-    public ForeignRead(ReadPosition from, ReadOnlyMemory<byte> records, long highWatermark, bool checksCrc)
+    public ForeignRead(ReadPosition from, ForeignResponse response, bool checksCrc)
     {
-        records = LegacyBatches.Upgrade(records);
-        (_from, NextOffset) = (from, from.Offset);
-        int start = 0;
-        RecordBatchEnumerator batches = new(records.Span);
-        while (batches.MoveNext())
+        _response = response with { Records = LegacyBatches.Upgrade(response.Records) };
+        (_from, NextOffset, Gap) = (from, from.Offset, from.Gap);
+        if (from.Gap.AskedOffset is null)
         {
-            RecordBatchView batch = batches.Current;
-            bool isFirst = !HasCompared;
-            if (isFirst && batch.LastOffsetDelta >= 0 && batch.LastOffset < from.FetchOffset)
-            {
-                // A server may begin its response before the offset.
-                start = batches.BytesUsed;
-                continue;
-            }
-
-            HasCompared = true;
-            if ((Check(batch, checksCrc) ?? (isFirst ? CheckFirst(batch) : CheckOrder(batch))) is { } refused)
-            {
-                End = refused;
-                return;
-            }
-
-            if (from.RepeatsLastBatch && batch.BaseOffset < from.Offset)
-            {
-                (start, RepeatedMark) = (batches.BytesUsed, ForeignLog.MarkOf(batch));
-                continue;
-            }
-
-            if (CheckLimits(batch, highWatermark) is { } limit)
-            {
-                End = limit;
-                return;
-            }
-
-            HasGap |= ForeignLog.HasGap(NextOffset, batch);
-            (NextOffset, Epoch) = (batch.NextOffset, Math.Max(Epoch, batch.PartitionLeaderEpoch));
-            Batches = records[start..batches.BytesUsed];
+            End = Take(checksCrc);
         }
-
-        End = batches.Error == RecordErrorKind.None ? ReadEnd.Exhausted : ReadEnd.Damaged;
+        else
+        {
+            GapCheck? after = from.Gap.After(_response, from.Offset);
+            (Gap, End) = (after ?? default, after is null ? ReadEnd.Disputed : ReadEnd.Exhausted);
+        }
     }
 
-    public ReadOnlyMemory<byte> Batches { get; }
+    public ReadOnlyMemory<byte> Batches { get; private set; }
 
     /// <summary>The end of the copy with these batches.</summary>
-    public long NextOffset { get; }
+    public long NextOffset { get; private set; }
+
+    /// <summary>The offset at which the batch should begin that is damaged or disputed.</summary>
+    public long DamagedOffset => _damagedOffset ?? NextOffset;
+
+    /// <summary>What is known about a gap at <see cref="NextOffset"/>. The next position must have it.</summary>
+    public GapCheck Gap { get; private set; }
 
     /// <summary>The highest leader epoch of the batches, or -1.</summary>
-    public int Epoch { get; } = -1;
+    public int Epoch { get; private set; } = -1;
 
     /// <summary>True if compaction has removed records.</summary>
-    public bool HasGap { get; }
+    public bool HasGap { get; private set; }
 
     /// <summary>True if the response had a batch to compare with the end of the copy.</summary>
-    public bool HasCompared { get; }
+    public bool HasCompared { get; private set; }
 
     /// <summary>The mark of the copy's last batch, if the response has repeated it.</summary>
-    public long? RepeatedMark { get; }
+    public long? RepeatedMark { get; private set; }
 
     public ReadEnd End { get; }
+
+    /// <summary>True if the response has only prepared the next fetch, which shows whether the copy can go on.
+    /// </summary>
+    public bool IsPreliminary => End == ReadEnd.Exhausted && Batches.IsEmpty && NextOffset < _response.HighWatermark
+        && (Gap != _from.Gap || (HasCompared && _from.RepeatsLastBatch));
 
     /// <summary>True if the marker of an open transaction can have been in a gap. The producer's next marker would
     /// then decide it, and could commit aborted records.</summary>
@@ -95,10 +79,63 @@ internal sealed class ForeignRead
     }
 
     private static ReadEnd? Check(RecordBatchView batch, bool checksCrc) =>
-        batch.IsLegacy || batch.BaseOffset < 0 || batch.NextOffset <= batch.BaseOffset
-        || (checksCrc && !batch.IsCrcValid())
+        batch.IsLegacy || (checksCrc && !batch.IsCrcValid())
+        || BatchOrder.Judge(expected: 0, batch.BaseOffset, batch.LastOffset) == OrderVerdict.Damaged
             ? ReadEnd.Damaged
             : null;
+
+    private ReadEnd Take(bool checksCrc)
+    {
+        ReadOnlyMemory<byte> records = _response.Records;
+        int start = 0;
+        RecordBatchEnumerator batches = new(records.Span);
+        while (batches.MoveNext())
+        {
+            RecordBatchView batch = batches.Current;
+            bool isFirst = !HasCompared;
+            if (isFirst && batch is { BaseOffset: >= 0, LastOffsetDelta: >= 0 } && batch.LastOffset < _from.FirstOffset)
+            {
+                // A server may begin its response before the offset.
+                start = batches.BytesUsed;
+                continue;
+            }
+
+            HasCompared = true;
+            long? next = BatchOrder.BaseOffsetOf(records.Span[batches.BytesUsed..]);
+            bool isRepeated = isFirst && _from.RepeatsLastBatch && batch.BaseOffset < _from.Offset;
+            if ((Check(batch, checksCrc) ?? CheckOverlap(batch, next) ?? (isFirst ? CheckFirst(batch) : null)
+                ?? (isRepeated ? null : CheckOrder(batch, next) ?? CheckEpoch(batch))) is { } refused)
+            {
+                return refused;
+            }
+
+            Gap = next > batch.NextOffset ? GapCheck.Announced(next.Value) : default;
+            if (isRepeated)
+            {
+                (start, RepeatedMark) = (batches.BytesUsed, ForeignLog.MarkOf(batch));
+                continue;
+            }
+
+            HasGap |= ForeignLog.HasGap(NextOffset, batch);
+            (NextOffset, Epoch) = (batch.NextOffset, Math.Max(Epoch, batch.PartitionLeaderEpoch));
+            Batches = records[start..batches.BytesUsed];
+        }
+
+        return batches.Error == RecordErrorKind.None ? ReadEnd.Exhausted : ReadEnd.Damaged;
+    }
+
+    /// <summary>Holds back even a sound batch that the next one overlaps. A fetch from its end would hide the damage,
+    /// because the source skips a batch whose offsets have shrunk.</summary>
+    private ReadEnd? CheckOverlap(RecordBatchView batch, long? next)
+    {
+        if (!BatchOrder.Overlaps(batch.LastOffset, next))
+        {
+            return null;
+        }
+
+        _damagedOffset = batch.BaseOffset == NextOffset && batch.IsCrcValid() ? batch.NextOffset : null;
+        return ReadEnd.Disputed;
+    }
 
     private ReadEnd? CheckFirst(RecordBatchView batch)
     {
@@ -116,15 +153,28 @@ internal sealed class ForeignRead
         return differs ? Check(batch, checksCrc: true) ?? ReadEnd.OtherLog : null;
     }
 
-    private ReadEnd? CheckOrder(RecordBatchView batch) => batch.BaseOffset < NextOffset ? ReadEnd.Damaged : null;
-
-    private ReadEnd? CheckLimits(RecordBatchView batch, long highWatermark)
+    private ReadEnd? CheckOrder(RecordBatchView batch, long? next)
     {
-        if (batch.LastOffset >= highWatermark)
+        (long first, long end) = (batch.BaseOffset, _response.HighWatermark);
+        bool isStart = _from.IsStart && Batches.IsEmpty;
+        switch (BatchOrder.Judge(NextOffset, first, batch.LastOffset, end, next, isStart))
         {
-            return Batches.IsEmpty && NextOffset < highWatermark ? ReadEnd.BeyondEnd : ReadEnd.Exhausted;
+            case OrderVerdict.Damaged:
+                // Kafka reads its high watermark before its records, so these can just be newer.
+                return Batches.IsEmpty && NextOffset < end ? ReadEnd.Disputed : ReadEnd.Exhausted;
+            case var _ when first > NextOffset && !isStart && !Gap.KnowsPrevious(first)
+                && _response.LogStart >= 0 && _response.LogStart < NextOffset:
+                Gap = GapCheck.LookBack(first, NextOffset);
+                return ReadEnd.Exhausted;
+            case OrderVerdict.NeedsNext when !Gap.KnowsBoth(first):
+                // After other batches, the next response begins with this one, and can bring the batch after it.
+                Gap = Batches.IsEmpty ? GapCheck.LookAhead(batch) : Gap;
+                return ReadEnd.Exhausted;
+            default:
+                return null;
         }
-
-        return _from.MaxEpoch >= 0 && batch.PartitionLeaderEpoch > _from.MaxEpoch ? ReadEnd.NewEpoch : null;
     }
+
+    private ReadEnd? CheckEpoch(RecordBatchView batch) =>
+        _from.MaxEpoch >= 0 && batch.PartitionLeaderEpoch > _from.MaxEpoch ? ReadEnd.NewEpoch : null;
 }

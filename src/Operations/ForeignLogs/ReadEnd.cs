@@ -13,9 +13,9 @@ internal enum ReadEnd
     /// session, and a former leader can send a batch of its successor (KAFKA-18723).</summary>
     NewEpoch,
 
-    /// <summary>The next batch lies beyond the high watermark, with a gap before it. No checksum covers an offset.
-    /// </summary>
-    BeyondEnd,
+    /// <summary>Another batch or the high watermark contradicts the offsets of a batch. That is damage if it lasts.
+    /// For a moment, an append or the cleaner can cause it.</summary>
+    Disputed,
 
     Damaged,
 }

@@ -20,5 +20,11 @@ internal readonly record struct ReadPosition(long Offset)
     /// <summary>The newest leader epoch whose batches may be taken, or -1 for any.</summary>
     public int MaxEpoch { get; init; } = -1;
 
-    public long FetchOffset => RepeatsLastBatch ? Offset - 1 : Offset;
+    /// <summary>The <see cref="ForeignRead.Gap"/> of the last response.</summary>
+    public GapCheck Gap { get; init; }
+
+    /// <summary>The first offset whose batch is compared or copied.</summary>
+    public long FirstOffset => RepeatsLastBatch ? Offset - 1 : Offset;
+
+    public long FetchOffset => Gap.AskedOffset ?? FirstOffset;
 }

@@ -1,6 +1,7 @@
 using KRaftSharp.Backup.Creating;
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Upkeep;
+using KRaftSharp.Client;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Operations;
@@ -260,6 +261,24 @@ public sealed class BackupRunsTests
         Assert.Equal(BackupKeys.Point(2), Assert.Single(world.Verify().Damage).Key);
         Assert.Throws<DamagedFileException>(() => world.Prune(0));
         Assert.True(world.Restore(new(keepsOffsets: true), world.Points[0].Point.Time));
+    }
+
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(1, 1 << 20)]
+    [InlineData(19, 1 << 20)]
+    public void Create_OffsetOfABatchHasGrown_FailsWithoutAPoint(int index, int shift)
+    {
+        BackupWorld world = new(seed: 3);
+        world.Source.Load.Run(60);
+        SourceLog log = world.Source.Load.Topics.Values.SelectMany(topic => topic.Logs).First(one => !one.IsCompacted);
+        SourceBatch[] added = [.. Enumerable.Range(0, 20).Select(_ => log.Append(1, [("a", "1"), ("b", "2")], null))];
+        world.Source.Shifted = (added[index], shift);
+
+        KafkaException error = Assert.Throws<KafkaException>(() => world.Run(() => CreateAsync(world)));
+
+        Assert.Contains($"damaged batch at offset {added[index].BaseOffset}", error.Message, StringComparison.Ordinal);
+        Assert.Empty(world.Run(() => world.Archive.ListPointsAsync(default)).Numbers);
     }
 
     /// <summary>Returns a backup with two points, and new records for a third.</summary>

@@ -6,6 +6,7 @@ using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Tests.Property.Backup;
 
@@ -36,6 +37,9 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
 
     /// <summary>The number of times that the cleaner may still overtake a fetch.</summary>
     public int Overtakes { get; set; }
+
+    /// <summary>A batch that is served with a wrong base offset.</summary>
+    public (SourceBatch Batch, long By)? Shifted { get; set; }
 
     public SourceLoad Load { get; } = new(random, time);
 
@@ -136,11 +140,23 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
         byte[] bytes =
         [
             .. log.Live.Where(batch => batch.NextOffset > offset).Take(random.Between(1, 8))
-                .SelectMany(batch => batch.Encode()),
+                .SelectMany(Encode),
             .. new byte[random.Below(10)],
         ];
-        return Task.FromResult<FetchedBatches>(
-            offset < log.Start || offset >= log.End ? new(ErrorCode.OffsetOutOfRange) : new(ErrorCode.None, bytes));
+        return Task.FromResult<FetchedBatches>(offset < log.Start || offset >= log.End
+            ? new(ErrorCode.OffsetOutOfRange)
+            : new(ErrorCode.None, new(bytes, log.End, log.Start)));
+    }
+
+    private byte[] Encode(SourceBatch batch)
+    {
+        byte[] bytes = batch.Encode();
+        if (Shifted is var (shifted, by) && ReferenceEquals(shifted, batch))
+        {
+            RecordBatchMutator.SetBaseOffset(bytes, batch.BaseOffset + by);
+        }
+
+        return bytes;
     }
 
     private ConfigEntry[] ConfigsOf(SourceLog log) =>

@@ -9,8 +9,6 @@ internal readonly record struct BatchPlace(int Position, long Offset)
 }
 
 /// <summary>Finds the batches from a store that may be passed on.</summary>
-/// <remarks>No checksum covers a base offset. It is believed if the batch continues the one before it. Otherwise the
-/// next batch must confirm it: compaction leaves gaps, but only damage makes batches overlap.</remarks>
 internal static class BatchCheck
 {
     /// <summary>Returns the place after the leading batches that are whole and sound.</summary>
@@ -54,6 +52,11 @@ internal static class BatchCheck
         return place;
     }
 
+    /// <summary>Applies <see cref="BatchOrder"/> to a batch of a remote segment.</summary>
+    public static OrderVerdict Judge(
+        in BatchHeader batch, BatchPlace place, RemoteSegment segment, long? next, bool isStart) =>
+        BatchOrder.Judge(place.Offset, batch.BaseOffset, batch.LastOffset, segment.EndOffset + 1, next, isStart);
+
     private static string? DamageOf(
         ReadOnlySpan<byte> bytes, in BatchHeader batch, BatchPlace place, RemoteSegment segment)
     {
@@ -62,20 +65,16 @@ internal static class BatchCheck
             return "has a wrong checksum";
         }
 
-        if (batch.BaseOffset == place.Offset)
-        {
-            return null;
-        }
-
         BatchPlace after = place.After(batch);
         long? next = after.Position == segment.SizeBytes
             ? segment.EndOffset + 1
-            : BatchHeader.Parse(bytes[batch.SizeBytes..], after.Position, segment)?.BaseOffset;
+            : BatchOrder.BaseOffsetOf(bytes[batch.SizeBytes..]);
 
-        // A replica that started inside a batch has the whole batch at the start of its segment.
-        bool isConfirmed = batch.BaseOffset > place.Offset
-            ? next >= after.Offset
-            : place.Position == 0 && next == after.Offset;
-        return isConfirmed ? null : $"has the offsets {batch.BaseOffset} to {batch.LastOffset}, which are out of order";
+        // A replica that started inside a batch has the whole batch at the start of its segment. If a gap follows
+        // that batch, its offset has shrunk.
+        bool isStart = place.Position == 0 && next == after.Offset;
+        return Judge(batch, place, segment, next, isStart) == OrderVerdict.Sound
+            ? null
+            : $"has the offsets {batch.BaseOffset} to {batch.LastOffset}, which are out of order";
     }
 }

@@ -25,7 +25,7 @@ public static class CopyCheck
             }
 
             if (BatchHeader.Parse(scanner.Header, (int)scanner.BatchPosition, copy) is not { } batch
-                || batch.BaseOffset < nextOffset)
+                || !scanner.IsInOrder(nextOffset, copy.EndOffset + 1, copy.SizeBytes))
             {
                 scanner.RejectCurrent();
                 break;

@@ -72,7 +72,7 @@ internal sealed class RemoteSegmentReader(
                 break;
             }
 
-            if (batch.BaseOffset < place.Offset && place.Position > 0)
+            if (BatchCheck.Judge(batch, place, Segment, next: null, place.Position == 0) == OrderVerdict.Damaged)
             {
                 throw Damaged(place.Position, "overlaps the one before it");
             }

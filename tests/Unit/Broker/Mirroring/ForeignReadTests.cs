@@ -10,8 +10,8 @@ public sealed class ForeignReadTests
     [Fact]
     public void OldMessages_ReadInStepsWithARepeat_KeepTheirOffsets()
     {
-        ForeignRead first = new(new(0) { IsStart = true }, LegacyVectors.Bytes, 20, checksCrc: true);
-        ForeignRead rest = new(new(first.NextOffset) { RepeatsLastBatch = true }, LegacyVectors.Bytes, 99, true);
+        ForeignRead first = new(new(0) { IsStart = true }, new(LegacyVectors.Bytes, 20), checksCrc: true);
+        ForeignRead rest = new(new(first.NextOffset) { RepeatsLastBatch = true }, new(LegacyVectors.Bytes, 99), true);
 
         Assert.Equal(LegacyVectors.Records, LegacyVectors.Read([.. first.Batches.Span, .. rest.Batches.Span]));
     }
@@ -27,7 +27,7 @@ public sealed class ForeignReadTests
             bytes[random.Below(bytes.Length)] = (byte)random.Below(256);
             long next = random.Below(36);
 
-            ForeignRead read = new(new(next) { RepeatsLastBatch = random.Below(2) == 0 }, bytes, 30, checksCrc: true);
+            ForeignRead read = new(new(next) { RepeatsLastBatch = random.Below(2) == 0 }, new(bytes, 30), true);
 
             foreach (RecordBatchView batch in new RecordBatchEnumerator(read.Batches.Span))
             {

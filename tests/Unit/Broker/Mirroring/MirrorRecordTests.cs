@@ -211,6 +211,27 @@ public sealed class MirrorRecordTests
         Assert.InRange(Source.Fetches, 1, 20);
     }
 
+    /// <summary>A response of the source has four batches.</summary>
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(3, 1)]
+    [InlineData(3, 2)]
+    [InlineData(4, 2)]
+    [InlineData(2, -1)]
+    public void Batch_ThatOverlapsAnother_StopsTheCopyUntilTheSourceIsRepaired(int index, int shift)
+    {
+        Array.ForEach([2, 2, 2, 2, 2, 2, 2, 2], count => Source.Add(count));
+        RecordBatchMutator.SetBaseOffset(Source.Batches[index], (2 * index) + shift);
+
+        string? reason = _mirror.Start().WaitFor(MirrorState.Stopped).Reason;
+
+        Assert.Contains($"offset {2 * index} of orders-0 is damaged", reason, StringComparison.Ordinal);
+        Assert.InRange(Cluster.Log(1).LogEndOffset, 0, 2 * index);
+        RecordBatchMutator.SetBaseOffset(Source.Batches[index], 2 * index);
+        Cluster.Advance(5000);
+        Assert.Equal(Source.End, Cluster.Log(1).LogEndOffset);
+    }
+
     [Fact]
     public void Source_DeniesReading_IsNamedInTheReason()
     {

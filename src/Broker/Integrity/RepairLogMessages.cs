@@ -6,9 +6,6 @@ namespace KRaftSharp.Broker.Integrity;
 /// <summary>The log messages of repairs.</summary>
 internal static partial class RepairLogMessages
 {
-    [LoggerMessage(4360, LogLevel.Warning, "{Partition}: left the ISR because of its damage; broker {Leader} leads")]
-    public static partial void Withdrew(ILogger logger, TopicPartition partition, int leader);
-
     [LoggerMessage(4361, LogLevel.Warning, "{Partition}: repaired offsets {First} to {Last}")]
     public static partial void Repaired(ILogger logger, TopicPartition partition, long first, long last);
 

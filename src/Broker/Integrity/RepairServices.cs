@@ -1,10 +1,13 @@
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Directories;
 
 namespace KRaftSharp.Broker.Integrity;
 
 /// <summary>The parts of a broker that repairs use.</summary>
+/// <param name="WithdrawAsync">Takes an unfit replica out of the ISR at once. Returns false if it stays.</param>
 /// <param name="OnStorageError">Takes a failed log directory offline. Any other error ends the node.</param>
 internal sealed record RepairServices(
-    ReplicaManager Replicas, LogManager Logs, BrokerRequests Brokers, Action<Exception> OnStorageError);
+    ReplicaManager Replicas, LogManager Logs, BrokerRequests Brokers, Func<Partition, Task<bool>> WithdrawAsync,
+    Action<Exception> OnStorageError);

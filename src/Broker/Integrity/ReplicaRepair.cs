@@ -2,7 +2,6 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
-using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Integrity;
@@ -69,14 +68,18 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
             acceptsLoss);
 
         // Only records that another replica has really sent are a reason to step back.
-        partition.IsUnderRepair = isPossible && _repair.Source is { IsInSync: true };
-        if (partition.IsUnderRepair)
+        if (isPossible && _repair.Source is { IsInSync: true } source)
         {
-            await WithdrawAsync([view.IsLeader ? _repair.Source!.Broker : view.LeaderId]);
+            await StepBackAsync(StepBackCause.Damaged, source.Broker);
         }
-        else if (!isPossible && view.IsLeader && partition.Log.Damage.Any(BlocksFollowers))
+        else
         {
-            await WithdrawAsync([.. view.Isr]);
+            if (!isPossible && view.IsLeader && partition.Log.Damage.Any(BlocksFollowers))
+            {
+                await StepBackAsync(StepBackCause.UnreadableEnd, holder: null);
+            }
+
+            partition.Fitness.SetDamage(null);
         }
 
         if (!isPossible || !await new CleanerTarget(partition.Log, partition.Post).RunAsync(
@@ -90,7 +93,7 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
             await pacer.NextSliceAsync(0); // leaves the strand
             if (!await _repair.CopyAsync(pacer))
             {
-                partition.IsUnderRepair = false;
+                partition.Fitness.SetDamage(null);
             }
             else if (!pacer.IsStopped && await _replicas.DetachAsync(partition))
             {
@@ -125,34 +128,14 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
     }
 
     /// <summary>Asks to leave the ISR. If the controller refuses, the repair goes on all the same.</summary>
-    /// <param name="leaders">The replicas that may lead afterwards.</param>
-    private async Task WithdrawAsync(List<int> leaders)
+    private async Task StepBackAsync(StepBackCause cause, int? holder)
     {
-        ReplicaView view = partition.View;
-        if (view.Isr.Contains(BrokerId) && view.Isr.Count > 1 && await HandOverAsync(view, leaders) is { } leader)
+        partition.Fitness.SetDamage(cause, holder);
+        if (await services.WithdrawAsync(partition))
         {
-            RepairLogMessages.Withdrew(_replicas.Logger, partition.TopicPartition, leader);
+            // The repaired log gets its role from the metadata, which should have the new leader by then.
             await pacer.WaitAsync(MetadataDelay);
         }
-
-        // An idle partition would stay in the fetch session, and so return to the ISR.
-        partition.RefreshFetching();
-    }
-
-    private Task<int?> HandOverAsync(ReplicaView view, List<int> leaders)
-    {
-        TaskCompletionSource<int?> leader = new();
-        AlterPartitionRequest request = HandoverSender.RequestOf(
-            BrokerId, _replicas.BrokerEpoch, [new(partition, view, new HandoverData { Writable = leaders })]);
-        _replicas.Controller(request, HandoverSender.MaxVersion, HandoverSender.RequestTimeout, result =>
-        {
-            using (result)
-            {
-                leader.SetResult(result.Response is AlterPartitionResponse { Topics: [{ Partitions: [var data] }] }
-                    && data.ErrorCode == ErrorCode.None ? data.LeaderId : null);
-            }
-        });
-        return leader.Task;
     }
 
     private async Task SwapAsync()

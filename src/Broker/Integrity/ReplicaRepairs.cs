@@ -85,7 +85,7 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
         }
 
         bool acceptsLoss = _accepting.ContainsKey(partition.Log);
-        if ((acceptsLoss || repair.IsDue) && partition is { IsStalled: false, View.Replicas.Count: > 0 })
+        if ((acceptsLoss || repair.IsDue) && partition is { Fitness.IsHanging: false, View.Replicas.Count: > 0 })
         {
             _obstacles[partition.TopicPartition] = await repair.AttemptAsync(acceptsLoss);
         }
@@ -100,7 +100,7 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     {
         foreach (Partition partition in _repairs.Keys.Where(partition => !NeedsRepair(partition)))
         {
-            partition.IsUnderRepair = false;
+            partition.Fitness.SetDamage(null);
             _repairs.Remove(partition);
             _obstacles.TryRemove(partition.TopicPartition, out _);
         }

@@ -96,7 +96,8 @@ internal sealed class BrokerPart
         _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
         _repairs = new ReplicaRepairs(new RepairServices(
-            _replicas, _logs, new BrokerRequests(core.Peers, "repair", RepairTimeout), _directories.HandleError));
+            _replicas, _logs, new BrokerRequests(core.Peers, "repair", RepairTimeout), _stalls.Monitor.WithdrawAsync,
+            _directories.HandleError));
         Processor = new RequestProcessor(NewTable(forwarder), environment.Time, core.RequestLogger)
         {
             OnFatalError = environment.OnFatalError,

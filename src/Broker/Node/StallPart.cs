@@ -26,7 +26,6 @@ internal sealed class StallPart : IDisposable
         NodeEnvironment environment = core.Environment;
         _brokers = new BrokerRequests(core.Peers, "write-check", CheckTimeout);
         _controller = core.NewControllerChannel("handover");
-        EffectiveConfigs configs = new(core.Config.Properties, core.Config.NodeId);
         Monitor = new DiskMonitor(new StallServices
         {
             BrokerId = core.Config.NodeId,
@@ -42,7 +41,6 @@ internal sealed class StallPart : IDisposable
                 && topic.Partitions.TryGetValue(partition.TopicPartition.Partition, out var now)
                 ? (now.Leader, now.LeaderEpoch)
                 : null,
-            MinIsrOf = partition => configs.MinInsyncReplicas(replicas.Image.Configs, partition.TopicPartition.Topic),
             QuorumLeader = () => core.Quorum.Leader,
             OnPeerQuorumLeader = leader => core.Controllers.Report(leader),
             Ask = Ask,

@@ -19,7 +19,7 @@ internal static class OffBoard
         ["It records an event that is over"] =
         [
             "BrokerLogMessages.RegistrationLost", "BrokerLogMessages.LogLevelChanged", "MirrorLogMessages.Aborted",
-            "RepairLogMessages.Withdrew", "RepairLogMessages.Repaired", "RepairLogMessages.GaveUp",
+            "RepairLogMessages.Repaired", "RepairLogMessages.GaveUp",
             "ReplicationLogMessages.ResetToLeaderRange", "ReplicationLogMessages.StorageWarning",
             "ReplicationLogMessages.Withdrew", "ScanLedger.LogRebuilt", "SharePartitionLogMessages.DeadLettersLost",
             "SharePartitionLogMessages.DeadLetterTooLarge", "SharePartitionLogMessages.DeadLetterUnreadable",
@@ -90,6 +90,7 @@ internal static class OffBoard
         [
             "SilenceDetector", "PeerWatch", "LivenessProbes", "Elections", "RaftTiming", "LogReporter",
         ],
+        ["The health judges its result: disk-full"] = ["ReplicaFitness"],
         ["The health judges its result: damaged-logs, scan-incomplete or offline-dirs"] =
         [
             "ReplicaRepair", "ReplicaRepairs", "LogRepair", "SegmentRewrite", "BackgroundScan", "LogMaintenance",

@@ -44,10 +44,6 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// <summary>True when the log has reached the leader's high watermark. False before the first response.</summary>
     public bool IsCaughtUp => partition.Log.LogEndOffset >= LeaderHighWatermark;
 
-    /// <summary>True while a damaged replica is to stay out of the ISR. It returns if writes need it.</summary>
-    public bool WaitsForRepair => partition is { IsUnderRepair: true, View.Isr: var isr }
-        && isr.Count >= partition.MinIsr && !isr.Contains(partition.Services.Options.BrokerId);
-
     public long SentOffset { get; private set; } = -1;
 
     public int SentLastEpoch { get; private set; } = -1;

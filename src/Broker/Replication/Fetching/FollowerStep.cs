@@ -20,10 +20,6 @@ internal sealed class FollowerStep(
 
     public string? ErrorMessage { get; private set; }
 
-    /// <summary>True if the disk had no room for the records. The offsets of the response still apply, so that
-    /// retention and deletions go on.</summary>
-    public bool LacksRoom { get; private set; }
-
     /// <summary>True if the step cuts or restarts the log, which waits for the disk.</summary>
     public bool Truncates => HasDiverged || StartsInBatch;
 
@@ -49,7 +45,7 @@ internal sealed class FollowerStep(
                 }
                 else
                 {
-                    Append(log);
+                    Append(log, state);
                 }
             }
         }
@@ -96,11 +92,11 @@ internal sealed class FollowerStep(
         }
     }
 
-    private void Append(PartitionLog log)
+    private void Append(PartitionLog log, ReplicationState state)
     {
-        LacksRoom = data.Records is { Length: > 0 } offered
+        bool lacksRoom = data.Records is { Length: > 0 } offered
             && !fetched.Partition.Space.AdmitAsFollower(offered.Span, fetched.Partition.View);
-        if (!LacksRoom && data.Records is { Length: > 0 } records)
+        if (!lacksRoom && data.Records is { Length: > 0 } records)
         {
             if (StartsInBatch && log.LogStartOffset < log.LogEndOffset)
             {
@@ -128,6 +124,11 @@ internal sealed class FollowerStep(
         if (data.LogStartOffset > log.LogStartOffset && data.LogStartOffset <= log.HighWatermark)
         {
             log.AdvanceLogStartOffset(data.LogStartOffset);
+        }
+
+        if (lacksRoom)
+        {
+            fetched.Partition.Fitness.OnNoRoom(state);
         }
     }
 }

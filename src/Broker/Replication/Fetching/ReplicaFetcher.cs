@@ -12,7 +12,6 @@ internal sealed class ReplicaFetcher : IDisposable
 {
     private const short MaxFetchVersion = 18;
     private const int ThrottlePauseMs = 200;
-    private const int FullDiskPauseMs = 3000;
     private const int RetriesPerMs = 20; // each retry costs a timer and a part of a request
 
     private readonly int _leaderId;
@@ -156,7 +155,7 @@ internal sealed class ReplicaFetcher : IDisposable
             StartSession();
         }
 
-        PauseHeldBack();
+        PauseThrottled();
         if (_listed.Exists(NeedsFlush))
         {
             FlushListed();
@@ -217,12 +216,12 @@ internal sealed class ReplicaFetcher : IDisposable
         _services.Throttle.Covers(fetched.Partition.TopicPartition) && !fetched.IsCaughtUp
         && _services.Throttle.IsExceeded(_services.Time.MonotonicMs());
 
-    private void PauseHeldBack()
+    private void PauseThrottled()
     {
         for (int i = _listed.Count - 1; i >= 0; i--)
         {
             FetchedPartition fetched = _listed[i];
-            if (!fetched.IsPaused && (fetched.WaitsForRepair || IsThrottled(fetched)))
+            if (!fetched.IsPaused && IsThrottled(fetched))
             {
                 fetched.IsPaused = true;
                 ResumeLater(fetched, ThrottlePauseMs);
@@ -356,12 +355,7 @@ internal sealed class ReplicaFetcher : IDisposable
         round.Dispose();
         foreach (FollowerStep step in round.Steps)
         {
-            if (step.LacksRoom)
-            {
-                Pause(step.Fetched);
-                ResumeLater(step.Fetched, FullDiskPauseMs);
-            }
-            else if (step.Error == ErrorCode.None)
+            if (step.Error == ErrorCode.None)
             {
                 _failures.Succeeded(step.Fetched);
                 List(step.Fetched);

@@ -6,8 +6,6 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 public sealed partial class Partition
 {
     private volatile int _flushSteps; // odd while a flush is at the disk
-    private volatile bool _isStalled;
-    private volatile int _resignedEpoch = -1;
     private volatile ReplicaView? _replacedView;
 
     /// <summary>The log directory that holds the folder of this replica.</summary>
@@ -19,15 +17,8 @@ public sealed partial class Partition
     /// <summary>The number of the flush that acknowledgements wait for, or null.</summary>
     internal int? RunningFlush => _flushSteps is var steps && (steps & 1) == 1 ? steps : null;
 
-    /// <summary>True while the disk hangs. The replica then does not fetch; see <see cref="RefreshFetching"/>.
-    /// </summary>
-    internal bool IsStalled { get => _isStalled; set => _isStalled = value; }
-
-    /// <summary>The leader epoch that this replica is giving up or has given up, or -1.</summary>
-    internal int ResignedEpoch { get => _resignedEpoch; set => _resignedEpoch = value; }
-
     /// <summary>True if a successor may lack the records that are written now. On the strand.</summary>
-    internal bool HasResigned => _state.LeaderEpoch <= _resignedEpoch;
+    internal bool HasResigned => _state.LeaderEpoch <= Fitness.ResignedEpoch;
 
     /// <summary>Shows a newer leader to requests, although the strand cannot apply the metadata yet.</summary>
     internal void ShowLeader(int leaderId, int leaderEpoch) => _replacedView = _view with
@@ -39,29 +30,11 @@ public sealed partial class Partition
         Followers = [],
     };
 
-    /// <summary>Starts or stops fetching as <see cref="IsStalled"/> demands, once the strand is free.</summary>
-    internal void RefreshFetching() => _strand.Post(() =>
-    {
-        if (_state is { Role: PartitionRole.Follower, LeaderId: >= 0 })
-        {
-            FetchUnlessStalled();
-        }
-    });
+    /// <summary>Starts or stops fetching as <see cref="Fitness"/> demands, once the strand is free.</summary>
+    internal void RefreshFetching() => _strand.Post(() => Fitness.SteerFetching(_state, restarts: true));
 
     private ReplicaView Newest(ReplicaView view) =>
         _replacedView is { } replaced && replaced.LeaderEpoch > view.LeaderEpoch && view.Role != PartitionRole.None
             ? replaced
             : view;
-
-    private void FetchUnlessStalled()
-    {
-        if (_isStalled)
-        {
-            _services.Fetchers.Unfollow(this);
-        }
-        else
-        {
-            _services.Fetchers.Follow(this, _state.LeaderId, _state.LeaderEpoch);
-        }
-    }
 }

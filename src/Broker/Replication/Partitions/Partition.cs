@@ -28,6 +28,7 @@ public sealed partial class Partition
         Log = log;
         Traffic = services.TrafficOf(log.TopicPartition.Topic);
         _services = services;
+        Fitness = new ReplicaFitness(this);
         _strand = new Strand { OnFatalError = services.OnStorageError };
         _state = new ReplicationState(
             services.Options.BrokerId, services.Options.ReplicaLagTimeMaxMs, services.Eligibility);
@@ -61,8 +62,7 @@ public sealed partial class Partition
 
     internal PartitionServices Services => _services;
 
-    /// <summary>True while an in-sync replica has records that this one cannot read. Any thread.</summary>
-    internal bool IsUnderRepair { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    internal ReplicaFitness Fitness { get; }
 
     internal int MinIsr => _state.EffectiveMinIsr;
 
@@ -76,6 +76,7 @@ public sealed partial class Partition
         {
             Log.UpdateOptions(options);
             _state.MinIsr = minIsr;
+            Fitness.SteerFetching(_state);
             FlushIfDue();
             MarkIfFlushed();
         });
@@ -88,7 +89,7 @@ public sealed partial class Partition
     internal void Leave(Action afterwards) => Post(() =>
     {
         _state.Leave();
-        _services.Fetchers.Unfollow(this);
+        Fitness.StopFetching();
         Publish();
         FailWaiters();
         Array.ForEach(Observers, observer => observer.OnResigned(this));
@@ -170,7 +171,7 @@ public sealed partial class Partition
         bool isNewEpoch = _state.Role != PartitionRole.Leader || assignment.LeaderEpoch > _state.LeaderEpoch;
         if (isNewEpoch)
         {
-            _services.Fetchers.Unfollow(this);
+            Fitness.StopFetching();
             Log.AssignEpochStart(assignment.LeaderEpoch);
         }
 
@@ -203,17 +204,15 @@ public sealed partial class Partition
         FailWaiters();
         Array.ForEach(Observers, observer => observer.OnResigned(this));
         _followerGates = [];
-        if (assignment.LeaderId < 0)
-        {
-            _services.Fetchers.Unfollow(this);
-        }
-        else if (isNewEpoch || formerLeader != assignment.LeaderId)
+        bool isNewLeader = assignment.LeaderId >= 0 && (isNewEpoch || formerLeader != assignment.LeaderId);
+        if (isNewLeader)
         {
             ReplicationLogMessages.BecameFollower(
                 _services.Logger, TopicPartition, assignment.LeaderId, assignment.LeaderEpoch, Log.LogEndOffset);
             RecordEvent("follows");
-            FetchUnlessStalled();
         }
+
+        Fitness.SteerFetching(_state, restarts: isNewLeader);
     }
 
     /// <summary>Adds an event to the timeline. Runs on the strand.</summary>

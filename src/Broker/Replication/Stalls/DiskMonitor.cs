@@ -80,6 +80,25 @@ internal sealed class DiskMonitor : IDisposable
         return answer.Task;
     }
 
+    /// <summary>Lets a replica leave the ISR now, if its <see cref="ReplicaFitness"/> says so. Completes with true if
+    /// the controller has agreed. Any thread.</summary>
+    public Task<bool> WithdrawAsync(Partition partition)
+    {
+        TaskCompletionSource<bool> hasLeft = new();
+        _strand.Post(() =>
+        {
+            if (_isDisposed)
+            {
+                hasLeft.SetResult(false);
+            }
+            else
+            {
+                _withdrawals.WithdrawNow(partition, result => _services.Spawn(() => hasLeft.SetResult(result)));
+            }
+        });
+        return hasLeft.Task;
+    }
+
     public void Dispose() => _strand.Post(() =>
     {
         _isDisposed = true;
@@ -150,7 +169,7 @@ internal sealed class DiskMonitor : IDisposable
         List<Partition> now = _table.Stalls.ConvertAll(static stall => stall.Partition);
         List<Partition> changed = [.. now.Except(_stalled), .. _stalled.Except(now)];
         _stalled = now;
-        changed.ForEach(static partition => partition.IsStalled = !partition.IsStalled);
+        changed.ForEach(static partition => partition.Fitness.IsHanging = !partition.Fitness.IsHanging);
         if (changed.Count > 0)
         {
             _services.Spawn(() => changed.ForEach(static partition => partition.RefreshFetching()));
@@ -173,9 +192,10 @@ internal sealed class DiskMonitor : IDisposable
                 heldFetchers.Add(view.LeaderId);
             }
 
-            if (view.IsLeader && _services.LeaderOf(partition) is var (leaderId, leaderEpoch))
+            if (view.IsLeader && _services.LeaderOf(partition) is var (leaderId, leaderEpoch)
+                && ShowLeader(partition, leaderId, leaderEpoch))
             {
-                ShowLeader(partition, leaderId, leaderEpoch);
+                _closesUntil = _table.Tick + ClosingTicks;
             }
         }
 
@@ -185,23 +205,31 @@ internal sealed class DiskMonitor : IDisposable
         }
     }
 
-    private void OnWithdrawn(Partition partition, bool wasLeader, int leaderId, int leaderEpoch)
+    private void OnWithdrawn(HandoverSender.Handover handover, int leaderId, int leaderEpoch)
     {
-        if (wasLeader)
+        if (!handover.View.IsLeader)
         {
-            ShowLeader(partition, leaderId, leaderEpoch);
+            return;
+        }
+
+        ShowLeader(handover.Partition, leaderId, leaderEpoch);
+        if (handover.Cause is { BlocksWrites: true })
+        {
             _closesUntil = _table.Tick + ClosingTicks;
-            _reclaims.Add(partition, leaderEpoch);
+            _reclaims.Add(handover.Partition, leaderEpoch);
         }
     }
 
-    private void ShowLeader(Partition partition, int leaderId, int leaderEpoch)
+    /// <summary>Returns false if the replica knows of that leader already.</summary>
+    private bool ShowLeader(Partition partition, int leaderId, int leaderEpoch)
     {
-        if (leaderId != _services.BrokerId && leaderEpoch > partition.View.LeaderEpoch)
+        bool isNews = leaderId != _services.BrokerId && leaderEpoch > partition.View.LeaderEpoch;
+        if (isNews)
         {
-            partition.ResignedEpoch = leaderEpoch - 1;
+            partition.Fitness.ResignedEpoch = leaderEpoch - 1;
             partition.ShowLeader(leaderId, leaderEpoch);
-            _closesUntil = _table.Tick + ClosingTicks;
         }
+
+        return isNews;
     }
 }

@@ -12,9 +12,9 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
     /// <summary>The controller writes the changes of a request as one batch, whose size is limited.</summary>
     public const int MaxPartitions = 5000;
 
-    public const short MaxVersion = 3;
+    private const short MaxVersion = 3;
     private const int UnsupportedPauseMs = 30_000;
-    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
 
     private bool _isPending;
     private long _pausedUntilMs = long.MinValue;
@@ -30,7 +30,7 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
             request, MaxVersion, RequestTimeout, result => strand.Post(() => OnResult(handovers, result, decided)));
     }
 
-    public static AlterPartitionRequest RequestOf(int brokerId, long brokerEpoch, List<Handover> handovers)
+    private static AlterPartitionRequest RequestOf(int brokerId, long brokerEpoch, List<Handover> handovers)
     {
         AlterPartitionRequest request = new() { BrokerId = brokerId, BrokerEpoch = brokerEpoch };
         foreach (IGrouping<Uuid, Handover> topic in handovers.GroupBy(static one => one.Partition.TopicId))
@@ -77,5 +77,9 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
 
     /// <summary>The request for one replica.</summary>
     /// <param name="View">Its role when the request was made.</param>
-    internal sealed record Handover(Partition Partition, ReplicaView View, HandoverData Data);
+    internal sealed record Handover(Partition Partition, ReplicaView View, HandoverData Data)
+    {
+        /// <summary>Null for a replica that takes its leadership back.</summary>
+        public StepBackCause? Cause { get; init; }
+    }
 }

@@ -33,8 +33,6 @@ internal sealed class StallServices
     /// <summary>Returns the leader of a replica in the latest metadata, or null.</summary>
     public required Func<Partition, (int Id, int Epoch)?> LeaderOf { get; init; }
 
-    public required Func<Partition, int> MinIsrOf { get; init; }
-
     /// <summary>Returns the active controller as this node's quorum knows it.</summary>
     public required Func<LeaderAndEpoch> QuorumLeader { get; init; }
 

@@ -6,12 +6,12 @@ using static KRaftSharp.Broker.Replication.Stalls.HandoverSender;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>Takes replicas that hang or have no room out of their ISR, if other replicas show that they can write.
-/// Belongs to the monitor's strand.</summary>
-/// <param name="withdrawn">Receives the replica, whether it led, and the current leader with its epoch.</param>
+/// <summary>Takes replicas with a <see cref="StepBackCause"/> out of their ISR, if others can take over. Belongs to the
+/// monitor's strand.</summary>
+/// <param name="withdrawn">Receives the handover, and the current leader with its epoch.</param>
 internal sealed class Withdrawals(
     StallServices services, Strand strand, StallTable table, HandoverSender sender,
-    Action<Partition, bool, int, int> withdrawn)
+    Action<Handover, int, int> withdrawn)
 {
     // An answer takes up to a tick, and is used at the next.
     private const int ResponseTicks = 2;
@@ -23,52 +23,81 @@ internal sealed class Withdrawals(
 
     public void OnTick()
     {
-        _withdrawn.RemoveWhere(static partition => !partition.IsStalled);
-        List<Stall> stalls = services.TimeoutMs == 0 ? [] : [.. table.Stalls, .. WithoutRoom()];
-        if (stalls.Count == 0)
+        _withdrawn.RemoveWhere(static partition => !partition.Fitness.IsHanging);
+        List<Unfit> unfit = [.. FindUnfit().Where(one => services.TimeoutMs > 0 || !one.Cause.BlocksWrites)];
+        if (unfit.Count == 0)
         {
             _answers.Clear();
             return;
         }
 
-        List<Stall> due = stalls.FindAll(
-            stall => stall.Ticks >= _timeoutTicks - ResponseTicks && !_withdrawn.Contains(stall.Partition));
+        unfit.RemoveAll(one => one.TicksLeft > ResponseTicks || _withdrawn.Contains(one.Partition));
         foreach (IGrouping<int, Partition> peer in
-            from stall in due
-            from replica in stall.Partition.View.Replicas
+            from one in unfit
+            where one.Cause.BlocksWrites
+            from replica in one.Partition.View.Replicas
             where replica != services.BrokerId
-            group stall.Partition by replica)
+            group one.Partition by replica)
         {
             Ask(peer.Key, peer);
         }
 
-        List<Handover> handovers =
-        [
-            .. due.Where(stall => stall.Ticks >= _timeoutTicks).Select(stall => HandoverOf(stall.Partition))
-                .Where(Helps)
-                .OrderByDescending(static handover => handover.View.IsLeader).Take(MaxPartitions),
-        ];
-        if (handovers.Count > 0 && sender.IsReady)
+        TrySend(unfit.Where(static one => one.TicksLeft <= 0), OnDecided);
+    }
+
+    /// <summary>Does not wait for the next tick, unless the cause needs answers of other brokers first.</summary>
+    /// <param name="done">Called once, with true if the replica has left.</param>
+    public void WithdrawNow(Partition partition, Action<bool> done)
+    {
+        if (partition.Fitness.Cause is not { BlocksWrites: false } cause
+            || !TrySend([new(partition, cause)], (handover, result) =>
+            {
+                OnDecided(handover, result);
+                done(result?.ErrorCode == ErrorCode.None);
+            }))
         {
-            // From here on, the controller may elect a successor that lacks what the hanging write brings.
-            handovers.FindAll(static one => one.View.IsLeader)
-                .ForEach(static one => one.Partition.ResignedEpoch = one.View.LeaderEpoch);
-            sender.Send(handovers, OnDecided);
+            done(false);
         }
     }
 
     private static (Uuid, int) KeyOf(Partition partition) => (partition.TopicId, partition.TopicPartition.Partition);
 
-    /// <summary>Returns true if others can take over. A full replica still serves reads and counts towards
-    /// min.insync.replicas, so it leaves only if acks=all is possible without it.</summary>
-    private bool Helps(Handover handover) => handover.Partition is { IsStalled: false, Space.IsLow: true }
-        ? handover.Data.Writable.Count(handover.View.Isr.Contains) >= services.MinIsrOf(handover.Partition)
-        : handover.Data.Writable.Count > 0;
+    private IEnumerable<Unfit> FindUnfit()
+    {
+        foreach (Stall stall in table.Stalls)
+        {
+            yield return new(stall.Partition, StepBackCause.Hanging, _timeoutTicks - stall.Ticks);
+        }
 
-    // They are due at once, because waiting makes no room.
-    private IEnumerable<Stall> WithoutRoom() => services.Partitions()
-        .Where(one => one.Space.IsBlocking && !one.IsStalled && one.View.Isr.Contains(services.BrokerId))
-        .Select(one => new Stall(one, _timeoutTicks, OwnTicks: 0));
+        foreach (Partition partition in services.Partitions())
+        {
+            if (partition.Fitness is { IsHanging: false, Cause: { } cause }
+                && partition.View.Isr.Contains(services.BrokerId))
+            {
+                yield return new(partition, cause);
+            }
+        }
+    }
+
+    private bool TrySend(IEnumerable<Unfit> due, Action<Handover, AlterPartitionResponse.PartitionData?> decided)
+    {
+        List<Handover> handovers =
+        [
+            .. due.Select(HandoverOf).OfType<Handover>()
+                .OrderByDescending(static handover => handover.View.IsLeader).Take(MaxPartitions),
+        ];
+        if (handovers.Count == 0 || !sender.IsReady)
+        {
+            return false;
+        }
+
+        // From here on, the controller may elect a successor that lacks what the hanging write brings. A leader that
+        // can write goes on until it has, or it would stop whenever the controller is out of reach.
+        handovers.FindAll(static one => one is { View.IsLeader: true, Cause.BlocksWrites: true })
+            .ForEach(static one => one.Partition.Fitness.ResignedEpoch = one.View.LeaderEpoch);
+        sender.Send(handovers, decided);
+        return true;
+    }
 
     private void Ask(int broker, IEnumerable<Partition> partitions)
     {
@@ -87,16 +116,21 @@ internal sealed class Withdrawals(
         }
     }
 
-    private Handover HandoverOf(Partition partition)
+    /// <summary>Returns null if the others cannot take over.</summary>
+    private Handover? HandoverOf(Unfit unfit)
     {
+        (Partition partition, StepBackCause cause, _) = unfit;
         ReplicaView view = partition.View;
-        List<int> writable =
-        [
-            .. view.Replicas.Where(replica => _answers.TryGetValue(replica, out var answer)
-                && table.Tick - answer.Tick <= ResponseTicks && answer.Writable.Contains(KeyOf(partition))),
-        ];
-        return new Handover(partition, view, new HandoverData { Writable = writable });
+        List<int> successors = cause.BlocksWrites
+            ? [.. view.Replicas.Where(replica => CanWrite(replica, partition))]
+            : partition.Fitness.Successors(view);
+        return partition.Fitness.CanLeave(cause, view, successors)
+            ? new Handover(partition, view, new HandoverData { Writable = successors }) { Cause = cause }
+            : null;
     }
+
+    private bool CanWrite(int replica, Partition partition) => _answers.TryGetValue(replica, out var answer)
+        && table.Tick - answer.Tick <= ResponseTicks && answer.Writable.Contains(KeyOf(partition));
 
     private void OnDecided(Handover handover, AlterPartitionResponse.PartitionData? result)
     {
@@ -105,15 +139,18 @@ internal sealed class Withdrawals(
         {
             _withdrawn.Add(partition);
             partition.Space.ForgetRefusal();
-            withdrawn(partition, handover.View.IsLeader, leaderId, epoch);
-            string cause = partition.Space.IsLow ? "its disk is full" : "its writes hang";
+            withdrawn(handover, leaderId, epoch);
+            string cause = handover.Cause!.Reason;
             services.Spawn(() =>
                 ReplicationLogMessages.Withdrew(services.Logger, partition.TopicPartition, cause, leaderId, epoch));
         }
-        else if (partition.View is { IsLeader: true, LeaderEpoch: var current } && current == partition.ResignedEpoch)
+        else if (partition.View is { IsLeader: true } view && view.LeaderEpoch == partition.Fitness.ResignedEpoch)
         {
             // Also without a result: a leader that cannot reach the controller continues, as in Kafka.
-            partition.ResignedEpoch = -1;
+            partition.Fitness.ResignedEpoch = -1;
         }
     }
+
+    /// <param name="TicksLeft">The time until it may leave.</param>
+    private readonly record struct Unfit(Partition Partition, StepBackCause Cause, long TicksLeft = 0);
 }

@@ -38,7 +38,10 @@ internal sealed class HandoverControl(ControllerState state)
         bool isFollowerLeaving = !request.IsReclaim && brokerId != partition.Leader;
 
         // A follower that leaves must help: its leader can write, and acks=all stays possible.
-        if (isFollowerLeaving ? !mayLead(partition.Leader) || isr.Length < MinIsr(topic, partition) : !isr.Any(mayLead))
+        bool helps = isFollowerLeaving
+            ? mayLead(partition.Leader) && IsrRules.CanSpare(isr, brokerId, MinIsr(topic, partition))
+            : isr.Any(mayLead);
+        if (!helps)
         {
             return (ErrorCode.IneligibleReplica, null);
         }

@@ -1,0 +1,12 @@
+namespace KRaftSharp.Quorum.Metadata;
+
+/// <summary>What brokers and the controller must agree on about an ISR.</summary>
+public static class IsrRules
+{
+    /// <summary>True if these members accept writes with acks=all without one replica.</summary>
+    /// <param name="members">Replicas that are in sync. They may include the one in question.</param>
+    /// <param name="replica">The replica in question.</param>
+    /// <param name="minIsr">min.insync.replicas, at most the number of replicas.</param>
+    public static bool CanSpare(IEnumerable<int> members, int replica, int minIsr) =>
+        members.Count(member => member != replica) >= minIsr;
+}

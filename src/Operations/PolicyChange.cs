@@ -42,7 +42,7 @@ internal sealed record PolicyChange(RetentionPolicy Before, RetentionPolicy Afte
 
         RetentionPolicy after = RetentionPolicy.Of(values);
         bool isAgeKnown = broker is not null || values.Exists(one => one is
-        { Name: RetentionPolicy.MsKey or "log." + RetentionPolicy.MsKey, Value: not null });
+        { Name: RetentionPolicy.MsKey or "log.retention.ms", Value: not null });
         return new(before, after, IsAgeUnknown: after.Deletes && !isAgeKnown);
     }
 

@@ -19,7 +19,12 @@ internal static class AssignorNames
     /// <summary>Checks the assignors of one kind of group. Returns the error, or null.</summary>
     public static string? Check(NodeConfig config, string kind)
     {
-        string key = $"group.{kind}.assignors";
+        string key = kind switch
+        {
+            "consumer" => "group.consumer.assignors",
+            "share" => "group.share.assignors",
+            _ => "group.streams.assignors",
+        };
         string[] known = [.. BuiltIn.Where(one => one.Kind == kind).Select(one => one.Name)];
         IReadOnlyList<string> entries = config.GetList(key);
         return entries.Select(Normalize).Intersect(known).Count() == entries.Count

@@ -5,22 +5,15 @@ namespace KRaftSharp.Broker.Config;
 /// <summary>The rules between a broker's group configs.</summary>
 internal static class GroupConfigRules
 {
-    private static readonly string[] Kinds = ["consumer", "share", "streams"];
-
     /// <summary>Returns the first error, as Kafka's text with the values added, or null.</summary>
     public static string? Validate(NodeConfig config)
     {
-        foreach (string kind in Kinds)
+        foreach ((string kind, string heartbeat, string session, string assignment) in GroupConfigs.Times)
         {
-            string? error = CheckRange(config, kind, "heartbeat.interval.ms")
-                ?? CheckRange(config, kind, "session.timeout.ms")
-                ?? (Value(config, kind, "heartbeat.interval.ms") < Value(config, kind, "session.timeout.ms")
-                    ? null
-                    : $"group.{kind}.heartbeat.interval.ms must be less than group.{kind}.session.timeout.ms "
-                        + $"({Value(config, kind, "heartbeat.interval.ms")}, "
-                        + $"{Value(config, kind, "session.timeout.ms")})")
-                ?? CheckRange(config, kind, "assignment.interval.ms")
-                ?? AssignorNames.Check(config, kind);
+            string? error = CheckRange(config, heartbeat) ?? CheckRange(config, session)
+                ?? CheckLess(
+                    config, GroupConfigs.BrokerKeysOf(heartbeat).Default, GroupConfigs.BrokerKeysOf(session).Default)
+                ?? CheckRange(config, assignment) ?? AssignorNames.Check(config, kind);
             if (error is not null)
             {
                 return error;
@@ -44,20 +37,21 @@ internal static class GroupConfigRules
             return $"{Tags} must not contain duplicate tag keys.";
         }
 
-        return CheckRange(config, "share", "record.lock.duration.ms")
+        return CheckRange(config, "share.record.lock.duration.ms")
             ?? CheckMax(config, "group.share.max.size", "group.share.max.share.sessions")
-            ?? CheckRange(config, "share", "delivery.count.limit")
-            ?? CheckRange(config, "share", "partition.max.record.locks")
+            ?? CheckRange(config, "share.delivery.count.limit")
+            ?? CheckRange(config, "share.partition.max.record.locks")
             ?? CheckMax(config, "group.streams.num.standby.replicas", "group.streams.max.standby.replicas")
             ?? CheckMax(config, "group.streams.min.task.offset.interval.ms", "group.streams.task.offset.interval.ms")
             ?? CheckMax(config, "group.streams.num.warmup.replicas", "group.streams.max.warmup.replicas");
     }
 
-    /// <summary>group.{kind}.min.{rest} &lt;= group.{kind}.{rest} &lt;= group.{kind}.max.{rest}.</summary>
-    private static string? CheckRange(NodeConfig config, string kind, string rest) =>
-        CheckMax(config, $"group.{kind}.min.{rest}", $"group.{kind}.max.{rest}")
-        ?? CheckMax(config, $"group.{kind}.min.{rest}", $"group.{kind}.{rest}")
-        ?? CheckMax(config, $"group.{kind}.{rest}", $"group.{kind}.max.{rest}");
+    /// <summary>Checks that the broker's default for a group config lies between its two bounds.</summary>
+    private static string? CheckRange(NodeConfig config, string name)
+    {
+        (string? min, string key, string? max) = GroupConfigs.BrokerKeysOf(name);
+        return CheckMax(config, min!, max!) ?? CheckMax(config, min!, key) ?? CheckMax(config, key, max!);
+    }
 
     private static string? CheckMax(NodeConfig config, string smaller, string greater) =>
         config.GetLong(smaller) <= config.GetLong(greater)
@@ -65,5 +59,8 @@ internal static class GroupConfigRules
             : $"{greater} must be greater than or equal to {smaller} "
                 + $"({config.GetLong(greater)}, {config.GetLong(smaller)})";
 
-    private static long Value(NodeConfig config, string kind, string rest) => config.GetLong($"group.{kind}.{rest}");
+    private static string? CheckLess(NodeConfig config, string smaller, string greater) =>
+        config.GetLong(smaller) < config.GetLong(greater)
+            ? null
+            : $"{smaller} must be less than {greater} ({config.GetLong(smaller)}, {config.GetLong(greater)})";
 }

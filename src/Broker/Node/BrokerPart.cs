@@ -93,7 +93,7 @@ internal sealed class BrokerPart
             _forwarding, forwarder, new TopicDefaults(core.Config, core.Peers), environment.Time, core.Conditions);
         _shares = new SharePart(core, _replicas, _groups.Coordinator, Creator);
         _telemetry = new TelemetryPart(core);
-        _quotas = new ClientQuotas(NodeOptionsFactory.Windows(core.Config, "quota"), environment.Time);
+        _quotas = new ClientQuotas(NodeOptionsFactory.ClientWindows(core.Config), environment.Time);
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
         _repairs = new ReplicaRepairs(new RepairServices(
             _replicas, _logs, new BrokerRequests(core.Peers, "repair", RepairTimeout), _stalls.Monitor.WithdrawAsync,

@@ -51,17 +51,17 @@ internal sealed class CleanerPart : IMetadataSubscriber
 
     private CleanerOptions OptionsOf(ConfigsImage configs)
     {
-        string Text(string name) => _configs.BrokerValue(configs, "log.cleaner." + name)!;
+        string Text(string name) => _configs.BrokerValue(configs, name)!;
         double Number(string name) => double.Parse(Text(name), CultureInfo.InvariantCulture);
         return new CleanerOptions
         {
-            IsEnabled = bool.Parse(Text("enable")),
-            Threads = (int)Number("threads"),
-            DedupeBufferBytes = long.Parse(Text("dedupe.buffer.size"), CultureInfo.InvariantCulture),
-            LoadFactor = Number("io.buffer.load.factor"),
-            IoBufferBytes = (int)Number("io.buffer.size"),
-            MaxBytesPerSecond = Number("io.max.bytes.per.second"),
-            BackoffMs = long.Parse(Text("backoff.ms"), CultureInfo.InvariantCulture),
+            IsEnabled = bool.Parse(Text("log.cleaner.enable")),
+            Threads = (int)Number("log.cleaner.threads"),
+            DedupeBufferBytes = long.Parse(Text("log.cleaner.dedupe.buffer.size"), CultureInfo.InvariantCulture),
+            LoadFactor = Number("log.cleaner.io.buffer.load.factor"),
+            IoBufferBytes = (int)Number("log.cleaner.io.buffer.size"),
+            MaxBytesPerSecond = Number("log.cleaner.io.max.bytes.per.second"),
+            BackoffMs = long.Parse(Text("log.cleaner.backoff.ms"), CultureInfo.InvariantCulture),
         };
     }
 }

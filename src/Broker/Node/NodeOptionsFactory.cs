@@ -53,7 +53,8 @@ internal static class NodeOptionsFactory
             UncleanElectionIntervalMs = config.GetLong("unclean.leader.election.interval.ms"),
             InterBrokerListenerName = config.InterBrokerListener,
             InternalTopics = TopicDefaults.OwnTopics,
-            MutationWindows = Windows(config, "controller.quota"),
+            MutationWindows = QuotaWindows.OfSeconds(
+                config.GetInt("controller.quota.window.num"), config.GetInt("controller.quota.window.size.seconds")),
             Tokens = new DelegationTokenOptions
             {
                 SecretKey = config.GetString("delegation.token.secret.key") ?? "",
@@ -94,7 +95,8 @@ internal static class NodeOptionsFactory
         FetchMaxBytes = config.GetInt("fetch.max.bytes"),
         HasRackAwareReads = ReplicaSelectorConfig.IsRackAware(config),
         FetchSessionCacheSlots = config.GetInt("max.incremental.fetch.session.cache.slots"),
-        ThrottleWindows = Windows(config, "replication.quota"),
+        ThrottleWindows = QuotaWindows.OfSeconds(
+            config.GetInt("replication.quota.window.num"), config.GetInt("replication.quota.window.size.seconds")),
     };
 
     public static Func<MetadataImage, int> FetcherCount(NodeConfig config)
@@ -106,7 +108,7 @@ internal static class NodeOptionsFactory
                 : 1;
     }
 
-    /// <summary>Reads PREFIX.window.num and PREFIX.window.size.seconds.</summary>
-    public static QuotaWindows Windows(NodeConfig config, string prefix) => QuotaWindows.OfSeconds(
-        config.GetInt(prefix + ".window.num"), config.GetInt(prefix + ".window.size.seconds"));
+    /// <summary>Reads the windows of the quotas for clients and connections.</summary>
+    public static QuotaWindows ClientWindows(NodeConfig config) =>
+        QuotaWindows.OfSeconds(config.GetInt("quota.window.num"), config.GetInt("quota.window.size.seconds"));
 }

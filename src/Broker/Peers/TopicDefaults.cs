@@ -48,18 +48,26 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
             _ => null,
         };
 
-        CreateTopicsRequest.CreatableTopic OfCoordinator(params (string, string)[] configs) =>
-            PeerMessages.NewTopic(
-                name, config.GetInt(KeyOf(name, "num.partitions")), config.GetInt(KeyOf(name, "replication.factor")),
-                [.. configs, ("segment.bytes", Text(config.GetInt(KeyOf(name, "segment.bytes"))))]);
+        CreateTopicsRequest.CreatableTopic OfCoordinator(params (string, string)[] configs)
+        {
+            (string partitions, string replicas, string segmentBytes) = KeysOf(name);
+            return PeerMessages.NewTopic(
+                name, config.GetInt(partitions), config.GetInt(replicas),
+                [.. configs, ("segment.bytes", Text(config.GetInt(segmentBytes)))]);
+        }
     }
 
-    /// <summary>Returns the broker's key for a setting of a coordinator's topic.</summary>
-    public static string KeyOf(string topic, string setting) => topic switch
+    /// <summary>Returns the broker's keys for the settings of a coordinator's topic.</summary>
+    public static (string Partitions, string Replicas, string SegmentBytes) KeysOf(string topic) => topic switch
     {
-        TopicNames.ConsumerOffsets => "offsets.topic." + setting,
-        TopicNames.TransactionState => "transaction.state.log." + setting,
-        TopicNames.ShareGroupState => "share.coordinator.state.topic." + setting,
+        TopicNames.ConsumerOffsets =>
+            ("offsets.topic.num.partitions", "offsets.topic.replication.factor", "offsets.topic.segment.bytes"),
+        TopicNames.TransactionState => (
+            "transaction.state.log.num.partitions", "transaction.state.log.replication.factor",
+            "transaction.state.log.segment.bytes"),
+        TopicNames.ShareGroupState => (
+            "share.coordinator.state.topic.num.partitions", "share.coordinator.state.topic.replication.factor",
+            "share.coordinator.state.topic.segment.bytes"),
         _ => throw new ArgumentOutOfRangeException(nameof(topic), topic, "no coordinator has this topic"),
     };
 
@@ -78,7 +86,7 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
     /// <summary>Says that a coordinator's topic needs more brokers than are registered. Otherwise null.</summary>
     public string? FindShortage(string name)
     {
-        (string key, int brokers) = (KeyOf(name, "replication.factor"), peers.Image.Cluster.Brokers.Count);
+        (string key, int brokers) = (KeysOf(name).Replicas, peers.Image.Cluster.Brokers.Count);
         return config.GetInt(key) > brokers
             ? $"{key} is {config.GetInt(key)}, but the cluster has {brokers} {(brokers == 1 ? "broker" : "brokers")}, "
                 + $"so {name} cannot be created"

@@ -10,27 +10,30 @@ namespace KRaftSharp.Protocol.Security;
 /// read for each assertion, so they can be replaced. Thread-safe.</summary>
 internal sealed class OAuthAssertion(Func<string, string?> config)
 {
-    private const string Prefix = "sasl.oauthbearer.assertion.";
-
-    private readonly string? _keyFile = config(Prefix + "private.key.file");
-    private readonly string? _passphrase = config(Prefix + "private.key.passphrase");
-    private readonly string? _templateFile = config(Prefix + "template.file");
-    private readonly string _algorithm = config(Prefix + "algorithm")?.ToUpperInvariant() ?? "RS256";
-    private readonly long _validSeconds = (long)OAuthHttp.Number(config, Prefix + "claim.exp.seconds", 300);
-    private readonly long _earlySeconds = (long)OAuthHttp.Number(config, Prefix + "claim.nbf.seconds", 60);
-    private readonly bool _hasId = bool.TryParse(config(Prefix + "claim.jti.include"), out bool isSet) && isSet;
+    private readonly string? _keyFile = config("sasl.oauthbearer.assertion.private.key.file");
+    private readonly string? _passphrase = config("sasl.oauthbearer.assertion.private.key.passphrase");
+    private readonly string? _templateFile = config("sasl.oauthbearer.assertion.template.file");
+    private readonly string _algorithm = config("sasl.oauthbearer.assertion.algorithm")?.ToUpperInvariant() ?? "RS256";
+    private readonly long _validSeconds =
+        (long)OAuthHttp.Number(config, "sasl.oauthbearer.assertion.claim.exp.seconds", 300);
+    private readonly long _earlySeconds =
+        (long)OAuthHttp.Number(config, "sasl.oauthbearer.assertion.claim.nbf.seconds", 60);
+    private readonly bool _hasId =
+        bool.TryParse(config("sasl.oauthbearer.assertion.claim.jti.include"), out bool isSet) && isSet;
     private readonly (string Name, string? Value)[] _claims =
     [
-        ("iss", config(Prefix + "claim.iss")), ("sub", config(Prefix + "claim.sub")),
-        ("aud", config(Prefix + "claim.aud")),
+        ("iss", config("sasl.oauthbearer.assertion.claim.iss")),
+        ("sub", config("sasl.oauthbearer.assertion.claim.sub")),
+        ("aud", config("sasl.oauthbearer.assertion.claim.aud")),
     ];
 
     /// <summary>Returns the source of assertions, or null if the config describes none (KIP-1258).</summary>
     public static Func<DateTimeOffset, string>? From(Func<string, string?> config, bool isRequired) =>
-        config(Prefix + "file") switch
+        config("sasl.oauthbearer.assertion.file") switch
         {
             { } file => _ => KeyStores.ReadText(file),
-            null when isRequired || config(Prefix + "claim.iss") is not null => new OAuthAssertion(config).Create,
+            null when isRequired || config("sasl.oauthbearer.assertion.claim.iss") is not null =>
+                new OAuthAssertion(config).Create,
             null => null,
         };
 
@@ -66,19 +69,20 @@ internal sealed class OAuthAssertion(Func<string, string?> config)
         catch (Exception error) when (
             error is JsonException or InvalidOperationException or CryptographicException or ArgumentException)
         {
-            throw new SecurityConfigException($"the key or template of {Prefix}* is invalid: {error.Message}", error);
+            throw new SecurityConfigException(
+                $"the key or template of sasl.oauthbearer.assertion.* is invalid: {error.Message}", error);
         }
     }
 
     private byte[] Sign(byte[] content)
     {
         string pem = KeyStores.ReadText(
-            _keyFile ?? throw new SecurityConfigException($"{Prefix}private.key.file is not set"));
+            _keyFile ?? throw new SecurityConfigException("sasl.oauthbearer.assertion.private.key.file is not set"));
         using AsymmetricAlgorithm key = _algorithm switch
         {
             "RS256" => RSA.Create(),
             "ES256" => ECDsa.Create(),
-            _ => throw new SecurityConfigException($"{Prefix}algorithm must be RS256 or ES256"),
+            _ => throw new SecurityConfigException("sasl.oauthbearer.assertion.algorithm must be RS256 or ES256"),
         };
         if (_passphrase is null)
         {

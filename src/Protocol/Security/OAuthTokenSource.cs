@@ -35,12 +35,15 @@ public sealed class OAuthTokenSource
         if (!_endpoint.IsFile)
         {
             (_http, _grant) = (new OAuthHttp(config, options), new OAuthGrant(config, options));
-            _backoff = ((long)Login("retry.backoff.ms", 100), (long)Login("retry.backoff.max.ms", 10_000));
-            _refresh = (Login("refresh.window.factor", 0.8), Login("refresh.window.jitter", 0.05),
-                Login("refresh.min.period.seconds", 60), Login("refresh.buffer.seconds", 300));
+            _backoff = (
+                (long)Login("sasl.login.retry.backoff.ms", 100),
+                (long)Login("sasl.login.retry.backoff.max.ms", 10_000));
+            _refresh = (
+                Login("sasl.login.refresh.window.factor", 0.8), Login("sasl.login.refresh.window.jitter", 0.05),
+                Login("sasl.login.refresh.min.period.seconds", 60), Login("sasl.login.refresh.buffer.seconds", 300));
         }
 
-        double Login(string key, double otherwise) => OAuthHttp.Number(config, "sasl.login." + key, otherwise);
+        double Login(string key, double otherwise) => OAuthHttp.Number(config, key, otherwise);
     }
 
     /// <summary>The latest error of the endpoint, while no token is valid. It explains a timeout.</summary>

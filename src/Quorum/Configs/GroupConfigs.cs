@@ -12,21 +12,39 @@ public static class GroupConfigs
     /// <summary>The keys whose minimum or maximum is a broker config.</summary>
     private static readonly (string Name, string? Min, string? Max)[] Bounded =
     [
-        Bounds("consumer", "heartbeat.interval.ms"),
-        Bounds("consumer", "session.timeout.ms"),
-        Bounds("consumer", "assignment.interval.ms"),
-        Bounds("share", "heartbeat.interval.ms"),
-        Bounds("share", "session.timeout.ms"),
-        Bounds("share", "record.lock.duration.ms"),
-        Bounds("share", "delivery.count.limit"),
-        Bounds("share", "partition.max.record.locks"),
-        Bounds("share", "assignment.interval.ms"),
-        Bounds("streams", "heartbeat.interval.ms"),
-        Bounds("streams", "session.timeout.ms"),
+        ("consumer.heartbeat.interval.ms",
+            "group.consumer.min.heartbeat.interval.ms", "group.consumer.max.heartbeat.interval.ms"),
+        ("consumer.session.timeout.ms",
+            "group.consumer.min.session.timeout.ms", "group.consumer.max.session.timeout.ms"),
+        ("consumer.assignment.interval.ms",
+            "group.consumer.min.assignment.interval.ms", "group.consumer.max.assignment.interval.ms"),
+        ("share.heartbeat.interval.ms",
+            "group.share.min.heartbeat.interval.ms", "group.share.max.heartbeat.interval.ms"),
+        ("share.session.timeout.ms", "group.share.min.session.timeout.ms", "group.share.max.session.timeout.ms"),
+        ("share.record.lock.duration.ms",
+            "group.share.min.record.lock.duration.ms", "group.share.max.record.lock.duration.ms"),
+        ("share.delivery.count.limit", "group.share.min.delivery.count.limit", "group.share.max.delivery.count.limit"),
+        ("share.partition.max.record.locks",
+            "group.share.min.partition.max.record.locks", "group.share.max.partition.max.record.locks"),
+        ("share.assignment.interval.ms",
+            "group.share.min.assignment.interval.ms", "group.share.max.assignment.interval.ms"),
+        ("streams.heartbeat.interval.ms",
+            "group.streams.min.heartbeat.interval.ms", "group.streams.max.heartbeat.interval.ms"),
+        ("streams.session.timeout.ms", "group.streams.min.session.timeout.ms", "group.streams.max.session.timeout.ms"),
         ("streams.num.standby.replicas", null, "group.streams.max.standby.replicas"),
-        Bounds("streams", "assignment.interval.ms"),
+        ("streams.assignment.interval.ms",
+            "group.streams.min.assignment.interval.ms", "group.streams.max.assignment.interval.ms"),
         ("streams.task.offset.interval.ms", "group.streams.min.task.offset.interval.ms", null),
         ("streams.num.warmup.replicas", null, "group.streams.max.warmup.replicas"),
+    ];
+
+    /// <summary>The times of each kind of group.</summary>
+    public static IReadOnlyList<(string Kind, string Heartbeat, string Session, string Assignment)> Times { get; } =
+    [
+        ("consumer", "consumer.heartbeat.interval.ms", "consumer.session.timeout.ms",
+            "consumer.assignment.interval.ms"),
+        ("share", "share.heartbeat.interval.ms", "share.session.timeout.ms", "share.assignment.interval.ms"),
+        ("streams", "streams.heartbeat.interval.ms", "streams.session.timeout.ms", "streams.assignment.interval.ms"),
     ];
 
     public static ConfigTable All { get; } = new(GroupConfigTable.Keys);
@@ -81,8 +99,12 @@ public static class GroupConfigs
         return value;
     }
 
-    private static (string Name, string? Min, string? Max) Bounds(string kind, string rest) =>
-        ($"{kind}.{rest}", $"group.{kind}.min.{rest}", $"group.{kind}.max.{rest}");
+    /// <summary>Returns the broker's keys for the bounds of a group config, and its key for the default.</summary>
+    public static (string? Min, string Default, string? Max) BrokerKeysOf(string name)
+    {
+        (_, string? min, string? max) = Array.Find(Bounded, one => one.Name == name);
+        return (min, All[name].Synonyms[0].Name, max);
+    }
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
@@ -123,10 +145,8 @@ public static class GroupConfigs
 
     private static string? CheckSessions(IReadOnlyDictionary<string, string> configs, Func<string, string?> broker)
     {
-        foreach (string kind in new[] { "consumer", "share", "streams" })
+        foreach ((_, string heartbeat, string session, _) in Times)
         {
-            string session = $"{kind}.session.timeout.ms";
-            string heartbeat = $"{kind}.heartbeat.interval.ms";
             if (!configs.ContainsKey(session) && !configs.ContainsKey(heartbeat))
             {
                 continue;
@@ -137,7 +157,7 @@ public static class GroupConfigs
                 return $"{session} must be greater than {heartbeat}";
             }
 
-            int Value(string name) => Number(configs.GetValueOrDefault(name) ?? broker($"group.{name}")!);
+            int Value(string name) => Number(configs.GetValueOrDefault(name) ?? broker(BrokerKeysOf(name).Default)!);
         }
 
         return null;

@@ -9,7 +9,11 @@ internal static class BitnamiQuorum
     private const string OffsetsFactor = "offsets.topic.replication.factor";
     private const int KafkaFactor = 3;
 
-    private static readonly string[] CoordinatorTopics = ["transaction.state.log", "share.coordinator.state.topic"];
+    private static readonly (string Factor, string MinIsr)[] CoordinatorKeys =
+    [
+        ("transaction.state.log.replication.factor", "transaction.state.log.min.isr"),
+        ("share.coordinator.state.topic.replication.factor", "share.coordinator.state.topic.min.isr"),
+    ];
 
     /// <summary>Parses KAFKA_INITIAL_CONTROLLERS. Returns null if it is unset.</summary>
     /// <exception cref="NodeConfigException">It is malformed, or names other nodes than the voters.</exception>
@@ -80,12 +84,12 @@ internal static class BitnamiQuorum
 
         int factor = given.Number(OffsetsFactor) ?? (brokers is > 0 and < KafkaFactor ? brokers : KafkaFactor);
         given.Properties.TryAdd(OffsetsFactor, $"{factor}");
-        foreach (string topic in CoordinatorTopics)
+        foreach ((string factorKey, string minIsrKey) in CoordinatorKeys)
         {
-            given.Properties.TryAdd($"{topic}.replication.factor", $"{factor}");
-            if (given.Number($"{topic}.replication.factor") < KafkaFactor)
+            given.Properties.TryAdd(factorKey, $"{factor}");
+            if (given.Number(factorKey) < KafkaFactor)
             {
-                given.Properties.TryAdd($"{topic}.min.isr", "1");
+                given.Properties.TryAdd(minIsrKey, "1");
             }
         }
     }

@@ -57,7 +57,7 @@ internal sealed class BitnamiTls(GivenKeys given, BitnamiVariables variables, IC
             }
         }
 
-        AddPassword("ssl.keystore.");
+        AddPassword("ssl.keystore.location", "ssl.keystore.type", "ssl.keystore.password");
         if (given["ssl.keystore.key"]?.Contains("ENCRYPTED", StringComparison.Ordinal) != false)
         {
             Add("ssl.key.password", Password);
@@ -74,14 +74,14 @@ internal sealed class BitnamiTls(GivenKeys given, BitnamiVariables variables, IC
                 variables["tls.truststore.file"] ?? Find(isPem ? "kafka.truststore.pem" : "kafka.truststore.jks"));
         }
 
-        AddPassword("ssl.truststore.");
+        AddPassword("ssl.truststore.location", "ssl.truststore.type", "ssl.truststore.password");
     }
 
-    private void AddPassword(string store)
+    private void AddPassword(string location, string type, string password)
     {
-        if (given[store + "location"] is not null && given[store + "type"]?.ToUpperInvariant() != "PEM")
+        if (given[location] is not null && given[type]?.ToUpperInvariant() != "PEM")
         {
-            Add(store + "password", Password);
+            Add(password, Password);
         }
     }
 

@@ -221,7 +221,7 @@ public sealed class KafkaServer : IAsyncDisposable
         ListenerLimits limits = LimitsOf(config);
         return new ListenerServices(
             limits, new RequestMemory(kind, _services.Time, limits.QueuedMaxRequestBytes),
-            new ConnectionQuota(new ConnectionRates(NodeOptionsFactory.Windows(config, "quota"), brokers), brokers)
+            new ConnectionQuota(new ConnectionRates(NodeOptionsFactory.ClientWindows(config), brokers), brokers)
             {
                 // Clients must not shut out the connections of the quorum.
                 Disk = kind == ListenerKind.Broker ? _services.Storage as DiskStorage : null,

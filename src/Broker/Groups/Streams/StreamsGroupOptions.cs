@@ -26,14 +26,14 @@ internal readonly struct StreamsGroupOptions(GroupConfigReader configs, string g
     public long AcceptableRecoveryLag => configs.Long(groupId, "streams.acceptable.recovery.lag");
 
     /// <summary>The client tags that are required to spread the replicas of a task.</summary>
-    public IReadOnlyList<string> RequiredTags => configs.List(groupId, "streams." + RackTags);
+    public IReadOnlyList<string> RequiredTags => configs.List(groupId, "streams.rack.aware.assignment.tags");
 
     /// <summary>Returns the configs whose change triggers a new assignment.</summary>
     public ImmutableSortedDictionary<string, string> ForAssignment()
     {
         ImmutableSortedDictionary<string, string> chosen = NoConfigs.Add(
             StandbyReplicas,
-            configs.Int(groupId, "streams." + StandbyReplicas).ToString(CultureInfo.InvariantCulture));
+            configs.Int(groupId, "streams.num.standby.replicas").ToString(CultureInfo.InvariantCulture));
         IReadOnlyList<string> tags = RequiredTags;
         return tags.Count == 0 ? chosen : chosen.Add(RackTags, string.Join(",", tags));
     }

@@ -9,16 +9,15 @@ namespace KRaftSharp.Broker.Replication.Throttling;
 /// <summary>Limits the replication rate of the replicas listed in topic configs, on the leader or follower side
 /// (KIP-73). In-sync replicas are never delayed.</summary>
 /// <remarks>Thread-safe. Nothing is measured while no topic names a replica of this broker.</remarks>
-/// <param name="side">The prefix of the config keys: "leader" or "follower".</param>
-internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindows windows)
+/// <param name="rateKey">The broker config with the limit.</param>
+/// <param name="replicasKey">The topic config that names the replicas.</param>
+internal sealed class ReplicationThrottle(string rateKey, string replicasKey, int brokerId, QuotaWindows windows)
 {
     private const string All = "*";
 
     // The credit and the debt of the shares. They only smooth: the limit itself is Kafka's, over its windows.
     private const int MaxCarriedMs = 20;
 
-    private readonly string _rateKey = side + ".replication.throttled.rate";
-    private readonly string _replicasKey = side + ".replication.throttled.replicas";
     private readonly Lock _lock = new();
     private readonly SampledRate _measured = new(windows, isFullFromStart: false);
     private volatile IReadOnlyDictionary<string, IReadOnlySet<int>?> _topics =
@@ -61,7 +60,7 @@ internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindow
         foreach (ConfigResource resource in delta.ChangedConfigs.Where(one => one.Type == ConfigResourceType.Topic))
         {
             topics.Remove(resource.Name);
-            if (image.Configs.For(resource).TryGetValue(_replicasKey, out string? text))
+            if (image.Configs.For(resource).TryGetValue(replicasKey, out string? text))
             {
                 topics[resource.Name] = ReplicasIn(text);
             }
@@ -113,8 +112,8 @@ internal sealed class ReplicationThrottle(string side, int brokerId, QuotaWindow
 
     private long RateIn(ConfigsImage configs)
     {
-        string? text = configs.For(ConfigResource.Broker(brokerId)).GetValueOrDefault(_rateKey)
-            ?? configs.For(ConfigResource.DefaultBroker).GetValueOrDefault(_rateKey);
+        string? text = configs.For(ConfigResource.Broker(brokerId)).GetValueOrDefault(rateKey)
+            ?? configs.For(ConfigResource.DefaultBroker).GetValueOrDefault(rateKey);
         return long.TryParse(text, CultureInfo.InvariantCulture, out long rate) ? rate : long.MaxValue;
     }
 

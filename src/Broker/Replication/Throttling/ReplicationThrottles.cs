@@ -6,9 +6,11 @@ namespace KRaftSharp.Broker.Replication.Throttling;
 /// <summary>Both sides of the replication throttle of one broker.</summary>
 internal sealed class ReplicationThrottles(int brokerId, QuotaWindows windows)
 {
-    public ReplicationThrottle Leader { get; } = new("leader", brokerId, windows);
+    public ReplicationThrottle Leader { get; } =
+        new("leader.replication.throttled.rate", "leader.replication.throttled.replicas", brokerId, windows);
 
-    public ReplicationThrottle Follower { get; } = new("follower", brokerId, windows);
+    public ReplicationThrottle Follower { get; } =
+        new("follower.replication.throttled.rate", "follower.replication.throttled.replicas", brokerId, windows);
 
     public void Update(MetadataDelta delta, MetadataImage image)
     {

@@ -66,8 +66,10 @@ internal sealed class TlsStores
     /// <exception cref="SecurityConfigException">A store cannot be read, or cannot complete a handshake.</exception>
     public static TlsStores Load(ListenerConfig config, TrialHandshake? trial)
     {
-        CheckKeys(config, "ssl.keystore.", "key");
-        CheckKeys(config, "ssl.truststore.", "certificates");
+        CheckKeys(config, "ssl.keystore.type", KeyStores.KeyStoreLocation, "ssl.keystore.password", "ssl.keystore.key");
+        CheckKeys(
+            config, "ssl.truststore.type", KeyStores.TrustStoreLocation, "ssl.truststore.password",
+            "ssl.truststore.certificates");
         config.Require(
             string.IsNullOrEmpty(config.GetString("ssl.key.password"))
                 || config.GetString("ssl.keystore.key") is not { Length: > 0 } pem || pem.Contains("ENCRYPTED"),
@@ -158,16 +160,16 @@ internal sealed class TlsStores
     }
 
     // A password without a trust store is a misspelled location, and the node would trust the system's authorities.
-    private static void CheckKeys(ListenerConfig config, string store, string inline)
+    private static void CheckKeys(
+        ListenerConfig config, string typeKey, string location, string password, string inline)
     {
-        string? type = config.GetString(store + "type")?.ToUpperInvariant();
-        bool isTypeSet = config.NameOf(store + "type") != store + "type" || config.Node.IsSet(store + "type");
-        config.Require(
-            type is "JKS" or "JCEKS" or "PKCS12" or "PEM", store + "type", "it must be JKS, JCEKS, PKCS12 or PEM");
-        config.Require(type == "PEM" || !isTypeSet || !Has(inline), store + "type", $"{store}{inline} needs PEM");
-        config.Require(!Has("password") || Has("location"), store + "password", $"{store}location is not set");
-        config.Require(!Has("password") || type != "PEM", store + "password", "a PEM store has no password");
+        string? type = config.GetString(typeKey)?.ToUpperInvariant();
+        bool isTypeSet = config.NameOf(typeKey) != typeKey || config.Node.IsSet(typeKey);
+        config.Require(type is "JKS" or "JCEKS" or "PKCS12" or "PEM", typeKey, "it must be JKS, JCEKS, PKCS12 or PEM");
+        config.Require(type == "PEM" || !isTypeSet || !Has(inline), typeKey, $"{inline} needs PEM");
+        config.Require(!Has(password) || Has(location), password, $"{location} is not set");
+        config.Require(!Has(password) || type != "PEM", password, "a PEM store has no password");
 
-        bool Has(string key) => !string.IsNullOrEmpty(config.GetString(store + key));
+        bool Has(string key) => !string.IsNullOrEmpty(config.GetString(key));
     }
 }

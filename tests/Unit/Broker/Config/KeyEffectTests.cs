@@ -11,11 +11,12 @@ public sealed class KeyEffectTests
 {
     private const string KafkaClass = "org.apache.kafka.common.security.authenticator.DefaultLogin";
 
-    // These files declare, validate or list keys, which is no effect.
+    // These files declare, validate, list or set keys, which is no effect.
     private static readonly string[] NotReaders =
     [
         "ConfigTable.cs", "ConfigRules.cs", "/ConfigChecks.cs", "/GroupConfigs.cs", "/OwnConfigs.cs", "/IgnoredKeys.cs",
         "/UnsupportedFeatures.cs", "/ConfigWarnings.cs", "/ServerDefaults.cs", "/BrokerConfigs.cs",
+        "/AssignorNames.cs", "/BitnamiQuorum.cs", "/BitnamiTls.cs",
     ];
 
     private static readonly string[] Readers =
@@ -51,6 +52,8 @@ public sealed class KeyEffectTests
     [Theory]
     [InlineData("initial.broker.registration.timeout.ms", "initial.broker.registration.timeout.ms")]
     [InlineData("config.providers", "config.providers")]
+    [InlineData("log.cleaner.backoff.ms", "log.cleaner.backoff.ms")]
+    [InlineData("transaction.state.log.min.isr", "transaction.state.log.min.isr")]
     [InlineData("preallocate", "log.preallocate")]
     public void SilentKeys_ReaderRemoved_FindsTheKey(string removed, string expected) =>
         Assert.Contains(expected, SilentKeys(ReadKeys(removed)));
@@ -98,8 +101,8 @@ public sealed class KeyEffectTests
         return read;
     }
 
-    // The string literals of a file, alone and joined at a dot, and the constants of OwnConfigs that it uses.
-    private static IEnumerable<string> NamesIn(string file)
+    // The string literals of a file, and the constants of OwnConfigs that it uses. So a key must be written whole.
+    private static HashSet<string> NamesIn(string file)
     {
         HashSet<string> names = [];
         foreach (SyntaxToken token in SourceTree.Parse(file).DescendantTokens())
@@ -113,13 +116,8 @@ public sealed class KeyEffectTests
             {
                 names.Add(own);
             }
-            else if (token.Text == "Windows")
-            {
-                // The method of this name appends these to its argument.
-                names.UnionWith([".window.num", ".window.size.seconds"]);
-            }
         }
 
-        return names.Concat(from a in names from b in names where a.EndsWith('.') || b.StartsWith('.') select a + b);
+        return names;
     }
 }

@@ -12,7 +12,7 @@ namespace KRaftSharp.Tests.Unit.Broker.Replication;
 /// <summary>The selection and the rate of throttled replicas (KIP-73).</summary>
 public sealed class ReplicationThrottleTests
 {
-    private readonly ReplicationThrottle _throttle = new("leader", 2, QuotaWindows.Default);
+    private readonly ReplicationThrottle _throttle = new ReplicationThrottles(2, QuotaWindows.Default).Leader;
     private MetadataImage _image = MetadataImage.Empty;
 
     [Fact]

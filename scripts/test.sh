@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds with the analyzers, runs all tests, and checks the format and the newer scripts: scripts/test.sh [OPTIONS]
-#   --quick         only the unit tests and the fast properties, in about a minute
+#   --quick         only the unit tests and the fast properties
 #   --filter TEXT   only the tests whose full name contains TEXT
 # With an option, it builds only the projects of those tests, without the analyzers.
 # Tests and checks whose program is missing are left out, and named. With CI=true, they fail the run.

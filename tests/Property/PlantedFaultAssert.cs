@@ -4,10 +4,12 @@ namespace KRaftSharp.Tests.Property;
 internal static class PlantedFaultAssert
 {
     /// <param name="run">Runs one seed and returns its violations, or null.</param>
-    public static void CaughtBy(string property, int seeds, Func<ulong, string?> run)
+    /// <param name="first">The seed to begin with. A slow search names the one that it writes to the test's output.
+    /// </param>
+    public static void CaughtBy(string property, int seeds, Func<ulong, string?> run, int first = 0)
     {
         List<string> others = [];
-        for (int seed = 0; seed < seeds; seed++)
+        foreach (int seed in Enumerable.Range(first, seeds).Select(seed => seed % seeds))
         {
             if (run((ulong)seed) is not { Length: > 0 } violation)
             {
@@ -16,6 +18,7 @@ internal static class PlantedFaultAssert
 
             if (violation.Contains(property, StringComparison.Ordinal))
             {
+                TestContext.Current.TestOutputHelper?.WriteLine($"caught by seed {seed}");
                 return;
             }
 

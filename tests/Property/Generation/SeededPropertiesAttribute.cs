@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using FsCheck.Xunit;
 
 [assembly: KRaftSharp.Tests.Property.Generation.SeededProperties]
@@ -8,5 +9,7 @@ namespace KRaftSharp.Tests.Property.Generation;
 [AttributeUsage(AttributeTargets.Assembly)]
 internal sealed class SeededPropertiesAttribute : PropertiesAttribute
 {
-    public SeededPropertiesAttribute() => Replay = GeneratedValues.Seed;
+    public SeededPropertiesAttribute(
+        [CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
+        : base(sourceFilePath, sourceLineNumber) => Replay = GeneratedValues.Seed;
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Epochs;
@@ -113,7 +114,7 @@ internal sealed class LogModel
             }
         }
 
-        Assert.Equal(expected, found);
+        Assert.Equal<byte>(CollectionsMarshal.AsSpan(expected), CollectionsMarshal.AsSpan(found));
     }
 
     private void CheckRead(PartitionLog log, long offset, Prng random)

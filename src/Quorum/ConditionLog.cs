@@ -17,7 +17,7 @@ public static partial class ConditionLog
         }
         else
         {
-            LogLevel level = line.Condition.IsRed || line.Error is not null ? LogLevel.Error : LogLevel.Warning;
+            LogLevel level = line.IsError ? LogLevel.Error : LogLevel.Warning;
             string others = count > 1 ? $", with {count - 1} more" : "";
             Lasts(logger, level, cause, remedy, code, others, line.Error);
         }

@@ -48,9 +48,10 @@ internal sealed class VariableResolver(NodeConfig config, DynamicVariables varia
         _failed.Remove(resource, out string[]? before);
         foreach (string key in causes.Keys.Union(before ?? []))
         {
-            conditions.Report(
-                NotApplied, resource.IsDefault ? $"{key} of all brokers" : key,
-                causes.TryGetValue(key, out string? cause) ? new($"dynamic configuration {key} {cause}") : null);
+            ConditionCause? cause = causes.TryGetValue(key, out string? text)
+                ? new($"dynamic configuration {key} {text}") { IsError = true }
+                : null;
+            conditions.Report(NotApplied, resource.IsDefault ? $"{key} of all brokers" : key, cause);
         }
 
         if (causes.Count > 0)

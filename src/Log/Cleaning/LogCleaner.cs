@@ -163,9 +163,13 @@ public sealed class LogCleaner
             _uncleanable[log] = (pauseMs, _services.Time.MonotonicMs() + pauseMs);
         }
 
-        _services.Conditions.Raise(
-            Uncleanable, $"{log.TopicPartition}",
-            new($"{log.TopicPartition}: compaction failed: {reason}") { IsGone = () => IsGone(log), Error = bug });
+        string name = $"{log.TopicPartition}";
+        _services.Conditions.Raise(Uncleanable, name, new($"{name}: compaction failed: {reason}")
+        {
+            IsGone = () => IsGone(log),
+            IsError = true,
+            Error = bug,
+        });
     }
 
     /// <summary>Claims the dirtiest log that is due and not being cleaned.</summary>

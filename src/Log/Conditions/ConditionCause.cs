@@ -17,6 +17,10 @@ public sealed record ConditionCause(string Text)
     /// take a lock.</summary>
     public Func<bool>? IsGone { get; init; }
 
+    /// <summary>True for damaged data or a wrong value, which is logged as an error instead of a warning. The simulator
+    /// fails on an error of a node whose disk is intact.</summary>
+    public bool IsError { get => field || Error is not null; init; }
+
     /// <summary>An unexpected exception, whose stack belongs into the log output.</summary>
     public Exception? Error { get; init; }
 }

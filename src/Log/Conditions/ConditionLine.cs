@@ -1,4 +1,4 @@
 namespace KRaftSharp.Log.Conditions;
 
 /// <summary>A line for the log output: a condition lasts, or has ended.</summary>
-public sealed record ConditionLine(Condition Condition, bool HasEnded, Exception? Error = null);
+public sealed record ConditionLine(Condition Condition, bool HasEnded, bool IsError = false, Exception? Error = null);

@@ -50,7 +50,7 @@ internal sealed class ConditionTable(ConditionKind kind, TimeProvider time)
             }
 
             return entry.IsLasting && TakeLine(entry, nowMs)
-                ? [.. lines, new ConditionLine(Describe(entry), HasEnded: false, cause.Error)]
+                ? [.. lines, new ConditionLine(Describe(entry), HasEnded: false, cause.IsError, cause.Error)]
                 : lines;
         }
     }

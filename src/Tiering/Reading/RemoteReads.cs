@@ -206,6 +206,6 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
     private void NoteBadObject(ObjectStoreException error, string? remedy)
     {
         _stats.LastBadObject = new BadObject(error.Message, _time.MonotonicMs());
-        _conditions.Raise(Unreadable, error.Message, new(error.Message) { Remedy = remedy });
+        _conditions.Raise(Unreadable, error.Message, new(error.Message) { Remedy = remedy, IsError = true });
     }
 }

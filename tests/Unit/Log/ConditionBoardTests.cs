@@ -35,6 +35,18 @@ public sealed class ConditionBoardTests
     }
 
     [Fact]
+    public void Line_OfDamageOrOfABug_IsAnError()
+    {
+        ConditionCause cause = new("No") { PatienceMs = 0 };
+
+        _board.Raise(Retried, "a", cause);
+        _board.Raise(Retried, "b", cause with { IsError = true });
+        _board.Raise(Retried, "c", cause with { Error = new InvalidOperationException() });
+
+        Assert.Equal([false, true, true], _lines.Select(line => line.IsError));
+    }
+
+    [Fact]
     public void Failures_OfARollingRestart_NeverCount()
     {
         for (int node = 0; node < 5; node++)

@@ -35,11 +35,17 @@ internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Fun
         }
     }
 
-    public void Failed(FetchedPartition fetched, ErrorCode error, string? message)
+    /// <param name="refusal">See <see cref="FollowerStep.Refusal"/>. No failover explains it.</param>
+    public void Failed(FetchedPartition fetched, ErrorCode error, string? refusal)
     {
         string name = $"{fetched.Partition.TopicPartition}";
         fetched.HasFailed = true;
-        ConditionCause cause = RequestFailures.CauseOf($"The copy of {name} from {_leader} fails", error, message);
-        conditions.Raise(OfPartition, name, cause with { IsGone = () => fetched.IsRemoved || fetched.IsAbandoned });
+        ConditionCause cause = RequestFailures.CauseOf($"The copy of {name} from {_leader} fails", error, refusal);
+        conditions.Raise(OfPartition, name, cause with
+        {
+            PatienceMs = refusal is null ? cause.PatienceMs : 0,
+            IsError = refusal is not null,
+            IsGone = () => fetched.IsRemoved || fetched.IsAbandoned,
+        });
     }
 }

@@ -18,7 +18,8 @@ internal sealed class FollowerStep(
     /// <summary>The error of the append or truncation. Set before the round is notified.</summary>
     public ErrorCode Error { get; private set; }
 
-    public string? ErrorMessage { get; private set; }
+    /// <summary>The reason for which the log has refused the records, or null.</summary>
+    public string? Refusal { get; private set; }
 
     /// <summary>True if the step cuts or restarts the log, which waits for the disk.</summary>
     public bool Truncates => HasDiverged || StartsInBatch;
@@ -107,7 +108,7 @@ internal sealed class FollowerStep(
             LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch);
             if (!result.IsSuccess)
             {
-                (Error, ErrorMessage) = (result.Error, result.ErrorMessage);
+                (Error, Refusal) = (result.Error, result.ErrorMessage ?? "the log refuses the records");
                 return;
             }
 

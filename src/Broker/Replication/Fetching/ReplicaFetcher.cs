@@ -306,9 +306,9 @@ internal sealed class ReplicaFetcher : IDisposable
         }
     }
 
-    private void PauseAfterError(FetchedPartition fetched, ErrorCode error, string? message = null)
+    private void PauseAfterError(FetchedPartition fetched, ErrorCode error, string? refusal = null)
     {
-        _failures.Failed(fetched, error, message);
+        _failures.Failed(fetched, error, refusal);
         ReplicationLogMessages.FetchFailed(_services.Logger, fetched.Partition.TopicPartition, _leaderId, error);
         bool isTransient = error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownLeaderEpoch
             or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch
@@ -362,7 +362,7 @@ internal sealed class ReplicaFetcher : IDisposable
             }
             else
             {
-                PauseAfterError(step.Fetched, step.Error, step.ErrorMessage);
+                PauseAfterError(step.Fetched, step.Error, step.Refusal);
             }
         }
 

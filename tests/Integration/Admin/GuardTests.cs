@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Tests.Integration.Network;
@@ -77,8 +78,9 @@ public sealed class GuardTests
             AdminEndpoint.Parse($"http://{new IPEndPoint(SecondLoopback.Address, 0)}"));
         await using var app = KestrelSetup.NewBuilder([listener, beside], 2, _budget, _ => new()).Build();
         await app.StartAsync();
-        listener.Start(() => Task.FromResult(true));
-        beside.Start(() => Task.FromResult(true));
+        ConditionBoard conditions = new(TimeProvider.System, static _ => { });
+        listener.Start(() => Task.CompletedTask, conditions);
+        beside.Start(() => Task.CompletedTask, conditions);
         using TcpClient first = From(beside), second = From(beside), other = From(listener);
 
         Assert.Equal(

@@ -8,6 +8,7 @@ using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Tiering.Catalog;
 using KRaftSharp.Tiering.Reading;
 using KRaftSharp.Tiering.Status;
@@ -22,7 +23,6 @@ internal sealed class TieringPart : IBrokerPart
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(3);
 
     private readonly CancellationTokenSource _stopping = new();
-    private readonly NodeCore _core;
     private readonly BrokerServices _broker;
     private readonly RemoteCatalog _catalog;
     private readonly TierServices _services;
@@ -33,7 +33,7 @@ internal sealed class TieringPart : IBrokerPart
 
     private TieringPart(NodeCore core, BrokerServices broker, IObjectStore store, LayoutOptions layout)
     {
-        (_core, _broker) = (core, broker);
+        _broker = broker;
         NodeEnvironment environment = core.Environment;
         _catalog = new RemoteCatalog(new CatalogServices
         {
@@ -106,10 +106,10 @@ internal sealed class TieringPart : IBrokerPart
         }
     }
 
-    public void Start()
+    public void Start(MetadataLoader loader)
     {
         _manager = new TierManager(_services, _broker.Replicas, _claim, _proofs);
-        _core.Loader.Subscribe(new RegistrationGate(_services.BrokerId, _broker.IncarnationId, _catalog));
+        loader.Subscribe(new RegistrationGate(_services.BrokerId, _broker.IncarnationId, _catalog));
         _manager.Start();
     }
 

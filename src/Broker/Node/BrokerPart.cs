@@ -85,7 +85,7 @@ internal sealed class BrokerPart
         _directories.Failed = _replicas.DirectoryFailed;
         _directories.Changed = _lifecycle.DirectoriesChanged;
         _cleaner = new CleanerPart(core, _directories, _replicas);
-        Scans = new ScanPart(core, _logs, _replicas);
+        Scans = new ScanPart(core, _logs, _replicas, _lifecycle.Unfenced);
         _groups = new GroupPart(core, _replicas);
         _transactions = new TransactionPart(core, _replicas, _groups.Coordinator);
         Forwarder forwarder = new(_forwarding, core.Loader, ForwardTimeout);
@@ -130,11 +130,11 @@ internal sealed class BrokerPart
 
     public bool IsLoadingCoordinators => _groups.IsLoading || _transactions.Coordinator.Runtime.IsLoading;
 
-    /// <summary>Takes over the start and the stop of the parts from above.</summary>
+    /// <summary>Lists all parts, with those from above, in the order of their start.</summary>
     /// <exception cref="NodeConfigException">The config enables tiered storage, and no part supplies it.</exception>
     public void Adopt(IReadOnlyList<IBrokerPart> parts) =>
         _parts = _replicas.HasTier || !TieringOptions.IsEnabled(_core.Config)
-            ? parts
+            ? [Scans, _cleaner, .. parts, _directories, _transactions, _groups, _shares, _stalls]
             : throw new NodeConfigException("Tiered storage is enabled, but the node has no store.");
 
     /// <summary>Completes when the broker is unfenced.</summary>
@@ -145,20 +145,14 @@ internal sealed class BrokerPart
         loader.Subscribe(new RegistrationGate(_core.Config.NodeId, _identity.IncarnationId, guard));
         foreach (IBrokerPart part in _parts)
         {
-            part.Start();
+            part.Start(loader);
         }
 
-        loader.Subscribe(_directories);
-        loader.Subscribe(_cleaner);
-        loader.Subscribe(_groups.Coordinator);
-        _shares.Subscribe(loader);
         loader.Subscribe(_telemetry.Telemetry);
         loader.Subscribe(_quotas);
         loader.Subscribe(_lifecycle);
         _repairs.Start();
         _lifecycle.Start();
-        _cleaner.Cleaner.Start();
-        _ = Scans.RunAsync(_lifecycle.Unfenced);
         return _lifecycle.Unfenced;
     }
 
@@ -188,18 +182,11 @@ internal sealed class BrokerPart
         long epoch = _lifecycle.Epoch;
         _lifecycle.Dispose();
         Creator.Dispose();
-        _stalls.Dispose();
-        _shares.Dispose();
-        _directories.Dispose();
-        _groups.Shutdown();
-        _transactions.Dispose();
         foreach (IBrokerPart part in _parts.Reverse())
         {
             await part.StopAsync();
         }
 
-        await _cleaner.Cleaner.StopAsync();
-        await Scans.StopAsync();
         await _replicas.ShutdownAsync();
         _heartbeats.Dispose();
         _forwarding.Dispose();

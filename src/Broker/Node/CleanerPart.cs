@@ -4,20 +4,22 @@ using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>Runs the broker's log cleaner and applies dynamic config changes to it.</summary>
-internal sealed class CleanerPart : IMetadataSubscriber
+internal sealed class CleanerPart : IBrokerPart, IMetadataSubscriber
 {
     private readonly EffectiveConfigs _configs;
+    private readonly LogCleaner _cleaner;
 
     public CleanerPart(NodeCore core, DirectoryPart directories, ReplicaManager replicas)
     {
         _configs = new EffectiveConfigs(core.Config.Properties, core.Config.NodeId);
         ILogger logger = core.Logger;
-        Cleaner = new LogCleaner(new LogCleanerServices
+        _cleaner = new LogCleaner(new LogCleanerServices
         {
             Time = core.Environment.Time,
             Targets = () => replicas.Partitions.Select(
@@ -35,16 +37,22 @@ internal sealed class CleanerPart : IMetadataSubscriber
         });
     }
 
-    public LogCleaner Cleaner { get; }
+    public void Start(MetadataLoader loader)
+    {
+        loader.Subscribe(this);
+        _cleaner.Start();
+    }
+
+    public Task StopAsync() => _cleaner.StopAsync();
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
         if (delta.ChangedConfigs.Any(static resource => resource.Type == ConfigResourceType.Broker))
         {
             CleanerOptions options = OptionsOf(image.Configs);
-            if (options != Cleaner.Options)
+            if (options != _cleaner.Options)
             {
-                Cleaner.Reconfigure(options);
+                _cleaner.Reconfigure(options);
             }
         }
     }

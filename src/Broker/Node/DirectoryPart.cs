@@ -11,13 +11,14 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>Tracks and reports a broker's failed (KIP-112, KIP-858) and cordoned (KIP-1066) log directories.</summary>
 /// <remarks>Any thread. A failed directory takes only its own replicas offline. The node stops if it is the last log
 /// directory or the metadata directory.</remarks>
-internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories, IDisposable
+internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories, IBrokerPart
 {
     private const string Cordoned = "cordoned.log.dirs";
 
@@ -138,7 +139,13 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories,
         }
     }
 
-    public void Dispose() => _deadline.Dispose();
+    public void Start(MetadataLoader loader) => loader.Subscribe(this);
+
+    public Task StopAsync()
+    {
+        _deadline.Dispose();
+        return Task.CompletedTask;
+    }
 
     private static LogManager OpenLogs(LogManagerOptions options)
     {

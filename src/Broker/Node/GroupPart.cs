@@ -9,12 +9,13 @@ using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>The group coordinator of a broker and its request handlers.</summary>
-internal sealed class GroupPart
+internal sealed class GroupPart : IBrokerPart
 {
     private readonly CoordinatorRuntime<GroupShard> _runtime;
     private readonly Func<MetadataImage> _image;
@@ -59,7 +60,13 @@ internal sealed class GroupPart
     public void AddTo(BrokerApis apis, Func<string, Task<ErrorCode>> clearAsync) =>
         apis.AddGroups(Coordinator, new GroupAdmin(Coordinator) { ClearAsync = clearAsync }, _configs);
 
-    public void Shutdown() => _runtime.Shutdown();
+    public void Start(MetadataLoader loader) => loader.Subscribe(Coordinator);
+
+    public Task StopAsync()
+    {
+        _runtime.Shutdown();
+        return Task.CompletedTask;
+    }
 
     /// <summary>Creates a distinct generator for each shard and each leadership term, so that member ids do not
     /// repeat.</summary>

@@ -1,13 +1,18 @@
+using KRaftSharp.Quorum.Metadata.Loading;
+
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>A feature that a project above Broker adds to a node, such as mirrors or tiered storage.</summary>
-/// <remarks>A broker starts its parts in the order of their factories, and stops them in reverse order. A dedicated
-/// controller creates its parts too, but neither starts nor stops them.</remarks>
+/// <summary>A feature that stands on a broker's replicas: one of its own, such as the cleaner, or one that a project
+/// above Broker adds, such as mirrors.</summary>
+/// <remarks>A broker starts its parts in order, and stops them in reverse order. A dedicated controller creates the
+/// parts from above too, but neither starts nor stops them.</remarks>
 internal interface IBrokerPart
 {
     /// <summary>Called before the node has metadata. A subscriber that is added here gets each image after the
     /// replicas.</summary>
-    void Start();
+    void Start(MetadataLoader loader)
+    {
+    }
 
     /// <summary>Called after the handover of leadership, while the replicas and their logs are still open.</summary>
     Task StopAsync();

@@ -5,20 +5,24 @@ using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>Runs the broker's scans for damage: in the background, and on request.</summary>
-internal sealed class ScanPart
+internal sealed class ScanPart : IBrokerPart
 {
     private readonly ScanLedger _ledger;
     private readonly RequestedScans _requested;
     private readonly BackgroundScan? _background;
     private readonly Action<Exception> _onFatalError;
+    private readonly Task _unfenced;
     private Task _loop = Task.CompletedTask;
 
-    public ScanPart(NodeCore core, LogManager logs, ReplicaManager replicas)
+    /// <param name="unfenced">Completes when the logs have their partitions.</param>
+    public ScanPart(NodeCore core, LogManager logs, ReplicaManager replicas, Task unfenced)
     {
+        _unfenced = unfenced;
         NodeEnvironment environment = core.Environment;
         ScanServices services = new(
             logs, name => replicas.Get(name) is { } partition ? new CleanerTarget(partition.Log, partition.Post) : null,
@@ -34,10 +38,18 @@ internal sealed class ScanPart
 
     public ScanStatus Status => _ledger.Status;
 
-    /// <param name="unfenced">Completes when the logs have their partitions.</param>
-    public async Task RunAsync(Task unfenced)
+    public void Start(MetadataLoader loader) => _ = RunAsync();
+
+    /// <summary>Completes when no scan uses the disk any more.</summary>
+    public Task StopAsync()
     {
-        await unfenced;
+        _background?.Dispose();
+        return Task.WhenAll(_loop, _requested.StopAsync());
+    }
+
+    private async Task RunAsync()
+    {
+        await _unfenced;
         try
         {
             await (_loop = _background?.RunAsync() ?? _loop);
@@ -46,12 +58,5 @@ internal sealed class ScanPart
         {
             _onFatalError(error);
         }
-    }
-
-    /// <summary>Completes when no scan uses the disk any more.</summary>
-    public Task StopAsync()
-    {
-        _background?.Dispose();
-        return Task.WhenAll(_loop, _requested.StopAsync());
     }
 }

@@ -20,7 +20,7 @@ using KRaftSharp.Quorum.Topics;
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>The share group components of a broker: share coordinator, share partitions and request handlers.</summary>
-internal sealed class SharePart : IDisposable
+internal sealed class SharePart : IBrokerPart
 {
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
 
@@ -78,7 +78,7 @@ internal sealed class SharePart : IDisposable
     /// <summary>Deletes a group's state in the share coordinator. Must complete before the group is deleted.</summary>
     public Func<string, Task<ErrorCode>> ClearGroupAsync => _groups.ClearAsync;
 
-    public void Subscribe(MetadataLoader loader)
+    public void Start(MetadataLoader loader)
     {
         loader.Subscribe(_states);
         loader.Subscribe(_groups);
@@ -89,11 +89,12 @@ internal sealed class SharePart : IDisposable
 
     public void AddTo(BrokerApis apis) => apis.AddShareGroups(_groups, _shares, _states, _offsets);
 
-    public void Dispose()
+    public Task StopAsync()
     {
         _shares.Shutdown();
         _client.Dispose();
         _runtime.Shutdown();
+        return Task.CompletedTask;
     }
 
     private MetadataImage Image() => _core.Loader.Current;

@@ -10,7 +10,7 @@ using KRaftSharp.Quorum.Configs;
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>Connects a broker's <see cref="DiskMonitor"/> to its replicas, its clients and the other nodes.</summary>
-internal sealed class StallPart : IDisposable
+internal sealed class StallPart : IBrokerPart
 {
     private const short CheckVersion = 1;
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(2);
@@ -54,10 +54,11 @@ internal sealed class StallPart : IDisposable
 
     public DiskMonitor Monitor { get; }
 
-    public void Dispose()
+    public Task StopAsync()
     {
         Monitor.Dispose();
         _controller.Dispose();
+        return Task.CompletedTask;
     }
 
     private void Ask(int broker, WriteCheck question, Action<WriteCheck?> answered) =>

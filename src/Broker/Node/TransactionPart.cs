@@ -15,7 +15,7 @@ using KRaftSharp.Quorum.Topics;
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>The transaction components of a broker: coordinator, marker delivery and request handlers.</summary>
-internal sealed class TransactionPart : IDisposable
+internal sealed class TransactionPart : IBrokerPart
 {
     private const short MarkersVersion = 2;
     private const string VersionFeature = "transaction.version";
@@ -85,10 +85,11 @@ internal sealed class TransactionPart : IDisposable
 
     public void AddTo(BrokerApis apis) => apis.AddTransactions(Coordinator, _ids, Verifier, _writer, _groups);
 
-    public void Dispose()
+    public Task StopAsync()
     {
         Coordinator.Runtime.Shutdown();
         _markers.Dispose();
+        return Task.CompletedTask;
     }
 
     private void SendMarkers(

@@ -24,6 +24,7 @@ internal sealed class MirrorPart : IBrokerPart
         if (node.Broker is { } broker)
         {
             _leaders = new MirrorLeaders(services, broker.Replicas);
+            broker.Replicas.Observe(_leaders);
             Serve(core.OwnHandlers, _leaders);
         }
 
@@ -38,8 +39,6 @@ internal sealed class MirrorPart : IBrokerPart
     /// <param name="openSchemas">Opens the registry's topic, whose ids a mirror compares with the source's.</param>
     public static PartFactory With(MirrorSourceFactory sources, Func<KafkaNode, ISchemaLog> openSchemas) =>
         node => new MirrorPart(node, sources) { OpenSchemas = openSchemas };
-
-    public void Start() => _leaders?.Replicas.Observe(_leaders);
 
     public Task StopAsync()
     {

@@ -10,10 +10,10 @@ internal sealed class BodyStream(ArraySegment<byte> bytes, RequestLimit limit)
     // The other reads of blocks from a derived MemoryStream end here.
     public override int Read(byte[] buffer, int offset, int count)
     {
-        if (Position / Pieces.Bytes != (Position + count) / Pieces.Bytes)
+        if (Position / WorkSlices.Bytes != (Position + count) / WorkSlices.Bytes)
         {
             limit.Renew();
-            Pieces.Pause();
+            WorkSlices.Pause();
         }
 
         return base.Read(buffer, offset, count);

@@ -79,7 +79,7 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
         try
         {
             ArraySegment<byte> part = new(ArrayPool<byte>.Shared.Rent(count), 0, count);
-            Pieces.Read(content, position, part);
+            WorkSlices.Read(content, position, part);
             return part;
         }
         catch

@@ -52,7 +52,7 @@ internal sealed class StoreConnections : HttpClientFactory
             if (OperatingSystem.IsLinux())
             {
                 socket.SetRawSocketOption(
-                    (int)ProtocolType.Tcp, TcpNotSentLowWatermark, BitConverter.GetBytes(Pieces.Bytes));
+                    (int)ProtocolType.Tcp, TcpNotSentLowWatermark, BitConverter.GetBytes(WorkSlices.Bytes));
             }
         }
         catch (SocketException)
@@ -76,10 +76,10 @@ internal sealed class StoreConnections : HttpClientFactory
             }
             else
             {
-                Pieces.Pause();
+                WorkSlices.Pause();
             }
 
-            Memory<byte> piece = buffer[..Math.Min(buffer.Length, Pieces.Bytes)];
+            Memory<byte> piece = buffer[..Math.Min(buffer.Length, WorkSlices.Bytes)];
             return piece.IsEmpty ? 0 : await base.ReadAsync(piece, cancellationToken);
         }
 

@@ -28,7 +28,7 @@ public static class TieredLog
 
     /// <summary>Returns the size of the local records from an offset on. Inside a segment it is an estimate.</summary>
     public static long LocalBytesFrom(this PartitionLog log, long offset) =>
-        LogScan.EstimateBytes(log, offset, log.LogEndOffset);
+        LogChunks.EstimateBytes(log, offset, log.LogEndOffset);
 
     /// <summary>Returns the closed segment that holds an offset, or null. On the owner's strand.</summary>
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>

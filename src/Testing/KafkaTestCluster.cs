@@ -246,7 +246,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         Clock.Dispose();
         if (_folder is not null)
         {
-            HeldFiles.DeleteTree(_folder);
+            BusyFiles.DeleteTree(_folder);
         }
     }
 

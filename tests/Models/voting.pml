@@ -23,7 +23,7 @@
 #define mayStand(n) (n == 1)
 #define mayLose(n) (n == 2)
 #else
-#define mayStand(n) within(only(n), voters[n] | FIRST_VOTERS)     /* LogState.CanLead: also a removed voter */
+#define mayStand(n) within(only(n), voters[n] | FIRST_VOTERS)     /* RaftLogState.CanLead: also a removed voter */
 #define mayLose(n) true
 #endif
 

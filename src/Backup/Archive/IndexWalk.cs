@@ -15,7 +15,7 @@ internal sealed class IndexWalk(BackupArchive archive, IReadOnlyList<ObjectEntry
     private readonly SortedDictionary<string, Dictionary<TopicPartition, Need>> _pending =
         new(Comparer<string>.Create(static (one, other) => string.CompareOrdinal(other, one)));
 
-    private ReadAhead _indexes = new(archive, []);
+    private FilesAhead _indexes = new(archive, []);
     private int _reads;
 
     /// <summary>The key of the next index, or null if none is left.</summary>
@@ -87,7 +87,7 @@ internal sealed class IndexWalk(BackupArchive archive, IReadOnlyList<ObjectEntry
         {
             IEnumerable<string> keys = (listing ?? await archive.ListAsync(BackupKeys.Data, cancellation))
                 .Where(file => !file.IsArchived).Select(file => file.Key);
-            _indexes = new ReadAhead(archive, keys.Where(BackupKeys.IsIndex).Order(_pending.Comparer));
+            _indexes = new FilesAhead(archive, keys.Where(BackupKeys.IsIndex).Order(_pending.Comparer));
         }
 
         return await _indexes.ReadIndexAsync(key, cancellation);

@@ -31,7 +31,7 @@ internal sealed class PointList
     {
         var found = new PointSummary?[Numbers.Count];
         await TaskGroup.ForEachAsync(
-            [.. Enumerable.Range(0, found.Length)], ReadAhead.Width,
+            [.. Enumerable.Range(0, found.Length)], FilesAhead.Width,
             async (i, token) => found[i] = await TryReadSummaryAsync(archive, Numbers[i], token), cancellation);
         return [.. found.OfType<PointSummary>()];
     }
@@ -68,7 +68,7 @@ internal sealed class PointList
     public static async Task<bool> ReadEachAsync(
         BackupArchive archive, IReadOnlyList<int> numbers, Action<BackupPoint> handle, CancellationToken cancellation)
     {
-        ReadAhead files = new(archive, numbers.Select(BackupKeys.Point));
+        FilesAhead files = new(archive, numbers.Select(BackupKeys.Point));
         bool isComplete = true;
         foreach (int number in numbers)
         {

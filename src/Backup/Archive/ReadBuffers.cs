@@ -11,12 +11,12 @@ internal sealed class ReadBuffers(BackupServices services)
     private readonly FileBuffers _large = new(LargeFiles, services);
 
     private readonly FileBuffers _small =
-        new(ReadAhead.Width, services with { FileBytes = services.FileBytes / ReadAhead.Width });
+        new(FilesAhead.Width, services with { FileBytes = services.FileBytes / FilesAhead.Width });
 
     public Task<byte[]> RentAsync(int minBytes, CancellationToken cancellation) =>
         For(minBytes).RentAsync(minBytes, cancellation);
 
     public void Return(byte[] buffer) => For(buffer.Length).Return(buffer);
 
-    private FileBuffers For(int bytes) => bytes <= services.FileBytes / ReadAhead.Width ? _small : _large;
+    private FileBuffers For(int bytes) => bytes <= services.FileBytes / FilesAhead.Width ? _small : _large;
 }

@@ -84,7 +84,7 @@ internal sealed class RestoredRecords
     {
         var open = Partitions.ToDictionary(partition => partition, _ => new OpenTransactions());
         _archive.Services.Progress.Start(Partitions.Sum(partition => partition.Bytes));
-        ReadAhead indexes = new(_archive, Enumerable.Reverse(_indexes));
+        FilesAhead indexes = new(_archive, Enumerable.Reverse(_indexes));
         JoinedPieces joined = new(Partitions, handle, _archive.Services);
         await PieceFeed.RunAsync(
             _archive,

@@ -85,7 +85,7 @@ internal sealed class LogPieces
 
     private async Task ReadAsync(StoredSegment segment, long end, byte[] buffer, CancellationToken cancellation)
     {
-        SegmentWalk walk = new(segment, end, buffer);
+        RemoteWalk walk = new(segment, end, buffer);
         while (!walk.IsAtEnd)
         {
             try

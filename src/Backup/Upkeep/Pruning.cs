@@ -158,7 +158,7 @@ internal sealed class Pruning
         if (await MeetsLockAsync(_archive.DeleteAsync(keys, cancellation)))
         {
             await TaskGroup.ForEachAsync(
-                [.. Enumerable.Range(0, keys.Count)], ReadAhead.Width,
+                [.. Enumerable.Range(0, keys.Count)], FilesAhead.Width,
                 async (i, token) => isLocked[i] = await MeetsLockAsync(_archive.DeleteAsync([keys[i]], token)),
                 cancellation);
         }
@@ -185,7 +185,7 @@ internal sealed class Pruning
         HashSet<string> needed = [];
         IndexWalk walk = new(_archive, listing);
         int[] kept = [.. _points.Numbers.Where(number => number > _lastRemoved).Reverse()];
-        ReadAhead files = new(_archive, kept.Select(BackupKeys.Point));
+        FilesAhead files = new(_archive, kept.Select(BackupKeys.Point));
         foreach (int number in kept)
         {
             BackupPoint point = await files.ReadPointAsync(number, cancellation);

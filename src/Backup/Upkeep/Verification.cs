@@ -53,7 +53,7 @@ internal sealed class Verification
         }
 
         IndexWalk walk = new(_archive);
-        ReadAhead files = new(_archive, points.Numbers.Reverse().SelectMany(
+        FilesAhead files = new(_archive, points.Numbers.Reverse().SelectMany(
             number => new[] { BackupKeys.Point(number), BackupKeys.Summary(number) }));
         Dictionary<string, HashSet<int>> needed = [];
         long bytes = 0;
@@ -79,7 +79,7 @@ internal sealed class Verification
         return new VerificationResult(points.Numbers.Count, _files, bytes, [.. _damage.Values]);
     }
 
-    private async Task CheckPointAsync(int number, PointList points, ReadAhead files, IndexWalk walk)
+    private async Task CheckPointAsync(int number, PointList points, FilesAhead files, IndexWalk walk)
     {
         BackupPoint? point = null;
         await TryAsync(async () => walk.Add(point = await files.ReadPointAsync(number, _cancellation)));
@@ -98,7 +98,7 @@ internal sealed class Verification
     private async Task CheckFilesAsync(Dictionary<string, HashSet<int>> needed, TaskGroup group)
     {
         ReadBuffers buffers = new(_archive.Services);
-        ReadAhead indexes = new(_archive, needed.Keys);
+        FilesAhead indexes = new(_archive, needed.Keys);
         foreach ((string key, HashSet<int> numbers) in needed)
         {
             await TryAsync(async () =>

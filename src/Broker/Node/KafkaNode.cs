@@ -39,8 +39,8 @@ public sealed class KafkaNode
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(5);
 
     private readonly NodeCore _core;
-    private readonly ControllerPart? _controller;
-    private readonly BrokerPart? _broker;
+    private readonly ControllerRole? _controller;
+    private readonly BrokerRole? _broker;
     private readonly IBrokerPart[] _parts;
     private readonly NodeStorage _storage;
     private readonly SpacePart _space;
@@ -94,7 +94,7 @@ public sealed class KafkaNode
         TimeProvider time = _clocks?.Clock ?? environment.Time;
         if (config.IsController)
         {
-            _controller = new ControllerPart(_core, _silence, new QuorumController(
+            _controller = new ControllerRole(_core, _silence, new QuorumController(
                 NodeOptionsFactory.Controller(
                     config, properties.ClusterId,
                     NodeStorage.ReadBootstrap(environment.Storage, _storage.MetadataDirectory)),
@@ -104,7 +104,7 @@ public sealed class KafkaNode
 
         if (config.IsBroker)
         {
-            _broker = new BrokerPart(
+            _broker = new BrokerRole(
                 _core with { Environment = _core.TrackedEnvironment with { Time = time } }, _storage);
             _broker.Lifecycle.Announce = _silence is null ? null : _silence.Announce;
         }
@@ -138,7 +138,7 @@ public sealed class KafkaNode
     internal NodeEnvironment Environment => _core.Environment;
 
     /// <summary>Null on a node that is only a broker.</summary>
-    internal ControllerPart? Controller => _controller;
+    internal ControllerRole? Controller => _controller;
 
     internal ControllerChannel ToController => _userChannel;
 

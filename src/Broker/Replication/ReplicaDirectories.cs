@@ -48,7 +48,7 @@ internal sealed partial class ReplicaDirectories(
             ReportDirectory(topicId, name.Partition, assigned, directory);
             return log;
         }
-        catch (ForeignFolderException error)
+        catch (FolderTakenException error)
         {
             if (_refused.GetValueOrDefault(name) != topicId)
             {

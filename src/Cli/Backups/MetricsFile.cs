@@ -74,7 +74,7 @@ internal static class MetricsFile
         // The exporter must never read half of the file.
         string temporary = $"{file.FullName}.{Environment.ProcessId}.new";
         File.WriteAllBytes(temporary, bytes.WrittenSpan);
-        HeldFiles.Replace(temporary, file.FullName);
+        BusyFiles.Replace(temporary, file.FullName);
     }
 
     // A text that is no URL can hold a secret.

@@ -29,7 +29,7 @@ internal static class BrokerAdd
         }
         catch (DevException)
         {
-            HeldFiles.Delete(added.Config); // so that a retry adds the same node
+            BusyFiles.Delete(added.Config); // so that a retry adds the same node
             throw;
         }
 

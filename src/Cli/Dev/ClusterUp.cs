@@ -155,7 +155,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
         Array.ForEach(nodes, node => File.WriteAllText(Draft(node), _plan.ConfigOf(node.Id, _folder)));
         options.Given.Save(_folder);
         File.WriteAllText(_folder.ClusterIdFile, $"{StorageRandomUuidCommand.Next()}\n");
-        Array.ForEach(nodes, node => HeldFiles.Replace(Draft(node), node.Config));
+        Array.ForEach(nodes, node => BusyFiles.Replace(Draft(node), node.Config));
 
         static string Draft(NodeFiles node) => node.LogDirectory + ".new";
     }

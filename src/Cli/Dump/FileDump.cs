@@ -42,10 +42,10 @@ internal static class FileDump
         {
             ".log" => SegmentDump.Write(path, IsMetadata(path), deep, output),
             ".checkpoint" => SegmentDump.Write(path, isMetadata: true, deep, output),
-            ".index" => IndexDump.WriteOffsets(HeldFiles.ReadAllBytes(path), BaseOffset(name), output),
-            ".timeindex" => IndexDump.WriteTimes(HeldFiles.ReadAllBytes(path), BaseOffset(name), output),
-            ".txnindex" => IndexDump.WriteTransactions(HeldFiles.ReadAllBytes(path), output),
-            ".snapshot" => ProducerSnapshotDump.Write(HeldFiles.ReadAllBytes(path), output),
+            ".index" => IndexDump.WriteOffsets(BusyFiles.ReadAllBytes(path), BaseOffset(name), output),
+            ".timeindex" => IndexDump.WriteTimes(BusyFiles.ReadAllBytes(path), BaseOffset(name), output),
+            ".txnindex" => IndexDump.WriteTransactions(BusyFiles.ReadAllBytes(path), output),
+            ".snapshot" => ProducerSnapshotDump.Write(BusyFiles.ReadAllBytes(path), output),
             _ => throw new InvalidDataException(
                 $"{path}: unknown file type (supported: {string.Join(' ', Extensions)} and Kafka's checkpoints)"),
         };

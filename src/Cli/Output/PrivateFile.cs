@@ -14,12 +14,12 @@ internal static class PrivateFile
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        HeldFiles.Delete(path + ".new");
+        BusyFiles.Delete(path + ".new");
         using (StreamWriter file = new(path + ".new", options))
         {
             file.Write(text);
         }
 
-        HeldFiles.Replace(path + ".new", path);
+        BusyFiles.Replace(path + ".new", path);
     }
 }

@@ -77,7 +77,7 @@ public sealed partial class LogManager : IDisposable
     /// <summary>The log of a partition. One with another topic id is deleted first if this process has served
     /// it, and set aside otherwise.</summary>
     /// <exception cref="StorageException">The disk failed.</exception>
-    /// <exception cref="ForeignFolderException">The folder of this name is not the partition's own.</exception>
+    /// <exception cref="FolderTakenException">The folder of this name is not the partition's own.</exception>
     public PartitionLog GetOrCreate(
         TopicPartition partition, Uuid topicId, LogOptions options, string? directory = null)
     {
@@ -110,7 +110,7 @@ public sealed partial class LogManager : IDisposable
         string path = SegmentFiles.Path(parent.Path, partition.ToString());
         if (Owners.Conflict(parent.Path, partition, topicId, () => Logs) is { } conflict)
         {
-            throw new ForeignFolderException(conflict);
+            throw new FolderTakenException(conflict);
         }
 
         bool isNew = !_storage.DirectoryExists(path);

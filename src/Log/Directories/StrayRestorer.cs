@@ -20,7 +20,7 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
         FolderOwners owners = new(storage, directories);
         if (directories.Select(each => owners.NameConflict(each, target)).OfType<string>().FirstOrDefault() is { } why)
         {
-            throw new ForeignFolderException($"{stray.Name} was not restored into {target}: {why}");
+            throw new FolderTakenException($"{stray.Name} was not restored into {target}: {why}");
         }
 
         string? current = directories.FirstOrDefault(each => storage.DirectoryExists($"{each}/{target}"));

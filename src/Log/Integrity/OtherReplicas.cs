@@ -26,13 +26,13 @@ internal sealed class OtherReplicas(PartitionLog log, IEnumerable<RepairSource> 
         for (int i = 0; i < _cursors.Count; i++)
         {
             ReplicaCursor cursor = _cursors[i];
-            Holding holding = await cursor.SeekAsync(offset);
-            if (holding == Holding.Unknown && cursor == _lastUsed && log.Options.IsCompacted)
+            ReplicaContent holding = await cursor.SeekAsync(offset);
+            if (holding == ReplicaContent.Unknown && cursor == _lastUsed && log.Options.IsCompacted)
             {
                 return null; // the others may have compacted less or more
             }
 
-            if (holding != Holding.Batch || cursor.Batch.BaseOffset < lowest || !HasOwnHistory(cursor))
+            if (holding != ReplicaContent.Batch || cursor.Batch.BaseOffset < lowest || !HasOwnHistory(cursor))
             {
                 continue;
             }

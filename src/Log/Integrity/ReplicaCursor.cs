@@ -14,7 +14,7 @@ internal sealed class ReplicaCursor(RepairSource source, long committedEnd)
 
     public RepairSource Source => source;
 
-    /// <summary>The cause of <see cref="Holding.Unknown"/>. Such a replica is not asked again.</summary>
+    /// <summary>The cause of <see cref="ReplicaContent.Unknown"/>. Such a replica is not asked again.</summary>
     public ErrorCode Failure { get; private set; }
 
     public BatchInfo Batch => _batches.Peek().Info;
@@ -22,7 +22,7 @@ internal sealed class ReplicaCursor(RepairSource source, long committedEnd)
     public ReadOnlyMemory<byte> Bytes => _batches.Peek().Bytes;
 
     /// <summary>Moves to the first batch that ends at or after an offset.</summary>
-    public async ValueTask<Holding> SeekAsync(long offset)
+    public async ValueTask<ReplicaContent> SeekAsync(long offset)
     {
         while (_batches.Count > 0 && (offset < _offset || Batch.LastOffset < offset))
         {
@@ -32,41 +32,41 @@ internal sealed class ReplicaCursor(RepairSource source, long committedEnd)
         _offset = offset;
         if (_batches.Count > 0)
         {
-            return Holding.Batch;
+            return ReplicaContent.Batch;
         }
 
         if (offset >= _end)
         {
-            return Holding.End;
+            return ReplicaContent.End;
         }
 
-        return Failure == ErrorCode.None ? await ReadAsync() : Holding.Unknown;
+        return Failure == ErrorCode.None ? await ReadAsync() : ReplicaContent.Unknown;
     }
 
-    private async Task<Holding> ReadAsync()
+    private async Task<ReplicaContent> ReadAsync()
     {
         (ErrorCode error, ReadOnlyMemory<byte> records) = await source.ReadAsync(_offset);
         switch (error)
         {
             case ErrorCode.None when !records.IsEmpty:
-                return TryTake(records) ? Holding.Batch : Fail(ErrorCode.CorruptMessage);
+                return TryTake(records) ? ReplicaContent.Batch : Fail(ErrorCode.CorruptMessage);
             case ErrorCode.None or ErrorCode.OffsetNotAvailable when source.IsInSync && _offset < committedEnd:
                 return Fail(ErrorCode.OffsetNotAvailable); // its high watermark lags
             case ErrorCode.None or ErrorCode.OffsetNotAvailable:
                 _end = _offset;
-                return Holding.End;
+                return ReplicaContent.End;
             case ErrorCode.CorruptMessage or ErrorCode.OffsetOutOfRange:
-                return Holding.Damage;
+                return ReplicaContent.Damage;
             default:
                 return Fail(error);
         }
     }
 
-    private Holding Fail(ErrorCode error)
+    private ReplicaContent Fail(ErrorCode error)
     {
         Failure = error;
         _batches.Clear();
-        return Holding.Unknown;
+        return ReplicaContent.Unknown;
     }
 
     private bool TryTake(ReadOnlyMemory<byte> records)

@@ -102,14 +102,14 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
 
         switch (await own.SeekAsync(Offset))
         {
-            case Holding.Batch:
+            case ReplicaContent.Batch:
                 return Take(own, end, slice);
-            case Holding.End:
+            case ReplicaContent.End:
                 Offset = end;
                 return true;
-            case Holding.Damage when asksOthers:
+            case ReplicaContent.Damage when asksOthers:
                 return await TryGiveUpAsync(own, slice);
-            case Holding.Damage when !log.Options.IsCompacted || Accepted.Count > 0:
+            case ReplicaContent.Damage when !log.Options.IsCompacted || Accepted.Count > 0:
                 _damagedUntil = log.Damage.FirstOrDefault(range => range.EndOffset > Offset)?.EndOffset ?? end;
                 return true;
             default:
@@ -161,7 +161,7 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
             .Append(Math.Min(end, accepted.EndOffset)).Min();
         for (long lost = Offset, tried = Math.Min(next, end - 1); tried > lost; tried = lost + ((next - lost) / 2))
         {
-            ReplicaCursor? holder = await own.SeekAsync(tried) == Holding.Batch && own.Batch.BaseOffset > Offset
+            ReplicaCursor? holder = await own.SeekAsync(tried) == ReplicaContent.Batch && own.Batch.BaseOffset > Offset
                 ? own
                 : await others.FindAsync(tried, Offset + 1);
             (lost, next) = holder is null

@@ -23,7 +23,7 @@ internal sealed partial class DirectoryLock : IDisposable
     {
         try
         {
-            _file = HeldFiles.Retry(
+            _file = BusyFiles.Retry(
                 () => File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
         }
         catch (IOException error) when ((error.HResult & 0xFFFF) == Conflict)

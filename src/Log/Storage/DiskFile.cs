@@ -323,6 +323,6 @@ internal sealed class DiskFile : IStorageFile, IOsFile
     {
         // FileMode.Create truncates even a new file, and ext4 then starts to write the file out when it is closed.
         FileMode used = mode == FileMode.Create && !File.Exists(path) ? FileMode.OpenOrCreate : mode;
-        return HeldFiles.Retry(() => File.OpenHandle(path, used, access, FileShare.ReadWrite | FileShare.Delete));
+        return BusyFiles.Retry(() => File.OpenHandle(path, used, access, FileShare.ReadWrite | FileShare.Delete));
     }
 }

@@ -13,7 +13,7 @@ internal static partial class DiskMoves
         string? old = isTargetOpen && OperatingSystem.IsWindows() ? MoveAway(to) : null;
         try
         {
-            HeldFiles.Replace(from, to);
+            BusyFiles.Replace(from, to);
         }
         catch when (old is not null)
         {
@@ -40,7 +40,7 @@ internal static partial class DiskMoves
 
         try
         {
-            HeldFiles.Retry(() => File.Move(from, to));
+            BusyFiles.Retry(() => File.Move(from, to));
             return true;
         }
         catch (IOException) when (File.Exists(to))
@@ -53,7 +53,7 @@ internal static partial class DiskMoves
     {
         if ((isOpen && OperatingSystem.IsWindows() ? MoveAway(path) : path) is { } name)
         {
-            HeldFiles.Delete(name);
+            BusyFiles.Delete(name);
         }
     }
 
@@ -67,13 +67,13 @@ internal static partial class DiskMoves
             }
             else
             {
-                HeldFiles.Retry(() => Directory.Move(from, to));
+                BusyFiles.Retry(() => Directory.Move(from, to));
             }
         }
         catch (Exception error) when (
             OperatingSystem.IsWindows() && DiskErrors.IsStorageError(error) && !Path.Exists(to))
         {
-            HeldFiles.Retry(() => MoveFileByFile(from, to));
+            BusyFiles.Retry(() => MoveFileByFile(from, to));
         }
     }
 
@@ -96,7 +96,7 @@ internal static partial class DiskMoves
         string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
         string away = Path.Combine(
             Path.GetDirectoryName(folder) ?? folder, $"{Guid.NewGuid():N}{SegmentFiles.Deleted}");
-        return HeldFiles.Retry(() => TryMove(path, away)) ? away : null;
+        return BusyFiles.Retry(() => TryMove(path, away)) ? away : null;
     }
 
     // The timer of a delayed deletion can remove a file at any moment.

@@ -144,7 +144,7 @@ public sealed class DiskStorage : IStorage
                 DiskMoves.DeleteFile(file, isOpen: true);
             }
 
-            HeldFiles.DeleteTree(path);
+            BusyFiles.DeleteTree(path);
         }
         catch (DirectoryNotFoundException)
         {
@@ -178,7 +178,7 @@ public sealed class DiskStorage : IStorage
         }
     }
 
-    public byte[] ReadAllBytes(string path) => Guard(path, () => HeldFiles.ReadAllBytes(path));
+    public byte[] ReadAllBytes(string path) => Guard(path, () => BusyFiles.ReadAllBytes(path));
 
     public void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true)
     {

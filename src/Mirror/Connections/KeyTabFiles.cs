@@ -35,7 +35,7 @@ internal static class KeyTabFiles
         {
             string path = Path.GetTempFileName(); // only its owner may read it
             FileStream file = new(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
-            HeldFiles.Delete(path);
+            BusyFiles.Delete(path);
             file.Write(keyTab);
             return file;
         }

@@ -39,7 +39,7 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     /// <summary>True if the source has told something about its topic that is not stored yet.</summary>
     public bool HasNewOrigin { get; set; }
 
-    public PartitionLag Lag { get; } = new(startMs);
+    public SourceLag Lag { get; } = new(startMs);
 
     /// <summary>Our log end. The log itself may follow another leader already.</summary>
     public long EndOffset { get; set; } = partition.Log.LogEndOffset;

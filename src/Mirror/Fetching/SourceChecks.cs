@@ -110,7 +110,7 @@ internal static class SourceChecks
     };
 
     /// <param name="producers">Those whose open transactions were copied before a long pause.</param>
-    public static SourceError? CheckMarkers(FetchedPiece piece, IEnumerable<long> producers)
+    public static SourceError? CheckMarkers(SourceBatches piece, IEnumerable<long> producers)
     {
         piece.Partition.LacksMarker = piece.Read.MayHideMarker(producers);
         return !piece.Partition.LacksMarker ? null : Stop(

@@ -15,7 +15,7 @@ namespace KRaftSharp.Mirror.Fetching;
 /// </summary>
 /// <remarks>Every request names the source's leader epoch, so a check holds until the source reports another.</remarks>
 internal sealed class SourceFetcher(
-    SourceChannel channel, IFetcherOwner link, PieceWriter writer, MirrorServices services)
+    SourceChannel channel, IFetcherOwner link, FetchedWriter writer, MirrorServices services)
 {
     public const int MaxBytes = 8 * 1024 * 1024;
     public const int MinBytes = 128 * 1024;
@@ -279,7 +279,7 @@ internal sealed class SourceFetcher(
         }
 
         _session.Accepted(response.SessionId);
-        List<FetchedPiece> pieces = PiecesOf(response);
+        List<SourceBatches> pieces = PiecesOf(response);
         Resize(request.MaxBytes, pieces.Sum(static piece => piece.Batches.Length), services.NowMs - startMs);
         await writer.WriteAsync(pieces, OnWritten);
         _contact.HeardMs = Math.Max(services.NowMs, channel.FreeAtMs);
@@ -291,9 +291,9 @@ internal sealed class SourceFetcher(
         return true;
     }
 
-    private List<FetchedPiece> PiecesOf(FetchResponse response)
+    private List<SourceBatches> PiecesOf(FetchResponse response)
     {
-        List<FetchedPiece> pieces = [];
+        List<SourceBatches> pieces = [];
         long nowMs = services.NowMs;
         foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
         {
@@ -305,7 +305,7 @@ internal sealed class SourceFetcher(
                     partition.SourceStart = data.LogStartOffset;
                     partition.CheckedEpoch =
                         partition is { AbsentEpoch: >= 0, RepeatsLastBatch: true } ? -1 : partition.SourceEpoch;
-                    pieces.Add(new FetchedPiece(partition, read));
+                    pieces.Add(new SourceBatches(partition, read));
                 }
             }
         }

@@ -63,9 +63,9 @@ internal sealed record Attempt(RegistryResponse Response, RegistryChange? Change
         RegistryChange? change = call.Change.Records.Count > 0 ? call.Change : null;
         long recordBytes = CopiesOfRecords * call.Change.Records.Sum(record => record.Bytes);
         long size = Footprint.Of(value);
-        if (size > ResponsePieces.MaxWholeBytes && call.Request.Budget is not null)
+        if (size > ResponseChunks.MaxWholeBytes && call.Request.Budget is not null)
         {
-            RegistryResponse streamed = new(200, contentType, []) { Pieces = ResponsePieces.Of(value!) };
+            RegistryResponse streamed = new(200, contentType, []) { Pieces = ResponseChunks.Of(value!) };
             return new Attempt(streamed, change, recordBytes + Math.Min(size, call.Change.Limit.HeldBytes));
         }
 

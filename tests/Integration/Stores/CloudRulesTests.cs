@@ -149,11 +149,11 @@ public sealed class CloudRulesTests
     {
         ManualTime time = new();
         using RequestLimit limit = new(TimeSpan.FromSeconds(20), time, default);
-        using BodyStream body = new(new byte[4 * Pieces.Bytes], limit);
+        using BodyStream body = new(new byte[4 * WorkSlices.Bytes], limit);
 
         while (body.Position < body.Length)
         {
-            await body.ReadExactlyAsync(new byte[Pieces.Bytes]);
+            await body.ReadExactlyAsync(new byte[WorkSlices.Bytes]);
             time.Advance(19_000);
         }
 

@@ -27,13 +27,13 @@ public sealed class FolderStoreTests : IDisposable
         new FaultyStore(new MemoryStore(TimeProvider.System), TimeProvider.System, new Prng(1))).CheckAsync(2000);
 
     [Theory]
-    [InlineData(0, 2 * Pieces.Bytes, 2 * Pieces.Bytes)]
-    [InlineData(0, 3 * Pieces.Bytes, 2 * Pieces.Bytes)]
-    [InlineData(1, 3 * Pieces.Bytes, (2 * Pieces.Bytes) - 1)]
-    [InlineData(5, Pieces.Bytes + 1, Pieces.Bytes + 1)]
+    [InlineData(0, 2 * WorkSlices.Bytes, 2 * WorkSlices.Bytes)]
+    [InlineData(0, 3 * WorkSlices.Bytes, 2 * WorkSlices.Bytes)]
+    [InlineData(1, 3 * WorkSlices.Bytes, (2 * WorkSlices.Bytes) - 1)]
+    [InlineData(5, WorkSlices.Bytes + 1, WorkSlices.Bytes + 1)]
     public async Task Read_AcrossPieces_FillsTheBufferUpToTheEnd(int position, int wanted, int count)
     {
-        (IObjectStore store, byte[] bytes, byte[] buffer) = (Open(), new byte[2 * Pieces.Bytes], new byte[wanted]);
+        (IObjectStore store, byte[] bytes, byte[] buffer) = (Open(), new byte[2 * WorkSlices.Bytes], new byte[wanted]);
         new Random(1).NextBytes(bytes);
         await store.WriteAsync("a", new BytesContent(bytes), default);
 

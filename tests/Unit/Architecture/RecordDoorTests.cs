@@ -61,7 +61,7 @@ public sealed class RecordDoorTests
         return metadata.GetString(metadata.GetTypeReference((TypeReferenceHandle)member.Parent).Name) switch
         {
             nameof(PartitionLog) => Reads.Contains(name),
-            nameof(LogScan) => name is ".ctor" or nameof(LogScan.EstimateBytes),
+            nameof(LogChunks) => name is ".ctor" or nameof(LogChunks.EstimateBytes),
             _ => false,
         };
     }

@@ -86,7 +86,7 @@ public sealed class TidyTests
             && SourceTree.Lines(file).Any(line => line.Contains(OwnWords, StringComparison.Ordinal)));
     }
 
-    /// <summary>On Windows, a virus scanner makes these calls fail. HeldFiles repeats them.</summary>
+    /// <summary>On Windows, a virus scanner makes these calls fail. BusyFiles repeats them.</summary>
     [Fact]
     public void NodeAndTool_RenameAndDeleteThroughTheStorageRoom() => Assert.Empty(
         from file in SourceTree.CSharpFiles

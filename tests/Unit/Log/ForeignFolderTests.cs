@@ -27,11 +27,11 @@ public sealed class ForeignFolderTests : IDisposable
             File.Delete($"{_node.First}/orders-0/partition.metadata");
         }
 
-        Assert.Matches("Orders-0 .* orders-0", Assert.Throws<ForeignFolderException>(CreateTwin).Message);
+        Assert.Matches("Orders-0 .* orders-0", Assert.Throws<FolderTakenException>(CreateTwin).Message);
         Assert.False(_node.Manager.Delete(Twin));
         await _node.RestartAsync(isClean: false);
 
-        Assert.Throws<ForeignFolderException>(CreateTwin);
+        Assert.Throws<FolderTakenException>(CreateTwin);
         Assert.Equal(hasTopicId ? ManagerFixture.OrdersId : Uuid.Zero, _node.Log.TopicId);
         Assert.Equal(60, _node.Log.LogEndOffset);
     }
@@ -43,7 +43,7 @@ public sealed class ForeignFolderTests : IDisposable
         await FillAndLinkAsync();
         _node.Manager.Delete(ManagerFixture.Orders);
 
-        Assert.Throws<ForeignFolderException>(CreateTwin);
+        Assert.Throws<FolderTakenException>(CreateTwin);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class ForeignFolderTests : IDisposable
         string folder = Directory.CreateDirectory($"{_node.First}/Orders-0").FullName;
         PartitionMetadata.Write(_node.Files.Storage, folder, new Uuid(5, 6), isDurable: false);
 
-        Assert.Throws<ForeignFolderException>(CreateTwin);
+        Assert.Throws<FolderTakenException>(CreateTwin);
         Assert.Equal(new Uuid(5, 6), PartitionMetadata.Read(_node.Files.Storage, folder));
     }
 
@@ -113,7 +113,7 @@ public sealed class ForeignFolderTests : IDisposable
         _node.Log.TruncateTo(50);
         await _node.Manager.CleanShutdownAsync();
 
-        await Assert.ThrowsAsync<ForeignFolderException>(
+        await Assert.ThrowsAsync<FolderTakenException>(
             () => _node.Restorer().RestoreAsync(_node.Strays[0], Twin, replaces: true));
 
         await _node.RestartAsync(isClean: false);

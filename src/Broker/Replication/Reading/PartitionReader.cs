@@ -126,10 +126,10 @@ internal readonly struct PartitionReader(
     }
 
     /// <summary>Starts a long read of local records that bypasses the page cache.</summary>
-    public LogScan Scan(long from, long to, bool isBackward) => new(log, from, Math.Min(to, EndOffset), isBackward);
+    public LogChunks Scan(long from, long to, bool isBackward) => new(log, from, Math.Min(to, EndOffset), isBackward);
 
     public long EstimateBytes(long from, long to) =>
-        LogScan.EstimateBytes(log, from, to) + (IsRemote(from) ? remote?.EstimateBytes(log, from, to) ?? 0 : 0);
+        LogChunks.EstimateBytes(log, from, to) + (IsRemote(from) ? remote?.EstimateBytes(log, from, to) ?? 0 : 0);
 
     private TimestampedOffset? IfVisible(TimestampedOffset? found) => found?.Offset < EndOffset ? found : null;
 }

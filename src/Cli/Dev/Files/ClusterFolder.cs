@@ -63,8 +63,8 @@ internal sealed class ClusterFolder(string given)
         foreach (NodeFiles node in ListNodes())
         {
             DeleteTree(node.LogDirectory);
-            HeldFiles.Delete(node.Log);
-            HeldFiles.Delete(node.FormatLog);
+            BusyFiles.Delete(node.Log);
+            BusyFiles.Delete(node.FormatLog);
         }
 
         DeleteConfigs();
@@ -81,7 +81,7 @@ internal sealed class ClusterFolder(string given)
         foreach (NodeFiles node in ListNodes())
         {
             node.DeletePid();
-            HeldFiles.Delete(node.Config);
+            BusyFiles.Delete(node.Config);
         }
 
         if (Secure.IsSet)
@@ -89,14 +89,14 @@ internal sealed class ClusterFolder(string given)
             DeleteTree(SecurityFolder);
         }
 
-        Array.ForEach([Secure.Path, ClusterIdFile, OptionsFile, Native.Path, RunsKafka.Path], HeldFiles.Delete);
+        Array.ForEach([Secure.Path, ClusterIdFile, OptionsFile, Native.Path, RunsKafka.Path], BusyFiles.Delete);
     }
 
     private static void DeleteTree(string folder)
     {
         if (Directory.Exists(folder))
         {
-            HeldFiles.DeleteTree(folder);
+            BusyFiles.DeleteTree(folder);
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed class ConfiguredData(string folder, string clusterId)
         {
             if (Path.GetRelativePath(folder, path) != "." && IsOwn(path, "meta.properties"))
             {
-                HeldFiles.DeleteTree(path);
+                BusyFiles.DeleteTree(path);
             }
         }
 
@@ -56,13 +56,13 @@ internal sealed class ConfiguredData(string folder, string clusterId)
             if (key.StartsWith(prefix + OwnObjects.Folder, StringComparison.Ordinal)
                 || ObjectNames.TryParse(key, prefix, out _))
             {
-                HeldFiles.Delete(file);
+                BusyFiles.Delete(file);
             }
         }
 
         if (!Directory.EnumerateFileSystemEntries(directory).Any())
         {
-            HeldFiles.DeleteTree(directory);
+            BusyFiles.DeleteTree(directory);
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed record Marker(string Path)
         }
         else
         {
-            HeldFiles.Delete(Path);
+            BusyFiles.Delete(Path);
         }
     }
 }

@@ -43,8 +43,8 @@ internal sealed record NodeFiles(string Folder, int Id)
 
     public void DeletePid()
     {
-        HeldFiles.Delete(PidFile);
-        HeldFiles.Delete(StartFile);
+        BusyFiles.Delete(PidFile);
+        BusyFiles.Delete(StartFile);
     }
 
     /// <summary>Opens the log output, while the node can still write it.</summary>

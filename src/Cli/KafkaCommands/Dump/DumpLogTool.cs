@@ -71,7 +71,7 @@ internal sealed class DumpLogTool : KafkaCommand
     private static string Optional(long? value) => value >= 0 ? $"OptionalLong[{value}]" : "OptionalLong.empty";
 
     // The index of an active segment ends with preallocated zeros.
-    private static byte[][] Entries(string path, int size) => [.. HeldFiles.ReadAllBytes(path).Chunk(size)
+    private static byte[][] Entries(string path, int size) => [.. BusyFiles.ReadAllBytes(path).Chunk(size)
         .TakeWhile((entry, i) => entry.Length == size && (i == 0 || entry.AsSpan().ContainsAnyExcept((byte)0)))];
 
     private void DumpSegment(string path)
@@ -211,7 +211,7 @@ internal sealed class DumpLogTool : KafkaCommand
 
     private void DumpProducers(string path)
     {
-        byte[] bytes = HeldFiles.ReadAllBytes(path);
+        byte[] bytes = BusyFiles.ReadAllBytes(path);
         ProducerSnapshot snapshot = new();
         if (!VersionPrefixCodec.TryDecode(bytes, snapshot, out _, out WireError _)
             || snapshot.Crc != Crc32C.Compute(bytes.AsSpan(ProducerSnapshotDump.EntriesAt)))

@@ -14,7 +14,7 @@ public static class CopyCheck
         SealedSegment source, RemoteSegment copy, CancellationToken cancellation)
     {
         using BatchScanner scanner = source.Scan();
-        (long nextOffset, long turnEnd) = (source.BaseOffset, Pieces.Bytes);
+        (long nextOffset, long turnEnd) = (source.BaseOffset, WorkSlices.Bytes);
         while (scanner.MoveNext())
         {
             if (scanner.IsLegacy)
@@ -35,8 +35,8 @@ public static class CopyCheck
             nextOffset = batch.LastOffset + 1;
             if (scanner.Position >= turnEnd)
             {
-                turnEnd = scanner.Position + Pieces.Bytes;
-                Pieces.Pause();
+                turnEnd = scanner.Position + WorkSlices.Bytes;
+                WorkSlices.Pause();
                 await Task.Yield(); // the thread also serves producers
                 cancellation.ThrowIfCancellationRequested();
             }

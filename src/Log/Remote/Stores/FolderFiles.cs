@@ -70,10 +70,10 @@ internal sealed class FolderFiles(IStorage storage, string root, Prng random)
         {
             using IStorageFile file = storage.Open(Root + path, StorageOpenMode.Read);
             int done = 0;
-            for (int count = Pieces.Bytes; count == Pieces.Bytes && done < buffer.Length; done += count)
+            for (int count = WorkSlices.Bytes; count == WorkSlices.Bytes && done < buffer.Length; done += count)
             {
                 count = file.Read(buffer.Span.Slice(done, Math.Min(count, buffer.Length - done)), position + done);
-                Pieces.Pause();
+                WorkSlices.Pause();
             }
 
             return new ObjectRead(done, file.Length);
@@ -130,17 +130,17 @@ internal sealed class FolderFiles(IStorage storage, string root, Prng random)
 
     private static void Copy(IObjectContent content, IStorageFile file, CancellationToken cancellation)
     {
-        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(content.Length, Pieces.Bytes));
+        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(content.Length, WorkSlices.Bytes));
         try
         {
-            for (long position = 0; position < content.Length; position += Pieces.Bytes)
+            for (long position = 0; position < content.Length; position += WorkSlices.Bytes)
             {
                 cancellation.ThrowIfCancellationRequested();
-                Span<byte> piece = buffer.AsSpan(0, (int)Math.Min(content.Length - position, Pieces.Bytes));
-                Pieces.Read(content, position, piece);
+                Span<byte> piece = buffer.AsSpan(0, (int)Math.Min(content.Length - position, WorkSlices.Bytes));
+                WorkSlices.Read(content, position, piece);
                 file.Write(piece, position);
-                Pieces.Pause();
-                if ((position + Pieces.Bytes) % FlushBytes == 0)
+                WorkSlices.Pause();
+                if ((position + WorkSlices.Bytes) % FlushBytes == 0)
                 {
                     file.Flush();
                 }

@@ -7,7 +7,7 @@ namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>Votes and pre-votes (KIP-595, KIP-996), as a voter and as a candidate, with the election backoff.</summary>
 internal sealed class Elections(
-    RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing, RoleState state)
+    RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing, RoleState state)
 {
     private long _quietUntilMs = long.MinValue;
     private int _failedElections;

@@ -7,7 +7,7 @@ namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>Serves fetches in one leader epoch: tracks progress, moves the high watermark, parks requests.</summary>
 internal sealed class FetchServer(
-    RaftOptions options, LogState log, RaftOutbox outbox, LeaderProgress progress, LeaderAndEpoch leader)
+    RaftOptions options, RaftLogState log, RaftOutbox outbox, LeaderProgress progress, LeaderAndEpoch leader)
 {
     private const int MaxParked = 10_000;
 

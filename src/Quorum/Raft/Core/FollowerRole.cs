@@ -9,7 +9,7 @@ namespace KRaftSharp.Quorum.Raft.Core;
 /// <summary>Finds the leader, fetches its records and snapshots, and keeps this replica's voter entry current.
 /// </summary>
 internal sealed class FollowerRole(
-    RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, RoleState state, Elections elections)
+    RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RoleState state, Elections elections)
 {
     /// <summary>Short, because a parked anonymous fetch delays the first one that counts.</summary>
     private const int AnonymousWaitMs = 50;

@@ -6,7 +6,7 @@ namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>Checks the requests that only a leader serves, and announces the start and the end of its epoch.</summary>
 internal sealed class LeaderRole(
-    RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, RoleState state)
+    RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RoleState state)
 {
     public void OnFetch(long nowMs, object token, RaftRequest.Fetch request)
     {

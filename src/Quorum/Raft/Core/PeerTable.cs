@@ -5,7 +5,7 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>The peers of a replica (voters, leader, bootstrap servers): endpoints and requests in flight.</summary>
-internal sealed class PeerTable(RaftOptions options, LogState log, RaftOutbox outbox)
+internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbox outbox)
 {
     /// <summary>Bootstrap servers have no id yet: the first is -2, as in Kafka.</summary>
     private const int FirstBootstrapId = -2;

@@ -18,7 +18,7 @@ internal sealed class RaftReplica
 {
     private readonly ReplicaKey _self;
     private readonly RaftOutbox _outbox;
-    private readonly LogState _log;
+    private readonly RaftLogState _log;
     private readonly PeerTable _peers;
     private readonly RoleState _state;
     private readonly Elections _elections;
@@ -43,7 +43,7 @@ internal sealed class RaftReplica
         RaftTiming timing = new(options, prng);
         _self = options.OwnKey;
         _outbox = new RaftOutbox(durable);
-        _log = new LogState(_self, log, highWatermark, _outbox) { IsOnlyACopy = options.IsBrokerOnly };
+        _log = new RaftLogState(_self, log, highWatermark, _outbox) { IsOnlyACopy = options.IsBrokerOnly };
         _peers = new PeerTable(options, _log, _outbox);
         _state = new RoleState(options, _log, _outbox, _peers, timing, election);
         _elections = new Elections(options, _log, _outbox, _peers, timing, _state);

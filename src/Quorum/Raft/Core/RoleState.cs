@@ -7,7 +7,8 @@ namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>The role, epoch and vote of a replica, and all transitions between roles.</summary>
 internal sealed class RoleState(
-    RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing, ElectionState election)
+    RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing,
+    ElectionState election)
 {
     public long StartedMs { get; private set; }
 

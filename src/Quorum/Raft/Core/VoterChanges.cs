@@ -10,7 +10,7 @@ namespace KRaftSharp.Quorum.Raft.Core;
 /// is in the log. Error texts are Kafka's, except that of <see cref="VoterMajority"/>.
 /// </summary>
 internal sealed class VoterChanges(
-    RaftOptions options, LogState log, RaftOutbox outbox, PeerTable peers, LeaderProgress progress,
+    RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, LeaderProgress progress,
     LeaderAndEpoch leader)
 {
     /// <summary>The maximum time since the last fetch of a replica that counts as caught up.</summary>

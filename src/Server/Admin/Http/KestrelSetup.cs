@@ -62,7 +62,7 @@ internal static class KestrelSetup
             {
                 using MemoryLease memory = new(budget, new WorkKey(AddressOf(connection), "headers"));
                 IDuplexPipe transport = connection.Transport;
-                connection.Transport = new HeldInput(connection, memory);
+                connection.Transport = new PartialInput(connection, memory);
                 await next(connection);
                 connection.Transport = transport;
             });

@@ -201,7 +201,7 @@ public sealed class BatchOrderTests
             log.End);
         for (long offset = 0; offset < log.End; offset = Assert.NotNull(Pass(cursor.Bytes.Span, passed)))
         {
-            if (cursor.SeekAsync(offset).AsTask().Result != Holding.Batch)
+            if (cursor.SeekAsync(offset).AsTask().Result != ReplicaContent.Batch)
             {
                 return Outcome.Alarm;
             }

@@ -16,7 +16,7 @@ internal sealed class MetadataLog : IRaftLogView
     private const int VoterScanBytes = 1024 * 1024;
 
     private readonly PartitionLog _log;
-    private readonly ForeignWriterCheck _foreignWriter;
+    private readonly SecondWriterCheck _foreignWriter;
     private readonly RaftOptions _options;
     private readonly IStorage _storage;
     private readonly FlushPointFile _flushPoint;
@@ -29,7 +29,7 @@ internal sealed class MetadataLog : IRaftLogView
         _storage = storage;
         _log = log;
         _flushPoint = new FlushPointFile(storage, log.Directory);
-        _foreignWriter = new ForeignWriterCheck(log);
+        _foreignWriter = new SecondWriterCheck(log);
         Snapshots = snapshots;
         _voters = new VoterHistory(options.Voters);
     }

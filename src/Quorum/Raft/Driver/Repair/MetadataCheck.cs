@@ -28,7 +28,7 @@ internal sealed class MetadataCheck
         State = ReadState();
         Folder = new LogFolder(storage, Directory);
         (LogPoint Point, bool IsClosed)? flushed = FlushPointFile.Read(storage, Directory);
-        Log = new LogSurvey(Folder, _snapshot ?? default, flushed);
+        Log = new MetadataSurvey(Folder, _snapshot ?? default, flushed);
         if (BootstrapFile.FindDamaged(storage, parentDirectory) is { } bootstrap)
         {
             AddDamaged(bootstrap);
@@ -54,7 +54,7 @@ internal sealed class MetadataCheck
 
     public LogFolder Folder { get; }
 
-    public LogSurvey Log { get; }
+    public MetadataSurvey Log { get; }
 
     public ElectionState State { get; }
 

@@ -63,7 +63,7 @@ internal sealed class StartupRepair(RaftOptions options, IStorage storage, Metad
         RepairSegments(check.Log, check.Folder);
     }
 
-    private void RepairSegments(LogSurvey log, LogFolder folder)
+    private void RepairSegments(MetadataSurvey log, LogFolder folder)
     {
         IReadOnlyList<BatchRun> intact = log.HasCoveredDamage || log.Needed.Count > 0 ? log.Needed : log.FromStart;
         foreach (long segment in folder.Segments.Reverse())

@@ -87,7 +87,7 @@ internal sealed class LocalScan(
 
     private async Task ScanDiskAsync()
     {
-        using LogScan reader = records.Scan(Result.From, Result.To, options.IsBackward);
+        using LogChunks reader = records.Scan(Result.From, Result.To, options.IsBackward);
         Func<long, long, bool> isAborted = reader.IsAborted;
         int chunkBytes = FirstChunkBytes;
         await pool.RunAsync(options.Owner, Step, cancellation);

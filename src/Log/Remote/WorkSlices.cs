@@ -2,7 +2,7 @@ namespace KRaftSharp.Log.Remote;
 
 /// <summary>Cuts the work of a transfer into pieces of about 0.1 ms. Without them, a producer's request that needs the
 /// same core waits for a whole block, or for the next tick of the kernel.</summary>
-public static class Pieces
+public static class WorkSlices
 {
     public const int Bytes = 256 * 1024;
 

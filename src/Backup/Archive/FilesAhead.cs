@@ -7,7 +7,7 @@ namespace KRaftSharp.Backup.Archive;
 /// <summary>Reads a row of points, summaries or indexes. With each file that it lacks it reads the next ones too, so
 /// that a long history does not cost one round trip for each file.</summary>
 /// <remarks>A read throws <see cref="DamagedFileException"/> only for its own file.</remarks>
-internal sealed class ReadAhead
+internal sealed class FilesAhead
 {
     /// <summary>The number of small files that a command reads side by side.</summary>
     public const int Width = 64;
@@ -22,7 +22,7 @@ internal sealed class ReadAhead
     private int _first;
 
     /// <param name="keys">The files in the order of their use. The caller can skip some, and read others.</param>
-    public ReadAhead(BackupArchive archive, IEnumerable<string> keys)
+    public FilesAhead(BackupArchive archive, IEnumerable<string> keys)
     {
         (_archive, _keys) = (archive, [.. keys.Distinct()]);
         _positions = _keys.Index().ToDictionary(one => one.Item, one => one.Index);

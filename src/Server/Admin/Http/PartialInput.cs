@@ -8,7 +8,7 @@ namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>Leases the memory of a request line and headers that have not arrived whole. Closes the connection if
 /// there is none.</summary>
-internal sealed class HeldInput(ConnectionContext connection, MemoryLease memory) : PipeReader, IDuplexPipe
+internal sealed class PartialInput(ConnectionContext connection, MemoryLease memory) : PipeReader, IDuplexPipe
 {
     private readonly IDuplexPipe _inner = connection.Transport;
     private ReadOnlySequence<byte> _buffer;

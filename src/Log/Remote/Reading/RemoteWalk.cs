@@ -6,7 +6,7 @@ namespace KRaftSharp.Log.Remote.Reading;
 /// <summary>Reads the checked batches of a remote segment from its start, without its indexes.</summary>
 /// <param name="endOffset">The first offset that is not wanted.</param>
 /// <param name="buffer">The room for one read. Only a larger batch gets its own.</param>
-public sealed class SegmentWalk(StoredSegment stored, long endOffset, byte[] buffer)
+public sealed class RemoteWalk(StoredSegment stored, long endOffset, byte[] buffer)
 {
     private BatchPlace _place = new(0, stored.Segment.StartOffset);
     private int _damagedBytes;

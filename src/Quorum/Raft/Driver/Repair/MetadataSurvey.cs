@@ -6,7 +6,7 @@ namespace KRaftSharp.Quorum.Raft.Driver.Repair;
 
 /// <summary>Finds how far the closed metadata log continues a snapshot, and whether flushed records lay beyond that
 /// ("Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).</summary>
-internal sealed class LogSurvey
+internal sealed class MetadataSurvey
 {
     private readonly LogFolder _folder;
     private readonly IReadOnlyList<EpochEntry> _epochs;
@@ -15,7 +15,7 @@ internal sealed class LogSurvey
 
     /// <param name="snapshot">The newest intact snapshot, or offset 0.</param>
     /// <param name="flushed">The content of the <see cref="FlushPointFile"/>.</param>
-    public LogSurvey(LogFolder folder, LogPoint snapshot, (LogPoint Point, bool IsClosed)? flushed)
+    public MetadataSurvey(LogFolder folder, LogPoint snapshot, (LogPoint Point, bool IsClosed)? flushed)
     {
         _folder = folder;
         _epochs = folder.ReadEpochs();

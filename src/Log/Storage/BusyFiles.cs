@@ -3,7 +3,7 @@ namespace KRaftSharp.Log.Storage;
 /// <summary>Access to files that another program has open: a virus scanner, the search indexer, or a running node.
 /// </summary>
 /// <remarks>Only Windows refuses to open, rename or delete a file for that reason.</remarks>
-public static class HeldFiles
+public static class BusyFiles
 {
     internal const int MaxWaitMs = 5000;
     private const int MaxBackoffMs = 50;

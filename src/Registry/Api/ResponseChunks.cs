@@ -5,7 +5,7 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Registry.Api;
 
 /// <summary>Prints a large response in small pieces, so that the texts of the state are never copied whole.</summary>
-internal sealed class ResponsePieces
+internal sealed class ResponseChunks
 {
     /// <summary>The <see cref="Footprint"/> up to which a value is printed at once.</summary>
     public const int MaxWholeBytes = 32 * 1024;
@@ -17,7 +17,7 @@ internal sealed class ResponsePieces
 
     /// <summary>Returns the pieces of a JSON value, or of a string as it is. Each is valid until the next.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Of(object value) =>
-        value is string text ? new ResponsePieces().Slices(text) : new ResponsePieces().Print(value);
+        value is string text ? new ResponseChunks().Slices(text) : new ResponseChunks().Print(value);
 
     private static ReadOnlyMemory<byte> Bytes(string text) => Encoding.UTF8.GetBytes(text);
 

@@ -1,18 +1,18 @@
 namespace KRaftSharp.Log.Directories;
 
 /// <summary>The folder that a log needs belongs to another log. The disk has not failed.</summary>
-public sealed class ForeignFolderException : InvalidOperationException
+public sealed class FolderTakenException : InvalidOperationException
 {
-    public ForeignFolderException()
+    public FolderTakenException()
     {
     }
 
-    public ForeignFolderException(string message)
+    public FolderTakenException(string message)
         : base(message)
     {
     }
 
-    public ForeignFolderException(string message, Exception innerException)
+    public FolderTakenException(string message, Exception innerException)
         : base(message, innerException)
     {
     }

@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Mirror.Fetching;
 
 /// <summary>One partition's part of a response of the source.</summary>
-internal sealed class FetchedPiece(MirroredPartition partition, ForeignRead read)
+internal sealed class SourceBatches(MirroredPartition partition, ForeignRead read)
 {
     public MirroredPartition Partition => partition;
 

@@ -8,14 +8,14 @@ namespace KRaftSharp.Mirror.Fetching;
 
 /// <summary>Appends the pieces of a response. A new epoch of the source or a skip is first stored at the controller,
 /// so that our next leader can check the source against any replica's log.</summary>
-internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServices services)
+internal sealed class FetchedWriter(string mirror, CopyWriter writer, MirrorServices services)
 {
     /// <param name="done">Receives each partition, with its error or null.</param>
-    public async Task WriteAsync(List<FetchedPiece> pieces, Action<MirroredPartition, SourceError?> done)
+    public async Task WriteAsync(List<SourceBatches> pieces, Action<MirroredPartition, SourceError?> done)
     {
-        List<FetchedPiece> unrecorded = [];
-        List<(FetchedPiece Piece, Task<CopyResult> Result)> appends = [];
-        foreach (FetchedPiece piece in pieces)
+        List<SourceBatches> unrecorded = [];
+        List<(SourceBatches Piece, Task<CopyResult> Result)> appends = [];
+        foreach (SourceBatches piece in pieces)
         {
             if (await CheckMarkersAsync(piece) is { } undecided)
             {
@@ -41,13 +41,13 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
 
         if (unrecorded.Count > 0)
         {
-            foreach (FetchedPiece piece in await RecordAsync(unrecorded, done))
+            foreach (SourceBatches piece in await RecordAsync(unrecorded, done))
             {
                 appends.Add((piece, AppendAsync(piece.Partition, piece.Batches)));
             }
         }
 
-        foreach ((FetchedPiece piece, Task<CopyResult> result) in appends)
+        foreach ((SourceBatches piece, Task<CopyResult> result) in appends)
         {
             SourceError? error = Finish(piece.Partition, await result, piece.Batches.Length);
             done(piece.Partition, error ?? SourceChecks.CheckEnd(piece.Partition, piece.Read));
@@ -79,7 +79,7 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
         };
     }
 
-    private async ValueTask<SourceError?> CheckMarkersAsync(FetchedPiece piece)
+    private async ValueTask<SourceError?> CheckMarkersAsync(SourceBatches piece)
     {
         MirroredPartition partition = piece.Partition;
         long staleEnd = piece.Batches.IsEmpty ? 0 : partition.FindStaleEnd(services.NowMs, services.Time.WallClockMs());
@@ -112,8 +112,8 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
     }
 
     /// <summary>Returns the pieces that may be appended.</summary>
-    private async Task<List<FetchedPiece>> RecordAsync(
-        List<FetchedPiece> pieces, Action<MirroredPartition, SourceError?> done)
+    private async Task<List<SourceBatches>> RecordAsync(
+        List<SourceBatches> pieces, Action<MirroredPartition, SourceError?> done)
     {
         HashSet<int> fenced;
         try
@@ -126,8 +126,8 @@ internal sealed class PieceWriter(string mirror, CopyWriter writer, MirrorServic
             return [];
         }
 
-        List<FetchedPiece> recorded = [];
-        foreach ((int position, FetchedPiece piece) in pieces.Index())
+        List<SourceBatches> recorded = [];
+        foreach ((int position, SourceBatches piece) in pieces.Index())
         {
             MirroredPartition partition = piece.Partition;
             if (fenced.Contains(position))

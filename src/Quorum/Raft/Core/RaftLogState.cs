@@ -5,7 +5,7 @@ using KRaftSharp.Quorum.Raft.Messages;
 namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>The replica's knowledge of its own log: the durable end, the high watermark and the voters.</summary>
-internal sealed class LogState(ReplicaKey self, IRaftLogView view, long highWatermark, RaftOutbox outbox)
+internal sealed class RaftLogState(ReplicaKey self, IRaftLogView view, long highWatermark, RaftOutbox outbox)
 {
     private long _flushedEnd = view.EndOffset;
     private long? _votersOffset = view.Voters.Offset;

@@ -11,12 +11,12 @@ using KRaftSharp.Quorum.Metadata.Loading;
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>The controller role of a node and its request handlers.</summary>
-internal sealed class ControllerPart
+internal sealed class ControllerRole
 {
     private readonly ControllerRegistrar _registrar;
     private readonly ControllerChannel _channel;
 
-    public ControllerPart(NodeCore core, SilenceDetector? silence, QuorumController controller)
+    public ControllerRole(NodeCore core, SilenceDetector? silence, QuorumController controller)
     {
         Controller = controller;
         NodeConfig config = core.Config;

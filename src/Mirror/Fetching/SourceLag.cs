@@ -2,7 +2,7 @@ namespace KRaftSharp.Mirror.Fetching;
 
 /// <summary>The knowledge of a leader about the end of its source, and the age of that knowledge. One fetcher at a time
 /// writes it; other threads read it as a hint.</summary>
-internal sealed class PartitionLag(long startMs)
+internal sealed class SourceLag(long startMs)
 {
     private SourceContact? _contact;
     private long _heardMs = startMs;

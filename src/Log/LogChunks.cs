@@ -10,7 +10,7 @@ namespace KRaftSharp.Log;
 /// <remarks>The range must be below the high watermark. Retention and compaction may run meanwhile. The batches at the
 /// edges can have records outside the range. Not thread-safe.</remarks>
 /// <param name="to">The exclusive end of the range.</param>
-public sealed class LogScan(PartitionLog log, long from, long to, bool isBackward) : IDisposable
+public sealed class LogChunks(PartitionLog log, long from, long to, bool isBackward) : IDisposable
 {
     // Where index entries are further apart than this, the batch headers are read to find a boundary.
     private const int MaxIndexGap = 4 << 20;

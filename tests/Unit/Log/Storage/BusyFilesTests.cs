@@ -2,7 +2,7 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Tests.Unit.Log.Storage;
 
-public sealed class HeldFilesTests
+public sealed class BusyFilesTests
 {
     private const int WindowsError = unchecked((int)0x80070000);
 
@@ -20,7 +20,7 @@ public sealed class HeldFilesTests
     {
         Assert.Throws<UnauthorizedAccessException>(() => Retry(new UnauthorizedAccessException(), int.MaxValue));
 
-        Assert.InRange(_waitedMs, HeldFiles.MaxWaitMs, HeldFiles.MaxWaitMs + 100);
+        Assert.InRange(_waitedMs, BusyFiles.MaxWaitMs, BusyFiles.MaxWaitMs + 100);
     }
 
     [Theory]
@@ -41,9 +41,9 @@ public sealed class HeldFilesTests
         using IStorageFile index = fixture.Storage.Open($"{fixture.Root}/0.index", StorageOpenMode.OpenOrCreate);
         index.Write([7], 0);
 
-        Assert.Equal([7], HeldFiles.ReadAllBytes($"{fixture.Root}/0.index"));
+        Assert.Equal([7], BusyFiles.ReadAllBytes($"{fixture.Root}/0.index"));
     }
 
     private int Retry(Exception error, int failures) =>
-        HeldFiles.Retry(() => ++_attempts > failures ? _attempts : throw error, ms => _waitedMs += ms);
+        BusyFiles.Retry(() => ++_attempts > failures ? _attempts : throw error, ms => _waitedMs += ms);
 }

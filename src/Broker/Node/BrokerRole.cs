@@ -22,7 +22,7 @@ using KRaftSharp.Quorum.Metadata.Loading;
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>The broker role of a node: logs, replicas, registration and request handlers.</summary>
-internal sealed class BrokerPart
+internal sealed class BrokerRole
 {
     private static readonly TimeSpan ForwardTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RepairTimeout = TimeSpan.FromSeconds(5);
@@ -46,7 +46,7 @@ internal sealed class BrokerPart
     private readonly ReplicaRepairs _repairs;
     private IReadOnlyList<IBrokerPart> _parts = [];
 
-    public BrokerPart(NodeCore core, NodeStorage storage)
+    public BrokerRole(NodeCore core, NodeStorage storage)
     {
         _core = core;
         NodeEnvironment environment = core.Environment;

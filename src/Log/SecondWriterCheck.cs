@@ -4,7 +4,7 @@ using KRaftSharp.Log.Storage;
 namespace KRaftSharp.Log;
 
 /// <summary>Detects that another process has opened or resized a log. Not for preallocated logs.</summary>
-public sealed class ForeignWriterCheck(PartitionLog log)
+public sealed class SecondWriterCheck(PartitionLog log)
 {
     // Kafka extends the active offset index to this size when it opens a log, before its first write.
     private const int KafkaIndexBytes = 10 * 1024 * 1024;

@@ -1,7 +1,7 @@
 namespace KRaftSharp.Log.Integrity;
 
 /// <summary>The content of a replica at an offset.</summary>
-internal enum Holding
+internal enum ReplicaContent
 {
     /// <summary>An intact batch, perhaps after a gap.</summary>
     Batch,

@@ -54,7 +54,7 @@ internal static class AzureClients
             throw new FormatException($"the connection string, account or key for {address} is malformed");
         }
 
-        throw new FormatException($"{address} needs a login: set AZURE_STORAGE_CONNECTION_STRING, or "
+        throw new FormatException($"{address} needs credentials: set AZURE_STORAGE_CONNECTION_STRING, or "
             + "AZURE_STORAGE_ACCOUNT with AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN or an identity. For the identity "
             + "of a virtual machine, set AZURE_TOKEN_CREDENTIALS=ManagedIdentityCredential");
 

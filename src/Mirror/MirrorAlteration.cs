@@ -81,7 +81,8 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
         bool hasNewServer = servers?.Split(',', StringSplitOptions.TrimEntries)
             .Except(mirror.Servers.Split(',', StringSplitOptions.TrimEntries)).Any() == true;
         return hasNewServer && login.Properties.Count > 0
-            ? throw Refused("The stored login is never sent to a new address. Give it again, with --source-config")
+            ? throw Refused(
+                "The stored credentials are never sent to a new address. Give them again, with --source-config")
             : login;
     }
 

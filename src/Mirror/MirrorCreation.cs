@@ -53,7 +53,7 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         };
         List<string> warnings = topics.Count > 0
             ? []
-            : ["The source shows no matching topic yet. It hides those on which the login lacks READ"];
+            : ["The source shows no matching topic yet. It hides those on which the user lacks READ"];
         if (here.MaxReplicas > 1 && original.Topics.Any(topic => here.ReplicasOf(topic) == 1))
         {
             warnings.Add("A topic with one replica gets only one replica here too, because "
@@ -97,7 +97,7 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         }
         catch (MirrorException error) when (error.Error == ErrorCode.ClusterAuthorizationFailed)
         {
-            throw Invalid("The login is not authorized: it lacks DESCRIBE on the source's cluster "
+            throw Invalid("The user is not authorized: it lacks DESCRIBE on the source's cluster "
                 + "(CLUSTER_AUTHORIZATION_FAILED). A mirror also needs READ and DESCRIBE_CONFIGS on the topics, and "
                 + "DESCRIBE on the groups");
         }
@@ -116,7 +116,7 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
             .. from topic in topics
                let right = SourceReader.FindMissingRight(topic)
                where right is not null
-               select (topic.Name!, $"The login is not authorized: it lacks {right} on the source's topic {topic.Name} "
+               select (topic.Name!, $"The user is not authorized: it lacks {right} on the source's topic {topic.Name} "
                    + "(TOPIC_AUTHORIZATION_FAILED)"),
         ];
         if (topics.Count > 0 && forbidden.Count == topics.Count)
@@ -147,7 +147,8 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
 
         if (login.Length > SourceLogin.MaxBytes)
         {
-            throw Invalid($"The login and its files need {login.Length} bytes; the limit is {SourceLogin.MaxBytes}");
+            throw Invalid(
+                $"The credentials and their files need {login.Length} bytes; the limit is {SourceLogin.MaxBytes}");
         }
 
         if (command.CopiesAcls && !node.Authorizer.IsEnabled)

@@ -101,7 +101,7 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
         _retries.RunAsync(() => store.AbortWritesAsync(prefix, before, cancellation), cancellation);
 
     public BackupException NoPoint() => new(
-        $"{Name} has no point of a backup", "check the URL; 'kraftsharp backup create' adds a point");
+        $"{Name} has no restore point", "check the URL; 'kraftsharp backup create' adds one");
 
     public async Task<byte[]> ReadAllAsync(string key, CancellationToken cancellation) =>
         await TryReadAllAsync(key, cancellation) ?? throw DamagedFileException.Missing(key);

@@ -77,7 +77,7 @@ internal sealed class IndexWalk(BackupArchive archive, IReadOnlyList<ObjectEntry
             }
         }
 
-        DamagedFileException.ThrowUnless(found == needs.Count, key, "it lacks records that a point needs");
+        DamagedFileException.ThrowUnless(found == needs.Count, key, "it lacks records that a restore point needs");
         return view.Where((partition, piece) => piece.Contents.To > needs.GetValueOrDefault(partition)?.Start);
     }
 

@@ -79,7 +79,7 @@ internal sealed class PointList
             catch (Exception error) when (
                 error is DamagedFileException or ObjectStoreException { Error: ObjectStoreError.Denied })
             {
-                archive.Services.Warn($"{error.Message}; the topics of this point are unknown");
+                archive.Services.Warn($"{error.Message}; the topics of this restore point are unknown");
                 isComplete = false;
             }
         }

@@ -32,7 +32,7 @@ internal static class StallWatch
         stop.Cancel();
         throw new BackupException(
             $"the work on {archive.Name} made no progress for {Amounts.DurationInWords((long)limit.TotalMilliseconds)}",
-            "the store or the cluster hangs, and the earlier points are safe. --max-stall changes this limit");
+            "the store or the cluster hangs, and the earlier restore points are safe. --max-stall changes this limit");
 
         (long, long, long) Activity() =>
             (archive.Responses, archive.Services.Progress.Done, archive.Services.Progress.Bytes);

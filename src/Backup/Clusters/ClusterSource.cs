@@ -37,7 +37,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
             () => ClusterRights.ReadQuotasAsync(Admin, cancellation), cancellation);
         if (acls.Error == ErrorCode.ClusterAuthorizationFailed)
         {
-            Skip("groups on which the login lacks DESCRIBE are not saved. Only with DESCRIBE on the cluster can it "
+            Skip("groups on which the user lacks DESCRIBE are not saved. Only with DESCRIBE on the cluster can it "
                 + "see if there are any");
         }
 
@@ -209,7 +209,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         if (groups.FindAll(group => group.Configs is null) is [var first, ..] unread)
         {
             Skip($"the configs of {Amounts.Of(unread.Count, "group")}, such as {first.Id}, are not saved: the "
-                + "login needs DESCRIBE_CONFIGS on groups");
+                + "user needs DESCRIBE_CONFIGS on groups");
         }
 
         return

@@ -7,7 +7,7 @@ namespace KRaftSharp.Backup.Creating;
 
 /// <summary>The failure of a run that finds no topic, or not its backup. A later run can find them.</summary>
 internal sealed class NoPointException(string cause, string hint)
-    : BackupException($"{cause}, so no point was added", hint);
+    : BackupException($"{cause}, so no restore point was added", hint);
 
 /// <summary>The rules that keep a new point from protecting less than before in silence.</summary>
 internal static class Coverage
@@ -42,16 +42,16 @@ internal static class Coverage
         string[] dropped = [.. (previous?.Topics ?? []).Select(topic => topic.Name).Except(names)];
         foreach (string topic in dropped)
         {
-            warn($"topic {topic} is in the previous point, and is no longer saved: " + (pattern.Matches(topic)
-                ? "it is deleted, or hidden from this login"
+            warn($"topic {topic} is in the previous restore point, and is no longer saved: " + (pattern.Matches(topic)
+                ? "it is deleted, or hidden from this user"
                 : "--topics does not match it"));
         }
 
         if (names.Length == 0)
         {
             throw new NoPointException(
-                pattern.Text is null ? "this login sees no topic in the cluster" : $"no topic matches '{pattern.Text}'",
-                "--topics must match whole names, and a cluster hides the topics on which the login lacks DESCRIBE");
+                pattern.Text is null ? "this user sees no topic in the cluster" : $"no topic matches '{pattern.Text}'",
+                "--topics must match whole names, and a cluster hides the topics on which the user lacks DESCRIBE");
         }
 
         List<string> unmatched = pattern.Unmatched([.. names, .. dropped]);
@@ -73,9 +73,9 @@ internal static class Coverage
     {
         foreach (var topic in plans.Where(plan => DamageOf(plan) is not null).GroupBy(plan => plan.Topic.Name))
         {
-            warn($"{DamageOf(topic.First())!.Message}, so this point copies {Amounts.Of(topic.Count(), "partition")} "
-                + $"of topic {topic.Key} again. Earlier points need that file: check the store's lifecycle rules, "
-                + "and run 'kraftsharp backup verify'");
+            warn($"{DamageOf(topic.First())!.Message}, so this restore point copies "
+                + $"{Amounts.Of(topic.Count(), "partition")} of topic {topic.Key} again. Earlier points need that "
+                + "file: check the store's lifecycle rules, and run 'kraftsharp backup verify'");
         }
 
         return plans.ConvertAll(plan => DamageOf(plan) is null ? plan : copyAgain(plan));

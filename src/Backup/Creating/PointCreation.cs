@@ -75,11 +75,11 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         }
         catch (ObjectStoreException error)
         {
-            archive.Services.Warn($"{error.Message}; the point is complete, and the next prune tidies up");
+            archive.Services.Warn($"{error.Message}; the restore point is complete, and the next prune tidies up");
         }
     }
 
-    private OvertakenException Overtaken() => new($"another run has added a point to {archive.Name} first");
+    private OvertakenException Overtaken() => new($"another run has added a restore point to {archive.Name} first");
 
     private async Task<PointList> ListAsync(CancellationToken cancellation)
     {
@@ -104,7 +104,7 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
             }
             catch (DamagedFileException error) when (i > 0)
             {
-                archive.Services.Warn($"{error.Message}; the new point continues the one before it");
+                archive.Services.Warn($"{error.Message}; the new restore point continues the one before it");
             }
         }
 

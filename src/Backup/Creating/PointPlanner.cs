@@ -56,7 +56,7 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
             Uuid savedId = Uuid.TryParse(same?.Id ?? "", out Uuid id) ? id : Uuid.Zero;
             if (ForeignLog.IsOtherTopic(savedId, topic.Id) || topic.Partitions < same?.Partitions.Length)
             {
-                services.Warn($"topic {topic.Name} was created again; the older points keep the old one");
+                services.Warn($"topic {topic.Name} was created again; the older restore points keep the old one");
                 same = null;
             }
 
@@ -100,7 +100,7 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
     }
 
     public void WarnDeleted(SourceTopic topic) =>
-        services.Warn($"topic {topic.Name} was deleted during the backup; this point is without it");
+        services.Warn($"topic {topic.Name} was deleted during the backup; this restore point is without it");
 
     private async Task<List<PartitionPlan>> CheckEpochsAsync(List<PartitionPlan> plans, CancellationToken cancellation)
     {
@@ -159,7 +159,7 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
     private PartitionPlan Truncated(PartitionPlan plan)
     {
         services.Warn($"the cluster has truncated {plan.Partition}, or its topic was created again; it is copied "
-            + "again from its start, and the older points keep the old records");
+            + "again from its start, and the older restore points keep the old records");
         return plan with { Previous = null };
     }
 }

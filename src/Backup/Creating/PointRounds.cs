@@ -88,7 +88,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
 
         lost.ForEach(range => _warn(
             $"{range.Partition} starts at offset {range.End} now: {Amounts.Of(range.Count, "offset")} before it can no "
-            + "longer be saved. Add points more often, or keep the records longer"));
+            + "longer be saved. Add restore points more often, or keep the records longer"));
         return lost.Sum(range => range.Count);
     }
 

@@ -10,8 +10,8 @@ internal class BackupException(string message, string hint) : Exception(message)
 /// <summary>A file of a backup that is missing or does not hold what was written.</summary>
 internal sealed class DamagedFileException(string key, string damage) : BackupException(
     $"the file {key} is {damage}",
-    "'kraftsharp backup verify' names all such files. Take them from a copy of the backup, or restore an earlier "
-    + "point with its exact time")
+    "'kraftsharp backup verify' names all such files. Take them from a copy of the backup, or choose an earlier "
+    + "restore point with its exact time")
 {
     public string Key => key;
 

@@ -91,7 +91,8 @@ internal static class BackupFiles
     }
 
     private static void Check(string key, int number, PointSummary summary) => ThrowUnless(
-        summary.Number == number && summary.Time >= 0 && summary.Time <= MaxTime, key, "it belongs to another point");
+        summary.Number == number && summary.Time >= 0 && summary.Time <= MaxTime, key,
+        "it belongs to another restore point");
 
     private static bool IsValid(SavedPartition partition, int number) =>
         partition.Start >= 0 && All(partition.Transactions, _ => true) && (partition.Index is null

@@ -21,7 +21,7 @@ internal sealed record PointLack(string Topic, string Detail, string Remedy, boo
             yield return new(
                 topic.Name,
                 $"its mirror '{origin.Mirror}' was behind, so it can lack records{since}, and parts of transactions",
-                "Choose a point at which the mirror was current", IsLoss: true);
+                "Choose a restore point at which the mirror was current", IsLoss: true);
         }
 
         if (origin is { Lost: > 0 })
@@ -37,7 +37,7 @@ internal sealed record PointLack(string Topic, string Detail, string Remedy, boo
                 topic.Name, $"its mirror '{origin.Mirror}' may have missed tombstones, so it can have deleted keys",
                 origin.IsAccepted
                     ? "Delete such keys again"
-                    : "Delete the mirror's topic, so that it is copied again, and add a point",
+                    : "Delete the mirror's topic, so that it is copied again, and add a restore point",
                 IsLoss: !origin.IsAccepted);
         }
 
@@ -59,7 +59,7 @@ internal sealed record PointLack(string Topic, string Detail, string Remedy, boo
         {
             yield return new(
                 topic.Name, "it was compacted faster than it could be read, so keys can be missing",
-                "Choose another point, and give the topic a min.compaction.lag.ms", IsLoss: true);
+                "Choose another restore point, and give the topic a min.compaction.lag.ms", IsLoss: true);
         }
     }
 }

@@ -33,7 +33,8 @@ internal static class SealedFile
         if (json.Length > MaxBytes)
         {
             throw new BackupException(
-                "the description of this point needs more than 1 GiB", "divide the topics among several backups");
+                "the description of this restore point needs more than 1 GiB",
+                "divide the topics among several backups");
         }
 
         using MemoryStream rest = new();

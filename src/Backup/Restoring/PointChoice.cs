@@ -30,8 +30,8 @@ internal sealed record PointChoice(
         if (options.Until is { } until && await points.FindAsync(archive, until, cancellation) is { } found)
         {
             number = found.Time <= until ? found.Number : throw new BackupException(
-                $"{TextOf(until)} is before the first point, which is from {TextOf(found.Time)}",
-                "'kraftsharp backup list' shows the points");
+                $"{TextOf(until)} is before the first restore point, which is from {TextOf(found.Time)}",
+                "'kraftsharp backup list' shows the restore points");
         }
 
         BackupPoint point = await archive.ReadPointAsync(number, cancellation);
@@ -87,7 +87,7 @@ internal sealed record PointChoice(
         catch (DamagedFileException error) when (options.Until == point.Time)
         {
             // The exact time of a point is the way around a damaged later one.
-            archive.Services.Warn($"{error.Message}; the restore ends at the point before it");
+            archive.Services.Warn($"{error.Message}; the restore ends at the restore point before it");
             return null;
         }
     }

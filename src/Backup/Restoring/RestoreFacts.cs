@@ -57,7 +57,7 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
         [
             .. options.Gaps,
             .. (point.Unsaved ?? []).Select(part => PlanItem.LeftOut(
-                PlanKinds.Cluster, "", $"in this point, {part}", "Check if your applications need them")),
+                PlanKinds.Cluster, "", $"in this restore point, {part}", "Check if your applications need them")),
             .. choice.Lacks.Select(lack => lack.IsLoss
                 ? PlanItem.Lost(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)
                 : PlanItem.LeftOut(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)),
@@ -65,27 +65,27 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
                 options.Topics, Array.ConvertAll(point.Topics, topic => topic.Name), "Check --topics and --until"),
             .. (cut?.Broken ?? []).Select(topic => new PlanItem(
                 PlanKinds.Topic, topic, IsRefilled(topic) ? PlanResults.LeftOut : PlanResults.Lost,
-                "the records end at the point, since the next point does not continue them. A transaction after the "
-                + "point can lack its part there", earlier)),
+                "the records end at the restore point, since the next point does not continue them. A transaction "
+                + "after the point can lack its part there", earlier)),
             .. (cut?.Newer ?? []).Select(topic => PlanItem.Lost(
-                PlanKinds.Topic, topic, "partitions that were created after the point are not restored",
-                "To get them, give --until the time of the next point")),
+                PlanKinds.Topic, topic, "partitions that were created after the restore point are not restored",
+                "To get them, give --until the time of the next restore point")),
             .. (cut?.Compacted ?? []).Select(topic => PlanItem.Lost(
                 PlanKinds.Topic, topic,
-                "compaction removed records before the next point could save them, so keys can be missing or have an "
-                + "older value", earlier)),
+                "compaction removed records before the next restore point could save them, so keys can be missing or "
+                + "have an older value", earlier)),
         ];
         if (options.Until > point.Time && cut is null)
         {
             gaps.Add(PlanItem.LeftOut(
                 PlanKinds.Cluster, "", $"the backup ends at {PointChoice.TextOf(point.Time)}, before --until",
-                "If the original still has the later records, add a point first"));
+                "If the original still has the later records, add a restore point first"));
         }
 
         if (options.RestoresAcls && point.Unsaved is null && (point.Acls is null || point.Quotas is null))
         {
             gaps.Add(PlanItem.Unread(
-                point.Acls is null ? "the ACLs" : "the quotas", "the login of 'backup create' lacked the right"));
+                point.Acls is null ? "the ACLs" : "the quotas", "the user of 'backup create' lacked the right"));
         }
 
         return gaps;

@@ -90,13 +90,16 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
     private void CheckNames(SavedTopic[] saved, PointChoice choice)
     {
         IEnumerable<string> known = choice.Point.Topics.Take(MaxNamedTopics).Select(topic => topic.Name);
-        string hint = $"the point has {Amounts.Of(choice.Point.Topics.Length, "topic")} ({string.Join(", ", known)}"
+        string hint =
+            $"the restore point has {Amounts.Of(choice.Point.Topics.Length, "topic")} ({string.Join(", ", known)}"
             + $"{(choice.Point.Topics.Length > MaxNamedTopics ? " and more" : "")}). "
-            + "A topic that was deleted is in an earlier point: choose it with --until";
+            + "A topic that was deleted is in an earlier restore point: choose it with --until";
         if (saved.Length == 0)
         {
             throw new BackupException(
-                options.Topics.Text is { } text ? $"no topic of the point matches '{text}'" : "the point has no topic",
+                options.Topics.Text is { } text
+                    ? $"no topic of the restore point matches '{text}'"
+                    : "the restore point has no topic",
                 hint);
         }
 

@@ -63,7 +63,7 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
         if (options.Until is not null || options.RestoresAcls)
         {
             throw new BackupException(
-                $"{store} is a store of tiered storage, which has no earlier points and no ACLs",
+                $"{store} is a store of tiered storage, which has no earlier restore points and no ACLs",
                 "leave out --until and --acls");
         }
 

@@ -107,7 +107,8 @@ internal sealed class Pruning
         if (locked.Count(key => !BackupKeys.IsMark(key)) is > 0 and var count)
         {
             _archive.Services.Warn(
-                $"the store still locks {Amounts.Of(count, "file")} that no point needs; a later prune removes them");
+                $"the store still locks {Amounts.Of(count, "file")} that no restore point needs; a later prune removes "
+                + "them");
         }
 
         foreach (string folder in (string[])[BackupKeys.Points, BackupKeys.Data])

@@ -134,7 +134,7 @@ internal sealed class NodeSecurity : IDisposable
 
         foreach (ListenerTls tls in _certificateLogins.Where(one => !one.Config.UsesSasl && one.Stores.Trusted is null))
         {
-            yield return $"listener {tls.Config.Name} accepts client certificates of every authority that the "
+            yield return $"listener {tls.Config.Name} accepts client certificates of every CA that the "
                 + "system trusts: set ssl.truststore.location";
         }
 

@@ -17,7 +17,7 @@ internal static class BackupCommand
 
     public static string[] Columns => ["time", "topics", "bytes", "lost"];
 
-    public static Report Table(IEnumerable<PointSummary> points, string empty = "the backup has no point") =>
+    public static Report Table(IEnumerable<PointSummary> points, string empty = "the backup has no restore point") =>
         new Report(Columns) { Empty = empty }.AddRange(points.Select(RowOf));
 
     public static Cell[] RowOf(PointSummary point) =>
@@ -30,7 +30,8 @@ internal static class BackupCommand
     {
         Argument<string> url = BackupSession.UrlArgument();
         StallOption stall = new();
-        Command command = new("verify", "Read every file of every point; name damaged and missing ones") { url, stall };
+        Command command = new(
+            "verify", "Read every file of every restore point; name damaged and missing ones") { url, stall };
         return command.Run(options, (context, cancellation) =>
             BackupSession.RunAsync(context, context.Required(url), createsFolder: false, async session =>
             {
@@ -46,7 +47,8 @@ internal static class BackupCommand
                 {
                     throw new ToolException(
                         $"{session.Archive.Name} has {Amounts.Of(result.Damage.Count, "damaged or missing file")}",
-                        "take them from a copy, or begin a new backup at another URL: new points can need these files");
+                        "take them from a copy, or begin a new backup at another URL: new restore points can need "
+                        + "these files");
                 }
 
                 session.Note($"all is whole: {Amounts.Of(result.Points, "point")}, {Amounts.Of(result.Files, "file")}, "
@@ -60,17 +62,18 @@ internal static class BackupCommand
         Argument<string> url = BackupSession.UrlArgument();
         Option<string?> before = new("--before")
         {
-            Description = $"Remove the points before this time: {TimeText.Examples}",
+            Description = $"Remove the restore points before this time: {TimeText.Examples}",
             HelpName = "time",
         };
         Option<string?> age = new("--older-than")
         {
-            Description = "Remove the points that are older than this, such as 30d",
+            Description = "Remove the restore points that are older than this, such as 30d",
             HelpName = "duration",
         };
         Option<bool> execute = new("--execute") { Description = "Apply changes (default: dry run)" };
         StallOption stall = new();
-        Command command = new("prune", "Remove old points, but never the newest, and the data that only they need")
+        Command command = new(
+            "prune", "Remove old restore points, but never the newest, and the data that only they need")
         {
             url, before, age, execute, stall,
         };
@@ -88,16 +91,18 @@ internal static class BackupCommand
         ToolContext context, BackupSession session, long beforeMs, bool executes, CancellationToken cancellation)
     {
         Pruning plan = await Pruning.PlanAsync(session.Archive, beforeMs, cancellation);
-        context.Screen.Show(Table(plan.Removed, "no point is removed"));
+        context.Screen.Show(Table(plan.Removed, "no restore point is removed"));
         foreach (PrunedTopic topic in plan.EndedTopics)
         {
-            context.Warn($"this removes the last point of {(topic.IsReplaced ? "an earlier " : "")}topic {topic.Name}, "
+            context.Warn(
+                $"this removes the last restore point of {(topic.IsReplaced ? "an earlier " : "")}topic {topic.Name}, "
                 + $"from {BackupSession.TimeOf(topic.LastTime).Text}");
         }
 
         if (plan.Spared is { } spared)
         {
-            context.Warn($"the point {BackupSession.TimeOf(spared.Time).Text} stays, because no later one has a topic");
+            context.Warn(
+                $"the restore point {BackupSession.TimeOf(spared.Time).Text} stays, because no later one has a topic");
         }
 
         string amount = $"{Amounts.Of(plan.Removed.Count, "point")} and {Amounts.Bytes(plan.Bytes)} of data";

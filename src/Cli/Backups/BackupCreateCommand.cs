@@ -32,14 +32,14 @@ internal sealed class BackupCreateCommand
 
     private readonly Option<string?> _every = new("--every")
     {
-        Description = "Add a point at this interval, such as 5m, until the command is stopped",
+        Description = "Add a restore point at this interval, such as 5m, until the command is stopped",
         HelpName = "duration",
     };
 
     public static Command Create(ClusterOptions options)
     {
         BackupCreateCommand create = new();
-        Command command = new("create", "Add a point: the new records, and the topics and group offsets of now")
+        Command command = new("create", "Add a restore point: the new records, and the topics and group offsets of now")
         {
             create._url, create._topics, create._every, create._metrics, create._existing, create._maxStall,
         };
@@ -70,10 +70,10 @@ internal sealed class BackupCreateCommand
                 if (every is null && point.Unmatched + point.IncompleteTopics > 0)
                 {
                     throw new ToolException(
-                        "the point was added, but it lacks a part of what you chose",
+                        "the restore point was added, but it lacks a part of what you chose",
                         point.Unmatched > 0
-                            ? "correct --topics, or give the login DESCRIBE on the missing topics"
-                            : "remove the cause that the warnings name, and add another point");
+                            ? "correct --topics, or give the user DESCRIBE on the missing topics"
+                            : "remove the cause that the warnings name, and add another restore point");
                 }
             }
 
@@ -99,7 +99,7 @@ internal sealed class BackupCreateCommand
 
         if (MetricsFile.HasPoint(context.Value(_metrics), session.Archive.Name))
         {
-            return $"delete {context.Value(_metrics)!.FullName}, which has the time of an earlier point";
+            return $"delete {context.Value(_metrics)!.FullName}, which has the time of an earlier restore point";
         }
 
         return hasAdded ? "start this command again" : null;
@@ -124,7 +124,7 @@ internal sealed class BackupCreateCommand
                 {
                     CommandErrors.PrintError(
                         context, error.Message, (error as KafkaException)?.Code ?? ErrorCode.None,
-                        "this point is left out, and the next one has its records");
+                        "this restore point is left out, and the next one has its records");
                 }
 
                 long waitMs = (long)(interval - Stopwatch.GetElapsedTime(startedAt)).TotalMilliseconds;

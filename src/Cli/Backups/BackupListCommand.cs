@@ -15,10 +15,11 @@ internal static class BackupListCommand
         Option<FileInfo?> metrics = MetricsFile.Option();
         Option<string?> topics = new("--topics")
         {
-            Description = "Only the points with a topic whose whole name matches, and the names of these topics",
+            Description =
+                "Only the restore points with a topic whose whole name matches, and the names of these topics",
             HelpName = "regex",
         };
-        Command command = new("list", "List the points, oldest first, with the bytes that each added")
+        Command command = new("list", "List the restore points, oldest first, with the bytes that each added")
         {
             url, topics, metrics,
         };
@@ -64,7 +65,7 @@ internal static class BackupListCommand
         if ((rows.Count > 0 ? pattern.Unmatched(found) : [pattern.Text!]) is [_, ..] unmatched)
         {
             throw new ToolException(
-                $"no point of {archive.Name} has a topic that matches '{string.Join(',', unmatched)}'",
+                $"no restore point of {archive.Name} has a topic that matches '{string.Join(',', unmatched)}'",
                 "--topics must match whole names; '.*' shows all");
         }
 

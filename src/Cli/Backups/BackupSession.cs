@@ -45,10 +45,10 @@ internal sealed class BackupSession
         BackupException refused => new(refused.Message, refused.Hint),
         ObjectStoreException failed => new(failed.Message, failed.Error switch
         {
-            ObjectStoreError.Full => "the earlier points are safe; 'kraftsharp backup prune' can make room",
+            ObjectStoreError.Full => "the earlier restore points are safe; 'kraftsharp backup prune' can make room",
             ObjectStoreError.Denied => "check the rights on the folder or the bucket, and the AWS_ or AZURE_ variables",
             ObjectStoreError.Archived => "bring the object back, and remove the lifecycle rule that archives objects",
-            ObjectStoreError.Locked => "keep the points for longer than the store locks them",
+            ObjectStoreError.Locked => "keep the restore points for longer than the store locks them",
             ObjectStoreError.Rejected => "compare the options of the URL with the region and the rules of the bucket",
             ObjectStoreError.NoStore =>
                 "check the URL; for a folder that its volume is mounted, and for S3 AWS_ENDPOINT_URL and AWS_REGION",

@@ -20,7 +20,7 @@ internal static class MetricsFile
 
     public static Option<FileInfo?> Option() => new("--metrics-file")
     {
-        Description = "Write the time of the newest point to this file, in Prometheus's text format",
+        Description = "Write the time of the newest restore point to this file, in Prometheus's text format",
         HelpName = "file",
     };
 
@@ -58,11 +58,12 @@ internal static class MetricsFile
 
         ArrayBufferWriter<byte> bytes = new();
         PrometheusText text = new(bytes);
-        text.Metric(TimeMetric, "gauge", "The time of the backup's newest point.");
+        text.Metric(TimeMetric, "gauge", "The time of the backup's newest restore point.");
         text.Sample(TimeMetric, (newest?.Time ?? 0) / 1000.0, "backup", backup);
-        text.Metric(LostMetric, "gauge", "The offsets that the cluster had deleted before that point could save them.");
+        text.Metric(
+            LostMetric, "gauge", "The offsets that the cluster had deleted before that restore point could save them.");
         text.Sample(LostMetric, newest?.Lost ?? 0, "backup", backup);
-        text.Metric(TopicsMetric, "gauge", "The topics of that point.");
+        text.Metric(TopicsMetric, "gauge", "The topics of that restore point.");
         text.Sample(TopicsMetric, newest?.Topics ?? 0, "backup", backup);
         text.Metric(MissingMetric, "gauge", "The topics that it lacks, although they were asked for or saved before.");
         text.Sample(MissingMetric, newest?.MissingTopics ?? 0, "backup", backup);

@@ -16,7 +16,7 @@ internal sealed class RestoreCommand
 
     private readonly Option<string?> _until = new("--until")
     {
-        Description = $"The time to restore (default: the newest point): {TimeText.Examples}",
+        Description = $"The time to restore (default: the newest restore point): {TimeText.Examples}",
         HelpName = "time",
     };
 

@@ -10,7 +10,7 @@ internal static partial class ProfilesCommand
 {
     public static Command Create(ClusterOptions options)
     {
-        Command command = new("profiles", "Store the addresses and logins of clusters under names")
+        Command command = new("profiles", "Store the addresses and credentials of clusters under names")
         {
             Set(options), List(options), Use(options), Delete(options),
         };

@@ -16,7 +16,7 @@ internal static class MirrorAlterCommand
         };
         Option<FileInfo?> file = new("--source-config")
         {
-            Description = "Client properties that replace the whole login. The file and its stores are read only now",
+            Description = "Client properties that replace all credentials. The file and its stores are read only now",
             HelpName = "file",
         };
         Option<string?> topics = new("--topics")
@@ -30,7 +30,7 @@ internal static class MirrorAlterCommand
         {
             Description = "Accept what the mirror has lost so far, and parts of --topics that match no topic yet",
         };
-        Command command = new("alter", "Change the login, the addresses or the topics, without a new copy")
+        Command command = new("alter", "Change the credentials, the addresses or the topics, without a new copy")
         {
             name, source, file, topics, acls, dryRun, loss,
         };

@@ -33,7 +33,7 @@ internal sealed class MirrorCalls(ToolContext context) : IAsyncDisposable
         (ErrorCode.DuplicateResource, _) => $"'kraftsharp mirror alter {command.Name}' changes it",
         (ErrorCode.BrokerNotAvailable, _) => "repeat the command; 'kraftsharp cluster health' shows what is down",
         (_, MirrorAction.Create) or (not ErrorCode.PolicyViolation, MirrorAction.Alter) =>
-            "this cluster's brokers connect to --source, with the login in --source-config",
+            "this cluster's brokers connect to --source, with the credentials in --source-config",
         _ => $"'kraftsharp mirror status {command.Name}' shows the state of each topic",
     };
 

@@ -16,7 +16,7 @@ internal static class CertificatesCommand
             "name", "Writes NAME.pem with a new key and a certificate for CN=NAME; replaces an existing file");
         Option<string> folder = new("--dir")
         {
-            Description = "Directory of the files. The authority (ca.pem, ca.key) is created there if it is missing",
+            Description = "Directory of the files. The CA (ca.pem, ca.key) is created there if it is missing",
             Required = true,
         };
         Option<string[]> hosts = new("--host") { Description = "Host name or IP address of a node; repeatable" };
@@ -59,7 +59,7 @@ internal static class CertificatesCommand
             LocalAuthority created = LocalAuthority.Create();
             PrivateFile.Write(keyFile, created.KeyPem);
             File.WriteAllText(certificateFile, created.CertificatePem);
-            output.WriteLine($"created the authority {certificateFile}; keep {keyFile} secret");
+            output.WriteLine($"created the CA {certificateFile}; keep {keyFile} secret");
         }
 
         LocalAuthority authority = new(File.ReadAllText(certificateFile), File.ReadAllText(keyFile));

@@ -29,7 +29,7 @@ internal static class Hints
         }
 
         return message.Contains("; set security.protocol", StringComparison.Ordinal)
-            ? "put security.protocol and the login into the file of --command-config or KRAFTSHARP_COMMAND_CONFIG"
+            ? "put security.protocol and the credentials into the file of --command-config or KRAFTSHARP_COMMAND_CONFIG"
             : For(error, servers);
     }
 

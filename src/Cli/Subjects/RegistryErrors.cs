@@ -10,7 +10,7 @@ internal static class RegistryErrors
     public static ToolException? Explain(SchemaRegistryException error) => error.ErrorCode switch
     {
         0 => new(error.Message, "pass --registry URL; a node serves the registry on schema.registry.listeners"),
-        401 => new(error.Message, "pass --command-config with a SASL login or basic.auth.user.info=USER:PASSWORD"),
+        401 => new(error.Message, "pass --command-config with SASL credentials or basic.auth.user.info=USER:PASSWORD"),
         403 => new(error.Message, "reading needs READ on the topic _schemas, and writing needs WRITE"),
         409 or 40901 => Incompatible("the schema is incompatible with an earlier version", [error.Message]),
         _ => null,

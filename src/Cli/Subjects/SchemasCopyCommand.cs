@@ -10,7 +10,8 @@ namespace KRaftSharp.Cli.Subjects;
 /// <summary><c>schemas copy</c>: copies another registry over HTTP.</summary>
 internal sealed class SchemasCopyCommand
 {
-    private const string Hint = "check --source, and the login in --source-config: basic.auth.user.info=KEY:SECRET";
+    private const string Hint =
+        "check --source, and the credentials in --source-config: basic.auth.user.info=KEY:SECRET";
 
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the changes, and make none" };
 
@@ -70,7 +71,7 @@ internal sealed class SchemasCopyCommand
         {
             return await new RemoteRegistry(source, cancellation).ReadAsync(skip) is { Versions.Count: > 0 } contents
                 ? contents
-                : throw new ToolException("the source shows no schemas to this login", Hint);
+                : throw new ToolException("the source shows no schemas to this user", Hint);
         }
         catch (SchemaRegistryException error)
         {

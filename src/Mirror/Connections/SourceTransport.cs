@@ -64,7 +64,7 @@ internal sealed class SourceTransport : IMirrorSource
             }
             catch (Exception error) when (error is ArgumentException or InvalidDataException)
             {
-                (_options, _optionsError) = (null, $"this node cannot use the login: {error.Message}");
+                (_options, _optionsError) = (null, $"this node cannot use the credentials: {error.Message}");
             }
         }
     }

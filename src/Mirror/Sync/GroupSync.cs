@@ -166,7 +166,7 @@ internal sealed class GroupSync(SyncRound round)
 
             if (result.Error == ErrorCode.GroupAuthorizationFailed)
             {
-                Fail(result.Error, $"The login is not authorized: it needs DESCRIBE on the source's group {id}"
+                Fail(result.Error, $"The user is not authorized: it needs DESCRIBE on the source's group {id}"
                     + (SourceGroups.IsListed(group) ? "" : ". If the group is gone there, delete it here"));
             }
             else if (!result.IsOk)

@@ -62,7 +62,7 @@ internal sealed class MirrorFindings(MetadataImage image, string mirror)
         List<string> errors = notes.HasEnded ? [] : [.. notes.Errors, .. Open()];
         return errors.Count > 0 || notes.HasEnded || _topics.Own.Any()
             ? errors
-            : ["It has no topic: none matches, or the source hides them from the login"];
+            : ["It has no topic: none matches, or the source hides them from the user"];
     }
 
     /// <summary>Accepts the findings of this image, and no later ones.</summary>

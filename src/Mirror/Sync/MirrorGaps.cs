@@ -10,7 +10,7 @@ namespace KRaftSharp.Mirror.Sync;
 /// <summary>The items of a plan that a mirror knows without its source.</summary>
 internal static class MirrorGaps
 {
-    public const string CheckChoice = "Check --topics, and the rights of the login: a source hides forbidden topics";
+    public const string CheckChoice = "Check --topics, and the rights of the user: a source hides forbidden topics";
     public const string UnmatchedChoice = "A part of the chosen topics matches nothing.";
 
     private const int MaxStoredItems = 2000;

@@ -91,7 +91,7 @@ internal sealed class TopicSync(SyncRound round)
                 // Without its configs, a new topic would have our retention and our cleanup policy.
                 (ours.Find(name) is null ? _blocked : _configNotes)[name] =
                     result.Error == ErrorCode.TopicAuthorizationFailed
-                        ? "The login is not authorized: it needs READ and DESCRIBE_CONFIGS on this topic of the source "
+                        ? "The user is not authorized: it needs READ and DESCRIBE_CONFIGS on this topic of the source "
                             + "(TOPIC_AUTHORIZATION_FAILED)"
                         : $"Cannot read the source's configs: {result.Text}";
             }

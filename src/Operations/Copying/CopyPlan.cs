@@ -90,7 +90,7 @@ internal sealed class CopyPlan
         {
             _items.Add(PlanItem.LeftOut(
                 PlanKinds.Group, group.Id, "its configs, such as streams.num.standby.replicas, were not read",
-                "Give the login DESCRIBE_CONFIGS on the group, or set them with 'kraftsharp configs alter group'"));
+                "Give the user DESCRIBE_CONFIGS on the group, or set them with 'kraftsharp configs alter group'"));
         }
 
         AddConfigs(

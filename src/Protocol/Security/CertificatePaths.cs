@@ -75,8 +75,8 @@ internal static class CertificatePaths
         // RFC 5280, 6.1.4: a change of an authority's key does not count for the length of a path.
         int room = Math.Max(-1, Names(next, next) ? issuer.Room : issuer.Room - 1);
         string? tooLong = room < 0
-            ? $"the path length of {issuer.Certificate.Subject} does not allow the authority {next.Subject} below it; "
-                + "add that authority to the trust store"
+            ? $"the path length of {issuer.Certificate.Subject} does not allow the CA {next.Subject} below it; "
+                + "add that CA to the trust store"
             : null;
         return new Authority(
             next, RoomOf(next, room), issuer.Error ?? CheckAuthority(next) ?? CheckIssued(next) ?? tooLong);
@@ -96,12 +96,12 @@ internal static class CertificatePaths
         if (ConstraintsOf(issuer) is not { CertificateAuthority: true } || issuer.Extensions
             .OfType<X509KeyUsageExtension>().Any(one => !one.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign)))
         {
-            return $"the certificate of {issuer.Subject} has signed another, but is not an authority; issue it with "
+            return $"the certificate of {issuer.Subject} has signed another, but is not a CA; issue it with "
                 + "CA:TRUE and keyCertSign";
         }
 
         return issuer.Extensions.Any(one => one.Oid?.Value is NameConstraints or PolicyConstraints)
-            ? $"the authority {issuer.Subject} has name or policy constraints, and the system's TLS library rejects "
+            ? $"the CA {issuer.Subject} has name or policy constraints, and the system's TLS library rejects "
                 + "the chain; check the names, dates and usages of each certificate with openssl verify"
             : null;
     }
@@ -119,7 +119,7 @@ internal static class CertificatePaths
             ?? "";
         return issuer.Length > 0
             ? $"the certificate of {leaf.Subject} is not trusted: the trust store has {issuer}, but the signatures do "
-                + "not lead to its key; add the authority of that name that has signed the chain"
+                + "not lead to its key; add the CA of that name that has signed the chain"
             : $"the certificate of {leaf.Subject} is not trusted; add its issuer {leaf.Issuer} to the trust store";
     }
 

@@ -23,5 +23,5 @@ public static class MemoryFiles
     internal static byte[]? Find(string path) =>
         Contents.TryGetValue(path, out byte[]? content) || !path.StartsWith(Folder, StringComparison.Ordinal)
             ? content
-            : throw new IOException("the file was not sent with the login, and nodes read none of their own");
+            : throw new IOException("the file was not sent with the credentials, and nodes read none of their own");
 }

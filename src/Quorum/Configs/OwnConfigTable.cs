@@ -55,7 +55,7 @@ internal static class OwnConfigTable
         new(OwnConfigs.RemoteStorageUrl, ConfigType.String, null, null,
             "The store of tiered topics: file:///FOLDER, s3://BUCKET/PREFIX or a container of Azure Blob Storage."),
         new(OwnConfigs.BackupUrls, ConfigType.List, "", null,
-            "The backups whose points the console shows. The node only reads them, and makes no backup."),
+            "The backups whose restore points the console shows. The node only reads them, and makes no backup."),
         new(OwnConfigs.ScanInterval, ConfigType.Long, "86400000", new ConfigValidator.Range(0, null),
             "The time between the starts of two background scans for damaged logs. Disabled by 0."),
         new(OwnConfigs.ScanRate, ConfigType.Long, "8388608", new ConfigValidator.Range(65_536, null),

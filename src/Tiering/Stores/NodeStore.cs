@@ -80,7 +80,7 @@ internal sealed class NodeStore : IDisposable
         {
             string cause = error is TimeoutException ? $"{Store.Name} does not respond" : error.Message;
             throw new NodeConfigException($"The store of tiered storage has failed its trial. {cause}. Check its URL, "
-                + "its login, and the rights to write, read, list and delete. Once a store has passed, this node "
+                + "its credentials, and the rights to write, read, list and delete. Once a store has passed, this node "
                 + "also starts while it is down.");
         }
 

@@ -105,9 +105,10 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
         ["encryption", ..] => "encryption is off, or the pair is not listed",
         ["storage", "proxy", ..] => "set HTTPS_PROXY in the environment",
         ["storage", "aws", "credentials", "provider", ..] =>
-            "the login is the first of: config, variables, web identity, profile, role of the container or machine",
+            "the credentials are the first of: config, variables, web identity, profile, role of the container or "
+            + "machine",
         ["upload", "rate", ..] => "use remote.log.manager.copy.max.bytes.per.second",
-        _ => "the key is unknown, or does not apply to this store and login",
+        _ => "the key is unknown, or does not apply to this store and its credentials",
     };
 
     private static string NoEffect(string key, string reason) => $"configuration {key} has no effect: {reason}";

@@ -32,7 +32,8 @@ public sealed class BackupSecurityTests : IDisposable
         string backup = Path.Combine(_folder.FullName, "backup");
 
         Assert.Contains("the quotas are not saved", (await RunAsync($"backup create {backup}", saver)).Error);
-        Assert.Contains("in this point, the quotas", (await RunAsync($"restore {backup} --rename orders=o")).Error);
+        Assert.Contains(
+            "in this restore point, the quotas", (await RunAsync($"restore {backup} --rename orders=o")).Error);
         await RunAsync($"backup create {backup}");
 
         foreach (string file in Directory.GetFiles(backup, "*", SearchOption.AllDirectories))

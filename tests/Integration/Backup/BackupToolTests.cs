@@ -92,7 +92,7 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         Assert.Equal(
             await ReadAsync(Source, "txn", IsolationLevel.ReadUncommitted),
             await ReadAsync(Target, "txn", IsolationLevel.ReadUncommitted));
-        Assert.Contains("before the first point", (await clusters.RestoreAsync("txn", "--until", "0")).Error);
+        Assert.Contains("before the first restore point", (await clusters.RestoreAsync("txn", "--until", "0")).Error);
     }
 
     [Fact]
@@ -230,7 +230,7 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         ToolRun list = await RunAsync(Source, "backup", "list", folder, "--topics", "_.*", "--output", "json");
         Assert.Equal("__less", Assert.Single(list.Json.EnumerateArray()).GetProperty("matching").GetString());
         ToolRun prune = await RunAsync(Source, "backup", "prune", folder, "--before", "2999-01-01Z");
-        Assert.Contains("last point of topic __less", prune.Error);
+        Assert.Contains("last restore point of topic __less", prune.Error);
         Assert.DoesNotContain("topic less", prune.Error);
         Directory.Delete(folder, recursive: true);
         ToolRun unmounted = await CreateAsync("less");

@@ -41,7 +41,8 @@ public sealed class AwsLoginTests : IDisposable
 
         string output = await StartAsync(variables.Replace("=token", $"={Path.Combine(_folder, "token")}"));
 
-        Assert.Contains("Cannot write kraftsharp/trial-1 in s3://history/shop: the store refuses the login", output);
+        Assert.Contains(
+            "Cannot write kraftsharp/trial-1 in s3://history/shop: the store refuses the credentials", output);
         Assert.DoesNotContain("hunter2", output);
         Assert.Contains(proof, _requests.First());
         Assert.Matches("^/history/shop/kraftsharp/trial-1 .*Credential=OFTHEROLE/.*/eu-north-1/s3/", _requests.Last());
@@ -65,7 +66,7 @@ public sealed class AwsLoginTests : IDisposable
         };
 
         Assert.Matches(
-            "Cannot read .* refuses the login.*the role was not granted: HTTP 403 AccessDenied: Refused",
+            "Cannot read .* refuses the credentials.*the role was not granted: HTTP 403 AccessDenied: Refused",
             await StartAsync("AWS_PROFILE=tier"));
     }
 

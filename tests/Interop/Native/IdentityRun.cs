@@ -48,7 +48,7 @@ internal sealed class IdentityRun(NativeCluster cluster, TokenServer tokens, str
 
     private async Task CheckErrorsAsync()
     {
-        const string Refused = "refuses the login.*no token for the identity.*";
+        const string Refused = "refuses the credentials.*no token for the identity.*";
         await FailsAsync(tokens.Pod, "AZURE_CLIENT_ID", $"{Guid.Empty}", Refused + TokenServer.Refusal);
         await FailsAsync(tokens.Machine, "AZURE_CLIENT_ID", $"{Guid.Empty}", Refused + TokenServer.Refusal);
         await FailsAsync(tokens.Pod, "AZURE_FEDERATED_TOKEN_FILE", cluster.PathOf("absent"), Refused + "absent");

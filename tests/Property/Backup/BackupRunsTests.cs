@@ -145,7 +145,7 @@ public sealed class BackupRunsTests
         world.Create();
 
         Assert.Equal((3, 0), (world.Verify().Points, world.Verify().Damage.Count));
-        Assert.Equal(warnings, world.Warnings.Count(line => line.Contains("the point is complete")));
+        Assert.Equal(warnings, world.Warnings.Count(line => line.Contains("the restore point is complete")));
         world.Faults.Before = null;
         world.Prune(0);
         Assert.DoesNotContain(world.Store.Entries, one => BackupKeys.IsMark(one.Key));

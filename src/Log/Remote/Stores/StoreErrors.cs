@@ -18,7 +18,7 @@ public static class StoreErrors
 
     private static string CauseOf(ObjectStoreError error) => error switch
     {
-        ObjectStoreError.Denied => "the store refuses the login, or the login lacks this right",
+        ObjectStoreError.Denied => "the store refuses the credentials, or they lack this right",
         ObjectStoreError.Full => "the store is full",
         ObjectStoreError.NoStore => "the bucket, container or folder does not exist",
         ObjectStoreError.Missing => "the object does not exist",

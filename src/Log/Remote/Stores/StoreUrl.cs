@@ -59,14 +59,15 @@ public static class StoreUrl
             ? name
             : throw new FormatException(
                 "the name of a bucket or a container has only letters, digits, dots and dashes; a server's address "
-                + "goes into ?endpoint=URL, and a login into the variables");
+                + "goes into ?endpoint=URL, and credentials into the variables");
 
     /// <summary>Checks the URL of a server, and removes a slash at its end.</summary>
     /// <exception cref="FormatException">It is not valid.</exception>
     public static string EndpointOf(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? url)
         && url is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" }
             ? url.AbsoluteUri.TrimEnd('/')
-            : throw new FormatException("an endpoint is http://HOST:PORT or https://HOST, without a login or a query");
+            : throw new FormatException(
+                "an endpoint is http://HOST:PORT or https://HOST, without credentials or a query");
 
     /// <summary>Checks the name of a region or an account, which becomes part of a host name.</summary>
     /// <exception cref="FormatException">It is not valid.</exception>
@@ -184,7 +185,7 @@ public static class StoreUrl
         };
 
         static FormatException Unknown(string options) =>
-            new($"the options of this URL are {options}; a login goes into the variables");
+            new($"the options of this URL are {options}; credentials go into the variables");
     }
 
     private static string EncryptionOf(string name) => name.ToLowerInvariant() switch

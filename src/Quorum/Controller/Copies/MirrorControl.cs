@@ -137,7 +137,7 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
     {
         if (change.Body.Length > MirrorKeys.MaxValueBytes || change.Login.Length > MaxLoginBytes)
         {
-            return new(ErrorCode.InvalidRequest, "The mirror's addresses, topic pattern or login are too long.");
+            return new(ErrorCode.InvalidRequest, "The mirror's addresses, topic pattern or credentials are too long.");
         }
 
         // An earlier login can have more parts than this one.

@@ -90,7 +90,8 @@ internal static class StoreHealth
         StoreFault.Stalled => ("gets no uploads", "Uploads resume when the cause is gone."),
         StoreFault.Full => ("is full", "Enlarge the store, or lower the retention of tiered topics."),
         StoreFault.Denied =>
-            ("refuses the login or its requests", "Renew the login, give it the missing right, or correct the URL."),
+            ("refuses the credentials or the requests",
+                "Renew the credentials, give them the missing right, or correct the URL."),
         _ => ("is down", "Remote records are unreadable until it is back."),
     };
 

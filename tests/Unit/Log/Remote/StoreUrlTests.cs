@@ -50,7 +50,7 @@ public sealed class StoreUrlTests
     [InlineData("s3://id:hunter2@bucket/a", "variables")]
     [InlineData("s3://bucket/a/../b", "prefix")]
     [InlineData("s3://bucket?secret=hunter2", "endpoint and region")]
-    [InlineData("s3://bucket?endpoint=http://id:hunter2@host", "without a login")]
+    [InlineData("s3://bucket?endpoint=http://id:hunter2@host", "without credentials")]
     [InlineData("s3://bucket?sse=hunter2", "aws:kms")]
     [InlineData("s3://bucket?kms-key=a&sse=aes256", "does not go with")]
     [InlineData("s3://bucket?kms-key=a%0D%0Ahunter2", "ARN")]

@@ -90,8 +90,8 @@ public sealed class CertificateTrustTests
 
         Assert.All([user, twin, noSigning], signer =>
         {
-            Assert.Contains("is not an authority", Check([Leaf("CN=admin", signer), signer], _expiredRoot));
-            Assert.Contains("is not an authority", Check([Leaf("CN=admin", signer), signer], signer));
+            Assert.Contains("is not a CA", Check([Leaf("CN=admin", signer), signer], _expiredRoot));
+            Assert.Contains("is not a CA", Check([Leaf("CN=admin", signer), signer], signer));
         });
     }
 

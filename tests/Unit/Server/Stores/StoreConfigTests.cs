@@ -87,7 +87,7 @@ public sealed class StoreConfigTests
     [InlineData($"{Backend}s3.S3Storage", "rsm.config.storage.s3.bucket.name must be set")]
     [InlineData($"{S3} .segment.format=ICEBERG", "iceberg, which is not supported")]
     [InlineData($"{S3} .storage.aws.secret.access.key=hunter2", "rsm.config.storage.aws.access.key.id must be set")]
-    [InlineData($"{S3} .storage.s3.endpoint.url=http://id:hunter2@h", "without a login")]
+    [InlineData($"{S3} .storage.s3.endpoint.url=http://id:hunter2@h", "without credentials")]
     [InlineData($"{S3} .storage.s3.multipart.upload.part.size=1024", "a number from 5242880")]
     [InlineData($"{S3} .storage.s3.storage.class=GLACIER", "read at once")]
     [InlineData($"{S3} .encryption.enabled=yes", "true or false")]
@@ -98,7 +98,7 @@ public sealed class StoreConfigTests
     [InlineData($"{Url}=s3://b?region=a .storage.s3.region=b", "differs from the URL")]
     [InlineData($"{Url}=s3://b?path-style=true .storage.s3.path.style.access.enabled=false", "differs from the URL")]
     [InlineData($"{S3} .storage.aws.session.token=hunter2", "rsm.config.storage.aws.access.key.id must be set")]
-    [InlineData($"{S3} .storage.aws.credentials.file=/f .storage.aws.access.key.id=i", "two logins")]
+    [InlineData($"{S3} .storage.aws.credentials.file=/f .storage.aws.access.key.id=i", "two sets of credentials")]
     public void From_WrongKeys_AreRefusedByNameWithoutSecrets(string keys, string cause)
     {
         string message = Assert.Throws<NodeConfigException>(() => Read(keys)).Message;

@@ -29,13 +29,14 @@ internal sealed class MirrorRoutes(AdminServices services)
         {
             Body = MirrorJson.Default.CreateMirrorBody,
         },
-        Change("POST", One + ":alter", "Changes the addresses, the login or the topics of a mirror.", AlterAsync) with
+        Change("POST", One + ":alter", "Changes the addresses, the credentials or the topics of a mirror.",
+            AlterAsync) with
         {
             Body = MirrorJson.Default.AlterMirrorBody,
         },
         Switch(MirrorAction.Promote, ":promote", "Copies the last records and offsets, and makes topics writable."),
         Switch(MirrorAction.Failover, ":failover", "Aborts open transactions, and makes topics writable."),
-        Change("DELETE", One, "Forgets a mirror whose topics are writable, and its login.",
+        Change("DELETE", One, "Forgets a mirror whose topics are writable, and its credentials.",
             call => ChangeAsync(call, new MirrorCommand(MirrorAction.Delete, call.Route("mirror")))),
     ];
 
@@ -101,7 +102,8 @@ internal sealed class MirrorRoutes(AdminServices services)
         AlterMirrorBody body = await call.ReadAsync(MirrorJson.Default.AlterMirrorBody);
         if (body is { SourceConfig: null, Files: not null })
         {
-            throw AdminHttpException.BadRequest("files needs source_config, because a login is replaced as a whole");
+            throw AdminHttpException.BadRequest(
+                "files needs source_config, because credentials are replaced as a whole");
         }
 
         return await ChangeAsync(call, new MirrorCommand(MirrorAction.Alter, call.Route("mirror"))

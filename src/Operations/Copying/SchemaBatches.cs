@@ -1,6 +1,5 @@
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Registry.State;
-using KRaftSharp.Registry.Storage;
 
 namespace KRaftSharp.Operations.Copying;
 

@@ -6,7 +6,6 @@ using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Raft.Driver;
-using KRaftSharp.Quorum.Raft.Driver.Context;
 using KRaftSharp.Quorum.Raft.Driver.Wire;
 using KRaftSharp.Quorum.Raft.Messages;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,5 @@
 using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Quorum.Raft.Driver.Context;
 using KRaftSharp.Quorum.Raft.Driver.Files;
 using KRaftSharp.Quorum.Raft.Messages;
 

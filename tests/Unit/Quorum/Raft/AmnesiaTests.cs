@@ -2,7 +2,6 @@ using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Raft;
-using KRaftSharp.Quorum.Raft.Driver.Context;
 using KRaftSharp.Quorum.Raft.Driver.Wire;
 using KRaftSharp.Quorum.Raft.Messages;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Transport;

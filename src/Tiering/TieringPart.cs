@@ -6,7 +6,6 @@ using KRaftSharp.Broker.Subscription;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Tiering.Catalog;

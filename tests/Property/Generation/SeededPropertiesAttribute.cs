@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using System.Diagnostics.CodeAnalysis;
 using FsCheck.Xunit;
 
 [assembly: KRaftSharp.Tests.Property.Generation.SeededProperties]
@@ -7,9 +7,8 @@ namespace KRaftSharp.Tests.Property.Generation;
 
 /// <summary>Gives every property of the assembly <see cref="GeneratedValues.Seed"/>.</summary>
 [AttributeUsage(AttributeTargets.Assembly)]
+[SuppressMessage("Usage", "xUnit3003", Justification = "It marks no test, so it needs no line of source.")]
 internal sealed class SeededPropertiesAttribute : PropertiesAttribute
 {
-    public SeededPropertiesAttribute(
-        [CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
-        : base(sourceFilePath, sourceLineNumber) => Replay = GeneratedValues.Seed;
+    public SeededPropertiesAttribute() => Replay = GeneratedValues.Seed;
 }

@@ -76,7 +76,7 @@ public sealed partial class ConditionTests
     }
 
     private static IEnumerable<T> NodesOf<T>() =>
-        NodeFiles.SelectMany(file => SourceTree.Parse(file).DescendantNodes().OfType<T>());
+        NodeFiles.SelectMany(SourceTree.Nodes<T>);
 
     private static IEnumerable<FieldDeclarationSyntax> Kinds() => NodesOf<FieldDeclarationSyntax>()
         .Where(field => field.Declaration.Type.ToString() == nameof(ConditionKind));

@@ -110,7 +110,7 @@ internal sealed class RoomGraph
         TypeDeclarationSyntax? type = name.FirstAncestorOrSelf<TypeDeclarationSyntax>();
         int position = type is null || name.SpanStart < type.OpenBraceToken.SpanStart || type.Members.Count == 0
             ? (type ?? (SyntaxNode)name).SpanStart
-            : type.CloseBraceToken.SpanStart;
+            : type.OpenBraceToken.SpanStart;
         ISymbol[] found =
         [
             .. (isType ? model.LookupNamespacesAndTypes(position, container, name.Identifier.Text)

@@ -1,5 +1,4 @@
 using System.Globalization;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
 using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Acls;

@@ -20,12 +20,13 @@ public sealed class BackupHistoryTests
     }
 
     [Theory]
-    [InlineData(nameof(SourceFault.HidesTails), RestoreOracle.Atomic)]
-    [InlineData(nameof(SourceFault.HidesTruncations), RestoreOracle.SameRecords)]
-    [InlineData(nameof(SourceFault.HidesTombstoneRetention), RestoreOracle.NoDeletedKey)]
-    [InlineData(nameof(SourceFault.HidesGrowth), RestoreOracle.NoDeletedKey)]
-    public void Property_PlantedFault_IsViolated(string fault, string property) =>
-        PlantedFaultAssert.CaughtBy(property, 10 * Seeds, seed => Violation(seed, Enum.Parse<SourceFault>(fault)));
+    [InlineData(nameof(SourceFault.HidesTails), RestoreOracle.Atomic, 0)]
+    [InlineData(nameof(SourceFault.HidesTruncations), RestoreOracle.SameRecords, 18)]
+    [InlineData(nameof(SourceFault.HidesTombstoneRetention), RestoreOracle.NoDeletedKey, 309)]
+    [InlineData(nameof(SourceFault.HidesGrowth), RestoreOracle.NoDeletedKey, 0)]
+    public void Property_PlantedFault_IsViolated(string fault, string property, int firstSeed) =>
+        PlantedFaultAssert.CaughtBy(
+            property, 10 * Seeds, seed => Violation(seed, Enum.Parse<SourceFault>(fault)), firstSeed);
 
     private static string? Violation(ulong seed, SourceFault fault)
     {

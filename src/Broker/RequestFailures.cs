@@ -37,8 +37,16 @@ internal static class RequestFailures
                 Remedy = "Add this node's principal to super.users on all nodes.",
                 PatienceMs = ConditionKind.RefusalMs,
             }
-            : new(text) { ExplainedBy = FindingsFor(result) };
+            : new(text)
+            {
+                ExplainedBy = FindingsFor(result),
+                PatienceMs = IsRefusedRegistration(result) ? ConditionKind.RefusalMs : null,
+            };
     }
+
+    // The operator is waiting for this start, and usually has a wrong node id, cluster id or version.
+    private static bool IsRefusedRegistration(Enum result) => result is ErrorCode.DuplicateBrokerRegistration
+        or ErrorCode.InconsistentClusterId or ErrorCode.UnsupportedVersion or ErrorCode.InvalidRegistration;
 
     private static string[] FindingsFor(Enum result) => result switch
     {

@@ -33,11 +33,11 @@ public sealed class RegistrationTests
         }
 
         Assert.InRange(transport.Registrations, 10, 25);
-        Assert.Single(log.Messages, line => line.Contains("DuplicateBrokerRegistration", StringComparison.Ordinal));
+        Assert.Single(log.Messages, line => line.Contains("DUPLICATE_BROKER_REGISTRATION"));
     }
 
     [Fact]
-    public void Heartbeat_Refused_BacksOffAndNamesTheRemedyOnceAMinute()
+    public void Heartbeat_Refused_BacksOffAndNamesTheRemedyOnce()
     {
         (RecordingLoggers log, bool isRefused, int refusals) = (new(), false, 0);
         ManualCluster cluster = new(log, [], asKafka34: (request, _) =>
@@ -55,7 +55,8 @@ public sealed class RegistrationTests
         cluster.Advance(70_000);
 
         Assert.InRange(refusals, 30, 45);
-        Assert.Equal(2, log.Messages.Count(line => line.Contains("super.users", StringComparison.Ordinal)));
+        Assert.Single(log.Messages, line => line.Contains("super.users", StringComparison.Ordinal));
+        Assert.Contains(cluster.Nodes[1].Conditions.Read(), condition => condition.Remedy.Contains("super.users"));
         isRefused = false;
         cluster.AdvanceUntil(() => cluster.Nodes[0].Image.Cluster.IsActive(1));
     }

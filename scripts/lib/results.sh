@@ -15,7 +15,7 @@ progress_of() {
   local folder=$1 part line=''
   shift
   for part in "$@"; do
-    [ -s "$folder/$part.log" ] && [ ! -f "$folder/$part.code" ] || continue
+    if [ ! -s "$folder/$part.log" ] || [ -f "$folder/$part.code" ]; then continue; fi
     line+="${line:+, }$part $(awk -F'\t' '$1 == "progress" { at = $2 } END { print at + 0 }' "$folder/$part.log") %"
   done
   echo "$line"

@@ -69,4 +69,5 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
                 probe = store.ProbeAsync(isFull: fault > StoreFault.Slow);
             }
         }
-    }}
+    }
+}

@@ -25,7 +25,9 @@ public abstract class LocalNodes : IAsyncLifetime
 
         """;
 
-    private readonly string _folder = Path.Combine(Path.GetTempPath(), $"kraftsharp-interop-{Guid.NewGuid():N}");
+    private readonly string _folder =
+        Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"kraftsharp-interop-{Guid.NewGuid():N}")).FullName;
+
     private readonly TcpListener _claim = ClaimPorts();
     private readonly HttpClient _http = new();
 
@@ -43,11 +45,7 @@ public abstract class LocalNodes : IAsyncLifetime
     /// <summary>Returns a path in the cluster's data folder.</summary>
     public string PathOf(params string[] parts) => Path.Combine([_folder, .. parts]);
 
-    public async ValueTask InitializeAsync()
-    {
-        Directory.CreateDirectory(_folder);
-        await UpAsync();
-    }
+    public async ValueTask InitializeAsync() => await UpAsync();
 
     public async ValueTask DisposeAsync()
     {

@@ -79,4 +79,5 @@ internal sealed class ReachabilityCheck(KafkaNode node)
             Forgetful = node.Quorum.Wait?.Forgetful ?? [],
             MetadataTimeMs = node.Image.LastTimestampMs is > 0 and long ms ? ms : null,
         };
-    }}
+    }
+}

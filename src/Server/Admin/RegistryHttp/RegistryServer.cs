@@ -60,4 +60,5 @@ internal sealed class RegistryServer(NodeConfig config, RegistryEndpoint endpoin
                 RegistryLogMessages.NotListening(logger, url, cause.Message);
             }
         }
-    }}
+    }
+}

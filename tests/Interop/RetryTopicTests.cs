@@ -120,10 +120,9 @@ public sealed class RetryTopicTests : IDisposable
 
     private void StartMember(KafkaTestCluster cluster, string[] configs)
     {
-        string output = Path.GetRelativePath(Repository.PathOf("tests", "Interop"), AppContext.BaseDirectory);
         string[] arguments =
         [
-            Repository.PathOf("samples", "Retries", output, "Retries.dll"), cluster.BootstrapServers, "orders",
+            Repository.BuildOf("samples/Retries", "Retries.dll"), cluster.BootstrapServers, "orders",
             "group.id=g", "auto.commit.interval.ms=20", .. configs,
         ];
         _members.Add(new MemberProcess("dotnet", arguments, new Dictionary<string, string>()));

@@ -12,6 +12,10 @@ internal static class Repository
         Environment.GetEnvironmentVariable("KRAFTSHARP_ARTIFACTS") is { Length: > 0 } own ? own : PathOf("artifacts"),
         name);
 
+    /// <summary>Returns a file of another project's build, in the configuration of these tests.</summary>
+    public static string BuildOf(string project, string file) =>
+        PathOf(project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", file);
+
     /// <summary>Lets scripts/test.sh print which of Kafka's recordings a run has used.</summary>
     /// <param name="fullSet">Their folder, or null for the subset in the repository.</param>
     public static void NoteRecordings(string what, string? fullSet)

@@ -5,9 +5,7 @@ internal static class BuiltTool
 {
     /// <summary>The precompiled copy that scripts/test.sh names, or the build that belongs to these tests.</summary>
     public static string Assembly { get; } = Environment.GetEnvironmentVariable("KRAFTSHARP_TEST_TOOL")
-        ?? Repository.PathOf(
-            "src", "Cli", Path.GetRelativePath(Repository.PathOf("tests", "Interop"), AppContext.BaseDirectory),
-            "kraftsharp.dll");
+        ?? Repository.BuildOf("src/Cli", "kraftsharp.dll");
 
     public static Task<string> RunAsync(string bootstrap, string[] arguments, string? input = null) => Shell.RunAsync(
         "dotnet", [Assembly, .. arguments], input, TimeSpan.FromMinutes(5),

@@ -198,7 +198,12 @@ compute() {
   run Property nice -n 5
   run Unit nice -n 5
 }
-for job in compute 'run Integration' 'run Interop' 'run Interop.Waiting'; do
+# One after the other, because together they would load a small machine until its timeouts strike.
+communicate() {
+  run Integration
+  run Interop
+}
+for job in compute communicate 'run Interop.Waiting'; do
   beside $job
   jobs+=($!)
 done

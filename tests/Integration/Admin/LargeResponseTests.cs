@@ -24,7 +24,7 @@ public sealed class LargeResponseTests(AdminFixture admin) : IClassFixture<Admin
         }
 
         Assert.Equal(keys.Distinct().Order(StringComparer.Ordinal), keys);
-        Assert.Equal(names.Length * each, keys.Count(key => key.StartsWith('c')));
+        Assert.Equal(names.Length * each, keys.Count(key => names.Contains(key.Split('/')[0])));
     }
 
     [Theory]

@@ -256,7 +256,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             && IndexCheck.IsPlausible(
                 segment, limitOffset, openOptions.Options.IndexIntervalBytes, isThorough: !openOptions.HadCleanShutdown)
             && segment.RestoreTail(openOptions.Options.IndexIntervalBytes)
-            && segment.NextOffset <= limitOffset;
+            && segment.NextOffset <= limitOffset
+            && !(isLast && Losses.MissesCleanEnd(segment));
     }
 
     /// <summary>Scans a segment, truncates it at the first invalid batch and rebuilds its indexes.</summary>

@@ -31,6 +31,11 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
             ? openOptions.RecoveryPoint
             : long.MaxValue;
 
+    /// <summary>True if the last segment ends elsewhere than at the clean shutdown. Only a scan shows whether that
+    /// checkpoint is old or an offset has changed; see <see cref="CleanEnd"/>.</summary>
+    public bool MissesCleanEnd(LogSegment last) => openOptions.HadCleanShutdown
+        && openOptions.RecoveryPoint > last.BaseOffset && last.NextOffset != openOptions.RecoveryPoint;
+
     public bool IsShortened(LogSegment segment) =>
         segment.SizeBytes < _listed.GetValueOrDefault(segment.BaseOffset).Size;
 

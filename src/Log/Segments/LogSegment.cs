@@ -241,7 +241,7 @@ internal sealed class LogSegment : IDisposable
         bool isOrdered = true;
         while (scanner.MoveNext())
         {
-            isOrdered &= scanner.BaseOffset >= nextOffset;
+            isOrdered &= BatchOrder.Judge(nextOffset, scanner.BaseOffset, scanner.LastOffset) != OrderVerdict.Damaged;
             nextOffset = scanner.LastOffset + 1;
             if (scanner.MaxTimestampMs > _maxTimestampMs)
             {

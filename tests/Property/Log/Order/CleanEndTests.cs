@@ -1,0 +1,56 @@
+using System.Buffers.Binary;
+using FsCheck;
+using FsCheck.Xunit;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Primitives;
+
+namespace KRaftSharp.Tests.Property.Log.Order;
+
+/// <summary>The last batch of a log has no neighbor after it. The end of a clean shutdown takes its place.</summary>
+public sealed class CleanEndTests
+{
+    [Property(MaxTest = 200)]
+    public void Start_OffsetOfTheLastBatchIsChanged_EndsBeforeThatBatch(DoNotSize<ulong> seed)
+    {
+        Prng random = new(seed.Item);
+        (LogWorld world, ModelBatch last) = WriteAndClose(random);
+        long distance = random.Below(2) == 0 ? random.Between(1, 9) : 1L << random.Below(62);
+        long shift = random.Below(2) == 0 ? distance : -distance;
+        byte[] offset = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(offset, last.BaseOffset + shift);
+        using (IStorageFile file = world.Files.Open(
+            SegmentFiles.Path(LogWorld.Directory, 0, SegmentFiles.Log), StorageOpenMode.Existing))
+        {
+            file.Write(offset, file.Length - last.Bytes.Length);
+        }
+
+        world.Open(isClean: true, recoveryPoint: last.LastOffset + 1);
+
+        Assert.Equal(last.BaseOffset, world.Log.LogEndOffset);
+    }
+
+    [Property(MaxTest = 100)]
+    public void Start_CheckpointIsOld_KeepsAllBatches(DoNotSize<ulong> seed)
+    {
+        Prng random = new(seed.Item);
+        (LogWorld world, ModelBatch last) = WriteAndClose(random);
+
+        world.Open(isClean: true, recoveryPoint: random.Below((int)last.LastOffset + 1));
+
+        Assert.Equal(last.LastOffset + 1, world.Log.LogEndOffset);
+    }
+
+    private static (LogWorld World, ModelBatch Last) WriteAndClose(Prng random)
+    {
+        LogWorld world = ShiftedLog.NewWorld(random);
+        byte[] batch = [];
+        for (int left = random.Between(1, 12); left > 0; left--)
+        {
+            batch = LogModel.MakeBatch(random, world.NowMs, -1, -1, -1);
+            world.Do(() => Assert.True(world.Log.AppendAsLeader(batch, 0).IsSuccess));
+        }
+
+        world.Close();
+        return (world, new ModelBatch(batch));
+    }
+}

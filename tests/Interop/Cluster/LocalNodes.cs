@@ -30,6 +30,7 @@ public abstract class LocalNodes : IAsyncLifetime
 
     private readonly TcpListener _claim = ClaimPorts();
     private readonly HttpClient _http = new();
+    private bool _isStarted;
 
     /// <summary>A reserved port for a test's own listener.</summary>
     public int SparePort => PortBase + 1;
@@ -45,11 +46,16 @@ public abstract class LocalNodes : IAsyncLifetime
     /// <summary>Returns a path in the cluster's data folder.</summary>
     public string PathOf(params string[] parts) => Path.Combine([_folder, .. parts]);
 
-    public async ValueTask InitializeAsync() => await UpAsync();
+    public async ValueTask InitializeAsync()
+    {
+        _isStarted = true;
+        await UpAsync();
+    }
 
     public async ValueTask DisposeAsync()
     {
-        await DownAsync();
+        // A test that skips itself is disposed of too.
+        await (_isStarted ? DownAsync() : Task.CompletedTask);
         Directory.Delete(_folder, recursive: true);
         _claim.Dispose();
         _http.Dispose();

@@ -40,7 +40,7 @@ internal sealed class Scenario(CommandCluster cluster) : IDisposable
             await cluster.SettleAsync();
             if (call.IsBackground)
             {
-                background.Add(CommandCluster.RunAsync(Fill(call.CommandLine), "", stopping.Token));
+                background.Add(CommandCluster.RunAsync(CommandOf(call), "", stopping.Token));
                 continue;
             }
 
@@ -58,7 +58,7 @@ internal sealed class Scenario(CommandCluster cluster) : IDisposable
         for (int pauseMs = 10; ; pauseMs *= 2)
         {
             ToolRun run =
-                await CommandCluster.RunAsync(Fill(call.CommandLine), Fill(call.Input)).WaitAsync(Wait.Timeout);
+                await CommandCluster.RunAsync(CommandOf(call), Fill(call.Input)).WaitAsync(Wait.Timeout);
             string? difference = call.FindDifference(new ToolRun(run.Code, Mask(run.Output), Mask(run.Error)));
             if (difference is null || !call.IsQuery || pauseMs > MaxPauseMs)
             {
@@ -68,6 +68,9 @@ internal sealed class Scenario(CommandCluster cluster) : IDisposable
             await Task.Delay(pauseMs);
         }
     }
+
+    // The path of the clone can have spaces.
+    private string CommandOf(RecordedCall call) => Fill(call.CommandLine.Replace("{F}", "\"{F}\""));
 
     private string Fill(string text) => Placeholders.Aggregate(text, (all, one) => all.Replace(one.Name, one.Value));
 

@@ -5,12 +5,12 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>What an <see cref="IBrokerPart"/> gets from its node.</summary>
+/// <summary>The services of a node for an <see cref="IBrokerPart"/>.</summary>
 /// <param name="UserRequests">The channel to the controller for the requests of operators.</param>
 /// <param name="Broker">Null on a dedicated controller.</param>
 internal sealed record PartServices(NodeCore Core, ControllerChannel UserRequests, BrokerServices? Broker);
 
-/// <summary>What an <see cref="IBrokerPart"/> gets from the broker role of its node.</summary>
+/// <summary>The services of a node's broker role for an <see cref="IBrokerPart"/>.</summary>
 /// <param name="Clock">The clock that is checked against the other nodes, for whatever expires.</param>
 /// <param name="OnStorageError">Takes a failed log directory offline. Any other error ends the node.</param>
 internal sealed record BrokerServices(

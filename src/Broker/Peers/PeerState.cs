@@ -2,7 +2,7 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Peers;
 
-/// <summary>What a node knows of another's clock: one row of the table of <see cref="PeerWatch"/>.</summary>
+/// <summary>A node's view of another's clock: one row of the table of <see cref="PeerWatch"/>.</summary>
 internal sealed record PeerState(int Node)
 {
     /// <summary>The node's time minus this node's monotonic time, or null if it has not told its time.</summary>

@@ -34,7 +34,7 @@ internal sealed class ForeignRead
     /// <summary>The offset at which the batch should begin that is damaged or disputed.</summary>
     public long DamagedOffset => _damagedOffset ?? NextOffset;
 
-    /// <summary>What is known about a gap at <see cref="NextOffset"/>. The next position must have it.</summary>
+    /// <summary>The state of the check of a gap at <see cref="NextOffset"/>. The next position must have it.</summary>
     public GapCheck Gap { get; private set; }
 
     /// <summary>The highest leader epoch of the batches, or -1.</summary>

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Quorum.Metadata;
 
-/// <summary>What brokers and the controller must agree on about an ISR.</summary>
+/// <summary>The rules about an ISR that brokers and the controller share.</summary>
 public static class IsrRules
 {
     /// <summary>True if these members accept writes with acks=all without one replica.</summary>

@@ -26,7 +26,7 @@ internal sealed record StepBackCause(string Reason, FetchRule Fetches, MinIsrRul
         new("its disk is full", FetchRule.WithPauses, MinIsrRule.Always, BlocksWrites: true);
 }
 
-/// <summary>When a follower with a <see cref="StepBackCause"/> fetches.</summary>
+/// <summary>The rule for the fetching of a follower with a <see cref="StepBackCause"/>.</summary>
 internal enum FetchRule
 {
     Always,
@@ -40,7 +40,7 @@ internal enum FetchRule
     Never,
 }
 
-/// <summary>When a replica with a <see cref="StepBackCause"/> leaves only if acks=all is possible without it.</summary>
+/// <summary>The roles in which an unfit replica leaves the ISR only if acks=all is possible without it.</summary>
 internal enum MinIsrRule
 {
     /// <summary>Its view of the ISR can be old. The controller applies <see cref="AsFollower"/>.</summary>

@@ -47,6 +47,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
             if (scanner.MoveNext())
             {
                 end = Math.Min(offset, scanner.BaseOffset);
+                end = end < log.UnconfirmedEnd ? WithoutGap(segment, position, end) : end;
                 tail = new SegmentTail(segment.File, position, segment.SizeBytes, scanner.BaseOffset);
             }
         }
@@ -129,6 +130,20 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         }
 
         return Math.Min(damagedOffset, offset);
+    }
+
+    /// <summary>Moves a cut back to the end of the batch before it. After an unclean stop, the gap between them may
+    /// come from a damaged offset, and only the leader can tell.</summary>
+    private long WithoutGap(LogSegment segment, int position, long end)
+    {
+        long kept = segment.BaseOffset;
+        using BatchScanner scanner = SegmentReader.OpenBefore(segment, end - 1, position, out _);
+        while (scanner.MoveNext())
+        {
+            kept = scanner.LastOffset + 1;
+        }
+
+        return Math.Min(end, Math.Max(kept, log.StartOffset));
     }
 
     private void TruncateFully(long offset, long? highWatermark)

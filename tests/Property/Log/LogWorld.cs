@@ -63,7 +63,8 @@ internal sealed class LogWorld
     public bool HasLostPower => _life.IsFrozen;
 
     public void Open(
-        bool isClean, long recoveryPoint = 0, long logStart = 0, long highWatermark = 0, long cleanedTo = -1)
+        bool isClean, long recoveryPoint = 0, long logStart = 0, long highWatermark = 0, long cleanedTo = -1,
+        long unconfirmedEnd = 0)
     {
         _life = new SimContext(Scheduler, "node", 1);
         Storage = new SimStorage(Scheduler, _life, Disk, _random.Fork());
@@ -76,6 +77,7 @@ internal sealed class LogWorld
             Time = Clock,
             Options = Options,
             HadCleanShutdown = isClean,
+            UnconfirmedEnd = unconfirmedEnd,
             RecoveryPoint = recoveryPoint,
             LogStartOffset = logStart,
             HighWatermark = highWatermark,

@@ -6,7 +6,8 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Tests.Property.Log.Order;
 
-/// <summary>The last batch of a log has no neighbor after it. The end of a clean shutdown takes its place.</summary>
+/// <summary>The last batch of a log has no neighbor after it. The end of a clean shutdown takes its place, or else the
+/// leader's log.</summary>
 public sealed class CleanEndTests
 {
     [Property(MaxTest = 200)]
@@ -15,14 +16,7 @@ public sealed class CleanEndTests
         Prng random = new(seed.Item);
         (LogWorld world, ModelBatch last) = WriteAndClose(random);
         long distance = random.Below(2) == 0 ? random.Between(1, 9) : 1L << random.Below(62);
-        long shift = random.Below(2) == 0 ? distance : -distance;
-        byte[] offset = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64BigEndian(offset, last.BaseOffset + shift);
-        using (IStorageFile file = world.Files.Open(
-            SegmentFiles.Path(LogWorld.Directory, 0, SegmentFiles.Log), StorageOpenMode.Existing))
-        {
-            file.Write(offset, file.Length - last.Bytes.Length);
-        }
+        Shift(world, last, random.Below(2) == 0 ? distance : -distance);
 
         world.Open(isClean: true, recoveryPoint: last.LastOffset + 1);
 
@@ -38,6 +32,28 @@ public sealed class CleanEndTests
         world.Open(isClean: true, recoveryPoint: random.Below((int)last.LastOffset + 1));
 
         Assert.Equal(last.LastOffset + 1, world.Log.LogEndOffset);
+    }
+
+    [Property(MaxTest = 100)]
+    public void Truncate_OffsetOfTheLastBatchHasGrownBeforeAnUncleanStart_LeavesNoGap(DoNotSize<ulong> seed)
+    {
+        Prng random = new(seed.Item);
+        (LogWorld world, ModelBatch last) = WriteAndClose(random);
+        Shift(world, last, 1L << random.Below(20));
+        world.Open(isClean: false, unconfirmedEnd: long.MaxValue);
+
+        world.Do(() => world.Log.TruncateTo(last.LastOffset + 1));
+
+        Assert.Equal(last.BaseOffset, world.Log.LogEndOffset);
+    }
+
+    private static void Shift(LogWorld world, ModelBatch last, long distance)
+    {
+        byte[] offset = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(offset, last.BaseOffset + distance);
+        using IStorageFile file = world.Files.Open(
+            SegmentFiles.Path(LogWorld.Directory, 0, SegmentFiles.Log), StorageOpenMode.Existing);
+        file.Write(offset, file.Length - last.Bytes.Length);
     }
 
     private static (LogWorld World, ModelBatch Last) WriteAndClose(Prng random)

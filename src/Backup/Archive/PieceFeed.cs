@@ -14,7 +14,7 @@ internal sealed class PieceFeed
 {
     private const int MaxHandlers = 16;
 
-    private readonly SemaphoreSlim _handlers = new(MaxHandlers);
+    private readonly Slots _handlers = new(MaxHandlers);
     private readonly Dictionary<TopicPartition, Task> _last = [];
     private readonly BackupArchive _archive;
     private readonly TaskGroup _group;

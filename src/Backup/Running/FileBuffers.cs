@@ -3,7 +3,7 @@ namespace KRaftSharp.Backup.Running;
 /// <summary>A fixed number of buffers for data files, which bounds the memory of a command. Thread-safe.</summary>
 internal sealed class FileBuffers(int count, BackupServices services)
 {
-    private readonly SemaphoreSlim _available = new(count);
+    private readonly Slots _available = new(count);
     private readonly Stack<byte[]> _free = [];
 
     /// <summary>Waits for a buffer. One above the usual size is made for this use alone.</summary>

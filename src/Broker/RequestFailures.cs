@@ -13,7 +13,7 @@ internal static class RequestFailures
     // One kind for all of them, because they usually fail for the same reason.
     private static readonly ConditionKind ToController = new(
         "controller-requests-failing", "The requests of a node to the controller fail",
-        "Check the network to the controller's listener, and read the controller's log output.")
+        "Check the network to the controller's listener and the credentials for it, and read its log output.")
     {
         LapseMs = ConditionKind.DemandMs,
     };
@@ -22,8 +22,14 @@ internal static class RequestFailures
 
     /// <summary>Reports the result of a request to the active controller.</summary>
     /// <param name="work">The name of the request for an operator, such as "heartbeat".</param>
-    public static void ReportControllerRequest(this ConditionBoard conditions, string work, Enum result) =>
-        conditions.Report(ToController, work, result is ErrorCode.None ? null : CauseOf($"The {work} fails", result));
+    /// <param name="patienceMs">Null for the patience of the result.</param>
+    public static void ReportControllerRequest(
+        this ConditionBoard conditions, string work, Enum result, long? patienceMs = null)
+    {
+        ConditionCause? cause = result is ErrorCode.None ? null : CauseOf($"The {work} fails", result);
+        conditions.Report(
+            ToController, work, cause is null || patienceMs is null ? cause : cause with { PatienceMs = patienceMs });
+    }
 
     /// <param name="statement">The start of the cause, such as "The heartbeat fails".</param>
     public static ConditionCause CauseOf(string statement, Enum result, string? message = null)
@@ -37,16 +43,8 @@ internal static class RequestFailures
                 Remedy = "Add this node's principal to super.users on all nodes.",
                 PatienceMs = ConditionKind.RefusalMs,
             }
-            : new(text)
-            {
-                ExplainedBy = FindingsFor(result),
-                PatienceMs = IsRefusedRegistration(result) ? ConditionKind.RefusalMs : null,
-            };
+            : new(text) { ExplainedBy = FindingsFor(result) };
     }
-
-    // The operator is waiting for this start, and usually has a wrong node id, cluster id or version.
-    private static bool IsRefusedRegistration(Enum result) => result is ErrorCode.DuplicateBrokerRegistration
-        or ErrorCode.InconsistentClusterId or ErrorCode.UnsupportedVersion or ErrorCode.InvalidRegistration;
 
     private static string[] FindingsFor(Enum result) => result switch
     {

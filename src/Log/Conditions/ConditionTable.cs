@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log.Conditions;
@@ -78,9 +79,7 @@ internal sealed class ConditionTable(ConditionKind kind, TimeProvider time)
         }
     }
 
-    /// <summary>Keeps the text of a user or of another system on one line, and short.</summary>
-    private static string Plain(string text) =>
-        string.Concat(text.Take(MaxTextLength).Select(static one => char.IsControl(one) ? ' ' : one));
+    private static string Plain(string text) => ForeignText.OneLine(text, MaxTextLength);
 
     /// <summary>Returns null if the table is full. The subject then gets a place at a later failure.</summary>
     private Entry? Add(string subject, ConditionCause cause, long nowMs)

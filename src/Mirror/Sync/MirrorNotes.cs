@@ -46,8 +46,12 @@ internal sealed class MirrorNotes(MirrorsImage image, string mirror)
 
     public bool HasEnded => _notes.ContainsKey(Ended);
 
+    /// <summary>The failures of the steps of the last round.</summary>
+    public IEnumerable<string> RoundErrors =>
+        Of(Warning).Where(note => note.Key != MovedGroups).Select(note => note.Value);
+
     /// <summary>The notes that need an operator.</summary>
-    public IEnumerable<string> Errors => Of(Warning).Where(note => note.Key != MovedGroups).Select(note => note.Value)
+    public IEnumerable<string> Errors => RoundErrors
         .Concat(Of(Foreign).Concat(Of(Blocked)).Select(note => $"Topic {note.Key}: {note.Value}"));
 
     public static string Hash(string text, int bytes) =>

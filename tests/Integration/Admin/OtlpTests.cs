@@ -69,6 +69,18 @@ public sealed class OtlpTests
     }
 
     [Fact]
+    public async Task Export_NobodyListens_NamesTheCause()
+    {
+        string? cause = null;
+        using HttpClient client = new(new ExportWitness(new HttpClient(), text => cause = text));
+
+        await Assert.ThrowsAsync<HttpRequestException>(
+            () => client.GetAsync(new Uri($"http://127.0.0.1:{TestServer.FreePort()}/v1/metrics")));
+
+        Assert.Contains("refused", cause);
+    }
+
+    [Fact]
     public async Task Export_StandardVariables_OverrideTheResource()
     {
         using HttpListener collector = new();

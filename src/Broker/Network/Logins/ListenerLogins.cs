@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Network.Admission;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -51,7 +52,7 @@ internal sealed partial class ListenerLogins
 
         if (Interlocked.Increment(ref _lines) <= MaxLinesPerSecond)
         {
-            string text = string.Concat(reason.Take(MaxReasonLength).Select(c => char.IsControl(c) ? '?' : c));
+            string text = ForeignText.OneLine(reason, MaxReasonLength, '?');
             LogFailed(Services.Logger, phase, connection.ClientHost, connection.ListenerName, connection.Id, text);
         }
     }

@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
@@ -10,7 +11,7 @@ internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Fun
 
     private static readonly ConditionKind OfLeader = new(
         "replication-failing", Title,
-        "Check the network to that broker, and the address of its inter-broker listener.");
+        "Check the network to that address, the credentials for it, and that broker's advertised.listeners.");
 
     private static readonly ConditionKind OfPartition = new(
         "replication-failing", Title, "Read the log output of the leader, and check the disks of both brokers.");
@@ -20,9 +21,11 @@ internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Fun
     /// <summary>Call when the leader has responded, and when nothing is fetched from it any more.</summary>
     public void ClearLeader() => conditions.Clear(OfLeader, _leader);
 
-    public void LeaderFailed(Enum result)
+    /// <param name="address">Null if the request was not sent.</param>
+    public void LeaderFailed(Enum result, PeerEndpoint? address = null)
     {
-        ConditionCause cause = RequestFailures.CauseOf($"The fetch from {_leader} fails", result);
+        string place = address is { } at ? $" at {at.Host}:{at.Port}" : "";
+        ConditionCause cause = RequestFailures.CauseOf($"The fetch from {_leader}{place} fails", result);
         conditions.Raise(OfLeader, _leader, cause with { IsGone = isDisposed });
     }
 

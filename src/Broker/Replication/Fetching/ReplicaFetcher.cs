@@ -248,7 +248,7 @@ internal sealed class ReplicaFetcher : IDisposable
         if (response.ErrorCode != ErrorCode.None)
         {
             ReplicationLogMessages.SessionLost(_services.Logger, _leaderId, response.ErrorCode);
-            _failures.LeaderFailed(response.ErrorCode);
+            _failures.LeaderFailed(response.ErrorCode, _channel?.Target);
             bool isSessionError = response.ErrorCode is ErrorCode.FetchSessionIdNotFound
                 or ErrorCode.InvalidFetchSessionEpoch or ErrorCode.FetchSessionTopicIdError;
             result.Dispose();
@@ -378,7 +378,7 @@ internal sealed class ReplicaFetcher : IDisposable
     {
         if (!_isAbandoned)
         {
-            _failures.LeaderFailed(status);
+            _failures.LeaderFailed(status, _channel?.Target);
         }
 
         StartSession();

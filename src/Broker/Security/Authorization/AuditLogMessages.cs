@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Acls;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,7 @@ internal static partial class AuditLogMessages
             + $"with resourceRefCount = {action.Count} based on rule {reason}{(rule is null ? "" : Describe(rule))}";
 
         // Clients choose the names, and must not be able to forge a line.
-        line = line.Any(char.IsControl) ? string.Concat(line.Select(static c => char.IsControl(c) ? '?' : c)) : line;
+        line = ForeignText.OneLine(line, int.MaxValue, '?');
         Decided(logger, level, line);
     }
 

@@ -1,3 +1,5 @@
+using KRaftSharp.Protocol.Primitives;
+
 namespace KRaftSharp.Log.Remote.Stores;
 
 /// <summary>Words the failures of all stores alike.</summary>
@@ -30,6 +32,5 @@ public static class StoreErrors
     };
 
     // A proxy can respond with a whole page.
-    private static string OneLine(string text) =>
-        new string([.. text.Take(MaxDetailLength).Select(c => char.IsControl(c) ? ' ' : c)]).Trim().TrimEnd('.');
+    private static string OneLine(string text) => ForeignText.OneLine(text, MaxDetailLength).Trim().TrimEnd('.');
 }

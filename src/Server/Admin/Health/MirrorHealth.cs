@@ -33,13 +33,23 @@ internal static class MirrorHealth
     }
 
     /// <param name="faults">The faults of all nodes.</param>
-    public static IEnumerable<HealthReason> Reasons(MetadataImage image, IEnumerable<MirrorFault> faults) =>
-        from fault in faults.Concat(
-            from mirror in image.Mirrors.Definitions.Keys
-            from error in new MirrorFindings(image, mirror).Errors()
-            select new MirrorFault(mirror, Incomplete, [], error))
-        group fault by (fault.Mirror, fault.Code) into same
-        select ReasonOf(same.Key.Mirror, same.Key.Code, [.. same]);
+    public static IEnumerable<HealthReason> Reasons(MetadataImage image, IEnumerable<MirrorFault> faults)
+    {
+        MirrorFault[] reported = [.. faults];
+        return
+            from fault in reported.Concat(image.Mirrors.Definitions.Keys.SelectMany(Stored))
+            group fault by (fault.Mirror, fault.Code) into same
+            select ReasonOf(same.Key.Mirror, same.Key.Code, [.. same]);
+
+        // Without its source, each round of a mirror fails for that one cause.
+        IEnumerable<MirrorFault> Stored(string mirror)
+        {
+            bool isCutOff = reported.Any(fault => fault.Mirror == mirror && fault.Code == Unreachable);
+            MirrorNotes notes = new(image.Mirrors, mirror);
+            return new MirrorFindings(image, mirror).Errors().Select(error => new MirrorFault(
+                mirror, isCutOff && notes.RoundErrors.Contains(error) ? Unreachable : Incomplete, [], error));
+        }
+    }
 
     private static (string Code, string Cause)? FaultOf(MirroredTopicStatus topic, DateTimeOffset now)
     {
@@ -58,12 +68,14 @@ internal static class MirrorHealth
 
     private static HealthReason ReasonOf(string mirror, string code, MirrorFault[] faults)
     {
-        string state = code switch
+        string alter = $"run 'kraftsharp mirror alter {mirror}' with --source-config or --source.";
+        (string state, string remedy) = code switch
         {
-            Unreachable => "cannot reach its source",
-            Stopped => "has stopped topics",
-            Behind => "is more than a minute behind its source",
-            _ => "does not copy all that it should",
+            Unreachable => ("cannot read its source",
+                $"Check the source and the network. If its credentials or its address have changed, {alter}"),
+            Stopped => ("has stopped topics", $"Remove the cause. If the credentials have changed, {alter}"),
+            Behind => ("is more than a minute behind its source", "Check the network, and the source's quotas."),
+            _ => ("does not copy all that it should", $"Remove the cause. If the credentials have changed, {alter}"),
         };
         return new HealthReason(
             HealthStatus.Yellow, code, $"Mirror {mirror} {state}",
@@ -73,7 +85,7 @@ internal static class MirrorHealth
             [
                 .. faults.Select(fault => $"{fault.Cause.TrimEnd('.', ' ')}.").Distinct()
                     .Take(ClusterHealth.MaxExamples),
-                $"'kraftsharp mirror status {mirror}' shows each topic.",
+                $"{remedy} 'kraftsharp mirror status {mirror}' shows each topic.",
             ],
         };
     }

@@ -64,7 +64,8 @@ internal static class StoreHealth
 
     private static HealthReason ReasonOf(StoreFault fault, NodeSample[] nodes)
     {
-        (string state, string advice) = Describe(fault);
+        bool isFolder = nodes[0].Store!.Name.StartsWith("file:", StringComparison.Ordinal);
+        (string state, string advice) = Describe(fault, isFolder);
         long? fullInMs = nodes.Min(one => one.Store!.DiskFullInMs);
         string forecast = fullInMs is { } ms
             ? $"without uploads, a disk is full in {InWords(ms)}"
@@ -84,15 +85,19 @@ internal static class StoreHealth
         };
     }
 
-    private static (string State, string Advice) Describe(StoreFault fault) => fault switch
+    private static (string State, string Advice) Describe(StoreFault fault, bool isFolder) => fault switch
     {
         StoreFault.Slow => ("is slow", "Check the network and the load of the store."),
         StoreFault.Stalled => ("gets no uploads", "Uploads resume when the cause is gone."),
         StoreFault.Full => ("is full", "Enlarge the store, or lower the retention of tiered topics."),
+        StoreFault.Denied when isFolder =>
+            ("refuses the requests", "Let the broker's user write to the folder, and check that it is not read-only."),
         StoreFault.Denied =>
             ("refuses the credentials or the requests",
                 "Renew the credentials, give them the missing right, or correct the URL."),
-        _ => ("is down", "Remote records are unreadable until it is back."),
+        _ => ("is down", "Remote records are unreadable until it is back. " + (isFolder
+            ? "Mount the folder again, or move it back."
+            : "Check the network, the URL, and that the bucket or container exists.")),
     };
 
     // Rounded down, because the reader plans with it.

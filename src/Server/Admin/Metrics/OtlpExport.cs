@@ -39,6 +39,7 @@ internal sealed class OtlpExport : IAsyncDisposable
     private MetricsSnapshot _snapshot = new();
     private long _takenAt;
     private bool _sendsDeltas;
+    private volatile string? _lastFailure;
     private volatile bool _isExporting;
     private volatile bool _isStopping;
 
@@ -109,12 +110,16 @@ internal sealed class OtlpExport : IAsyncDisposable
     {
         while (await _timer.WaitForNextTickAsync())
         {
+            _lastFailure = null;
             Task<bool> export = ExportAsync();
             await ((Task)export).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             bool isAccepted = export.IsCompletedSuccessfully && await export;
             _conditions.Report(Failing, _endpoint.Authority, isAccepted
                 ? null
-                : new($"The OTLP export to {_endpoint.Authority} has failed") { Error = export.Exception });
+                : new($"The OTLP export to {_endpoint.Authority} has failed: {_lastFailure ?? "it was not accepted"}")
+                {
+                    Error = export.Exception,
+                });
         }
     }
 
@@ -186,14 +191,13 @@ internal sealed class OtlpExport : IAsyncDisposable
         exporter.Protocol =
             _endpoint.AbsolutePath.Length > 1 ? OtlpExportProtocol.HttpProtobuf : OtlpExportProtocol.Grpc;
 
-        if (!TunnelProxy.Allows(_endpoint))
+        Func<HttpClient> connect = TunnelProxy.Allows(_endpoint)
+            ? exporter.HttpClientFactory
+            : () => new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = Dialer.DialHttpAsync });
+        exporter.HttpClientFactory = () => new HttpClient(new ExportWitness(connect(), cause => _lastFailure = cause))
         {
-            exporter.HttpClientFactory = () => new HttpClient(
-                new SocketsHttpHandler { UseProxy = false, ConnectCallback = Dialer.DialHttpAsync })
-            {
-                Timeout = TimeSpan.FromMilliseconds(exporter.TimeoutMilliseconds),
-            };
-        }
+            Timeout = TimeSpan.FromMilliseconds(exporter.TimeoutMilliseconds),
+        };
 
         _sendsDeltas = reader.TemporalityPreference != MetricReaderTemporalityPreference.Cumulative;
         PeriodicExportingMetricReaderOptions periodic = reader.PeriodicExportingMetricReaderOptions;

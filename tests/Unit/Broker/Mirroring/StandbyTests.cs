@@ -28,7 +28,8 @@ public sealed class StandbyTests
         _mirror.Source.IsDown = true;
         Assert.False(_mirror.WaitFor(MirrorState.Unreachable).IsLagKnown);
         HealthReason reason = Assert.Single(Reasons());
-        Assert.Equal((HealthStatus.Yellow, "Mirror old cannot reach its source"), (reason.Status, reason.Message));
+        Assert.Equal((HealthStatus.Yellow, "Mirror old cannot read its source"), (reason.Status, reason.Message));
+        Assert.Contains("mirror alter old' with --source-config", reason.Details![^1]);
         Assert.Contains("No contact since", reason.Details![0]);
 
         (_mirror.Source.IsDown, _mirror.Source.TopicId) = (false, null);

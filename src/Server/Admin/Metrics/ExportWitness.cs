@@ -1,0 +1,62 @@
+namespace KRaftSharp.Server.Admin.Metrics;
+
+/// <summary>Passes the requests of the OTLP exporter on, and notes why they fail. The SDK only tells that they do.
+/// </summary>
+/// <param name="inner">A client, because the SDK gives out no handler with its certificates.</param>
+/// <param name="failed">Gets the cause in words.</param>
+internal sealed class ExportWitness(HttpClient inner, Action<string> failed) : HttpMessageHandler
+{
+    // The SDK blocks on a thread of its own.
+    protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        SendAsync(request, cancellationToken).GetAwaiter().GetResult();
+
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            HttpResponseMessage response = await inner.SendAsync(CopyOf(request), cancellationToken);
+            string? grpcStatus = response.Headers.Concat(response.TrailingHeaders)
+                .FirstOrDefault(header => header.Key == "grpc-status").Value?.FirstOrDefault();
+            if (!response.IsSuccessStatusCode || grpcStatus is not (null or "0"))
+            {
+                failed("the collector responds with "
+                    + (grpcStatus is null ? $"HTTP status {(int)response.StatusCode}" : $"gRPC status {grpcStatus}"));
+            }
+
+            return response;
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        {
+            failed(error is HttpRequestException ? error.GetBaseException().Message : "the collector is silent");
+            throw;
+        }
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            inner.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    // A client refuses a request that another client has begun to send.
+    private static HttpRequestMessage CopyOf(HttpRequestMessage request)
+    {
+        HttpRequestMessage copy = new(request.Method, request.RequestUri)
+        {
+            Content = request.Content,
+            Version = request.Version,
+            VersionPolicy = request.VersionPolicy,
+        };
+        foreach ((string name, IEnumerable<string> values) in request.Headers)
+        {
+            copy.Headers.TryAddWithoutValidation(name, values);
+        }
+
+        return copy;
+    }
+}

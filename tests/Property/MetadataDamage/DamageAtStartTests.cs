@@ -124,6 +124,17 @@ public sealed class DamageAtStartTests
     }
 
     [Fact]
+    public void Start_WithoutDamage_KeepsTheRecordsBeforeTheSnapshot()
+    {
+        MetadataWorld world = Written(voters: 3, hasSnapshot: true);
+
+        world.Start();
+
+        Assert.InRange(world.Log.LatestSnapshot!.Value.EndOffset, 1, world.Log.EndOffset - 1);
+        Assert.Equal(0, world.Log.StartOffset);
+    }
+
+    [Fact]
     public void Damage_OnABroker_DoesNotStopIt()
     {
         MetadataWorld world = Written(voters: 0);

@@ -46,6 +46,11 @@ internal sealed class MetadataSurvey
 
     public LogPoint End => Needed is [.., var last] ? last.End : Snapshot;
 
+    /// <summary>The batches to keep. Those before the snapshot stay if they are sound, for followers that lag.
+    /// </summary>
+    public IReadOnlyList<BatchRun> Intact =>
+        HasCoveredDamage || (Needed.Count > 0 && !IsSoundFromStart()) ? Needed : FromStart;
+
     /// <summary>True if the log has damage that the snapshot covers.</summary>
     public bool HasCoveredDamage => _folder.Segments is [var first, ..] && first < Snapshot.EndOffset
         && (FromStart is not [.., var last] || last.End.EndOffset < End.EndOffset)
@@ -93,6 +98,12 @@ internal sealed class MetadataSurvey
 
         return null;
     }
+
+    // No checksum covers an epoch, and the first batches have no snapshot before them to vouch for theirs.
+    private bool IsSoundFromStart() => FromStart[^1].End == End
+        && FromStart.TakeWhile(run => run.BaseOffset < Snapshot.EndOffset).All(run =>
+            _epochs.Where(entry => entry.StartOffset <= run.BaseOffset).Select(static entry => entry.Epoch)
+                .LastOrDefault(-1) == run.End.Epoch);
 
     /// <param name="start">The first offset, and the epoch before it, which is 0 if it is not known.</param>
     private List<BatchRun> Follow(LogPoint start)

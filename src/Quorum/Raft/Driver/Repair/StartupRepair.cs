@@ -65,7 +65,7 @@ internal sealed class StartupRepair(RaftOptions options, IStorage storage, Metad
 
     private void RepairSegments(MetadataSurvey log, LogFolder folder)
     {
-        IReadOnlyList<BatchRun> intact = log.HasCoveredDamage || log.Needed.Count > 0 ? log.Needed : log.FromStart;
+        IReadOnlyList<BatchRun> intact = log.Intact;
         foreach (long segment in folder.Segments.Reverse())
         {
             string path = folder.PathOf(segment);

@@ -48,6 +48,15 @@ internal static class ServerCommand
             : data?.FullName ?? input.VolumeDirectory ?? Path.GetFullPath(DefaultData));
     }
 
+    private static void CheckVolumes(NodeConfig config, List<string> warnings)
+    {
+        ImageVolumes volumes = new(new DiskStorage(), Environment.GetEnvironmentVariable(ImageVolumes.Variable));
+        if (volumes.Check(config, static () => [.. DriveInfo.GetDrives().Select(drive => drive.Name)]) is { } warning)
+        {
+            warnings.Add(warning);
+        }
+    }
+
     private static async Task<int> RunAsync(
         ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data, LogLevel level, bool formatSingleNode)
     {
@@ -69,7 +78,8 @@ internal static class ServerCommand
             if (setup.FormatsItself
                 ?? (!hasFile || clusterId is not null || (formatSingleNode && FirstStart.IsSingleNode(config))))
             {
-                clusterId = FirstStart.FormatIfNew(new DiskStorage(), setup, clusterId);
+                clusterId = FirstStart.FormatIfNew(
+                    new DiskStorage(), setup, clusterId, () => CheckVolumes(setup.Config, warnings));
             }
 
             if (setup.NewClusterId is { } unused && unused != clusterId)

@@ -81,6 +81,7 @@ internal static class Tool
         StorageStraysCommand.Create(),
         StorageForgetCommand.Create(),
         StorageRecoverQuorumCommand.Create(),
+        StorageLeaveHistoryCommand.Create(),
         StorageRandomUuidCommand.Create(),
     };
 

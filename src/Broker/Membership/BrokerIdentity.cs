@@ -1,4 +1,5 @@
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Broker.Membership;
 
@@ -8,4 +9,8 @@ namespace KRaftSharp.Broker.Membership;
 /// <param name="PreviousEpoch">The broker epoch at the last shutdown, or -1 if it was unclean.</param>
 /// <param name="MaxPartitions">The number of partitions that the broker can hold, or null for any.</param>
 internal sealed record BrokerIdentity(
-    string ClusterId, Uuid IncarnationId, IReportedDirectories Directories, long PreviousEpoch, long? MaxPartitions);
+    string ClusterId, Uuid IncarnationId, IReportedDirectories Directories, long PreviousEpoch, long? MaxPartitions)
+{
+    /// <summary>Returns the history of the node's metadata. A controller of another one refuses the broker.</summary>
+    public Func<QuorumHistory?> History { get; init; } = static () => null;
+}

@@ -6,6 +6,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -277,7 +278,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             request.Features.Add(PartitionLimit.ToFeature(limit));
         }
 
-        return request;
+        return new Introduction(new ReplicaKey(_config.NodeId, default), _identity.History()).AddTo(request);
     }
 
     private BrokerHeartbeatRequest Heartbeat()
@@ -376,7 +377,11 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     {
         if (_phase != Phase.Ended)
         {
-            _conditions.ReportControllerRequest(work, (Enum?)error ?? result.Status);
+            // An operator waits for the start, and no failover ends a refusal of the registration.
+            bool isRefused = result.Response is BrokerRegistrationResponse refusal
+                && !ErrorCodes.IsRetriable(refusal.ErrorCode);
+            _conditions.ReportControllerRequest(
+                work, (Enum?)error ?? result.Status, isRefused ? ConditionKind.RefusalMs : null);
         }
     }
 

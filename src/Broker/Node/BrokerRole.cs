@@ -57,7 +57,10 @@ internal sealed class BrokerRole
         _logs = _directories.Logs;
         _identity = new BrokerIdentity(
             core.ClusterId, environment.Random.NextUuid(), _directories, _logs.CleanShutdownBrokerEpoch,
-            NodeOptionsFactory.MaxPartitions(core.Config, environment.HeapLimitBytes));
+            NodeOptionsFactory.MaxPartitions(core.Config, environment.HeapLimitBytes))
+        {
+            History = () => core.Quorum.History,
+        };
         _lifecycle = new BrokerLifecycle(
             core.Config, _identity, _heartbeats, environment.Time, core.Logger, core.Conditions,
             environment.OnFatalError);

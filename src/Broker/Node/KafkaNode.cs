@@ -122,6 +122,9 @@ public sealed class KafkaNode
 
     public string ClusterId => _core.ClusterId;
 
+    /// <summary>True once <see cref="StartAsync"/> has completed. Any thread.</summary>
+    public bool HasStarted { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>The listeners to open before <see cref="StartAsync"/>.</summary>
     public IReadOnlyList<NodeListener> Listeners { get; }
 
@@ -241,6 +244,7 @@ public sealed class KafkaNode
         }
 
         await unfenced;
+        HasStarted = true;
     }
 
     /// <summary>Performs a controlled shutdown: hands over leadership, writes checkpoints and closes the storage. No

@@ -22,6 +22,17 @@ public static class OwnMessages
     public static readonly OwnMessage<bool?> Amnesia =
         new(ApiKey.Vote, 10_000, OwnRight.OfCarrier, Flag);
 
+    /// <summary>One for each carrier. The response has the same field, if the request has it.</summary>
+    public static readonly IReadOnlyList<OwnMessage<IntroductionData>> Introductions =
+    [
+        .. from carrier in (ApiKey[])
+           [
+               ApiKey.Vote, ApiKey.BeginQuorumEpoch, ApiKey.EndQuorumEpoch, ApiKey.Fetch, ApiKey.FetchSnapshot,
+               ApiKey.BrokerRegistration,
+           ]
+           select new OwnMessage<IntroductionData>(carrier, 10_100, OwnRight.OfCarrier, Schema<IntroductionData>()),
+    ];
+
     public static readonly OwnMessage<long?> CommittedOffset =
         new(ApiKey.Envelope, 10_000, OwnRight.OfCarrier, Number);
 
@@ -115,7 +126,7 @@ public static class OwnMessages
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
-        CopyOrigin, CopiesOnly,
+        CopyOrigin, CopiesOnly, .. Introductions,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

@@ -96,6 +96,11 @@ public sealed class QuorumController : IQuorumListener
             _sessions.OnArrival(heartbeat.BrokerId, heartbeat.BrokerEpoch, _time.MonotonicMs());
         }
 
+        if (Introduction.In(request)?.ConflictsWith(_quorum.History) == true)
+        {
+            return new(ErrorResponses.Create(request, ErrorCode.InconsistentClusterId));
+        }
+
         TaskCompletionSource<IApiMessage> done = new();
         _strand.Post(() => Process(context, request, done, isUpgraded: false));
         return new ValueTask<IApiMessage>(done.Task);

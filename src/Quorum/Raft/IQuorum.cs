@@ -19,6 +19,12 @@ public interface IQuorum
     /// <summary>Null unless this replica knows of a voter whose vote does not count. Any thread.</summary>
     QuorumWait? Wait { get; }
 
+    /// <summary>Null until this replica has seen a record committed. Any thread.</summary>
+    QuorumHistory? History { get; }
+
+    /// <summary>The cause and the remedy while another node has another history, or null. Any thread.</summary>
+    string? Conflict { get; }
+
     /// <summary>True if a majority had lost metadata files when this replica was last elected. Any thread.</summary>
     bool MayHaveLostCommits { get; }
 

@@ -21,6 +21,13 @@ internal interface IRaftLogView
 
     LogPoint? LatestSnapshot { get; }
 
+    /// <summary>The offset below which this node has seen the records committed, also before its start.</summary>
+    long KnownCommitted { get; }
+
+    /// <summary>Returns the checksum of the batch with the last record before an offset, or null if it cannot be
+    /// read.</summary>
+    uint? ChecksumBefore(long offset);
+
     /// <summary>Returns the highest epoch in the log that is at most <paramref name="epoch"/>, and its end
     /// offset.</summary>
     LogPoint EndOffsetForEpoch(int epoch);

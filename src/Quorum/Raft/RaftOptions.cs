@@ -83,8 +83,21 @@ public sealed record RaftOptions
     /// <summary>The time without a fetch after which a leader sends BeginQuorumEpoch to a voter again.</summary>
     internal long BeginEpochIntervalMs => Math.Max(FetchTimeoutMs / 2, 1);
 
+    /// <summary>The static voters before a change of the configuration that no leader has confirmed yet.</summary>
+    internal VoterSet? FormerVoters { get; init; }
+
     internal ReplicaKey OwnKey => new(NodeId, DirectoryId);
 
     /// <summary>This node's entry in a dynamic voter set. Null on a broker, which never votes.</summary>
     internal Voter? OwnVoter => Voter.TryCreate(OwnKey, OwnListeners, ControllerListenerName, 0, MaxKRaftVersion);
+
+    /// <summary>Adds the addresses of the other voters to the bootstrap servers.</summary>
+    internal RaftOptions WithServers(VoterSet voters) => this with
+    {
+        BootstrapServers =
+        [
+            .. BootstrapServers,
+            .. voters.All.Where(voter => voter.Id != NodeId).Select(static voter => voter.Endpoint),
+        ],
+    };
 }

@@ -32,6 +32,10 @@ public sealed class VoterSet
     public static VoterSet FromEndpoints(IEnumerable<PeerEndpoint> endpoints) =>
         new(endpoints.Select(endpoint => new Voter(new ReplicaKey(endpoint.NodeId, default), endpoint)));
 
+    /// <summary>Creates a static voter set whose endpoints are unknown.</summary>
+    public static VoterSet FromIds(IEnumerable<int> ids) =>
+        FromEndpoints(ids.Distinct().Select(id => new PeerEndpoint(id, "", 0)));
+
     public bool Contains(int id) => TryGet(id, out _);
 
     /// <summary>True if a voter has the replica's id and, if it is known, its directory id.</summary>
@@ -56,6 +60,8 @@ public sealed class VoterSet
     public VoterSet With(Voter voter) => new(_voters.Where(other => other.Id != voter.Id).Append(voter));
 
     public VoterSet Without(int id) => new(_voters.Where(voter => voter.Id != id));
+
+    public bool HasSameIds(VoterSet other) => Count == other.Count && _voters.All(voter => other.Contains(voter.Id));
 
     /// <summary>True if the sets differ by at most one voter, so that any two majorities overlap.</summary>
     public bool MajoritiesOverlap(VoterSet other)

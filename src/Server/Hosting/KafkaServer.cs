@@ -66,6 +66,7 @@ public sealed class KafkaServer : IAsyncDisposable
         {
             Image = () => Node!.Image,
             Wait = () => Node!.Quorum.Wait,
+            Conflict = () => Node!.Quorum.Conflict,
         };
         _store = store is null ? null : OpenStore(config, store, loggers);
         Prng random = new((ulong)Random.Shared.NextInt64());

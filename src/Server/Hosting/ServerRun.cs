@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Tiering.Stores;
 using Microsoft.Extensions.Logging;
 
@@ -52,7 +53,7 @@ public static class ServerRun
             Task start = server.StartAsync();
             if (await Task.WhenAny(start, stop.Received) == start)
             {
-                if (start.Exception?.InnerException is NodeConfigException refused)
+                if (start.Exception?.InnerException is { } refused && IsRefusal(refused))
                 {
                     await CloseAfterFailedStartAsync(server);
                     BrokerLogMessages.StartFailed(logger, refused.Message);
@@ -109,6 +110,9 @@ public static class ServerRun
         HostingLogMessages.Serving(logger, config.NodeId, addresses);
     }
 
+    // Its message tells an operator what to do, and a stack would hide that.
+    private static bool IsRefusal(Exception error) => error is NodeConfigException or HistoryConflictException;
+
     // Closed logs need no recovery at the next start. The process must end even if closing fails or hangs.
     private static async Task CloseAfterFailedStartAsync(KafkaServer server) =>
         await Task.WhenAny(server.DisposeAsync().AsTask(), Task.Delay(TimeSpan.FromSeconds(30)));
@@ -116,7 +120,7 @@ public static class ServerRun
     /// <summary>Exits immediately after a fatal error, so that the node serves no wrong data.</summary>
     private static void ExitOnFatalError(ILogger logger, int nodeId, Exception error)
     {
-        if (error is NodeConfigException)
+        if (IsRefusal(error))
         {
             BrokerLogMessages.ServerExiting(logger, nodeId, error.Message);
             Environment.Exit(Failed);

@@ -37,6 +37,9 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
     /// <inheritdoc cref="IQuorum.Wait"/>
     public Func<QuorumWait?> Wait { get; init; } = static () => null;
 
+    /// <inheritdoc cref="IQuorum.Conflict"/>
+    public Func<string?> Conflict { get; init; } = static () => null;
+
     public IRpcChannel Open(PeerEndpoint target, string purpose) =>
         _isStopped ? transport.Open(target, purpose) : new Channel(this, transport.Open(target, purpose));
 
@@ -151,10 +154,11 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
             .DefaultIfEmpty("no controller has responded"));
         return _registration switch
         {
+            _ when Conflict() is { } conflict => conflict,
             _ when HasOtherHistory() => "the controllers lack metadata that this broker has: they have lost their "
                 + $"data or were formatted again. Restore it; {config.MetadataDirectory}/{DirectoryNames.MetadataLog} "
-                + "may be the last copy. To join them without it, move that directory away; unknown partitions then "
-                + "become stray logs.",
+                + "may be the last copy. To join them without it, run 'kraftsharp storage leave-history'; unknown "
+                + "partitions then become stray logs.",
             ErrorCode.None => "the broker is registered and is still reading the metadata.",
             ErrorCode.DuplicateBrokerRegistration => $"another running broker has node.id {config.NodeId} "
                 + "(DUPLICATE_BROKER_REGISTRATION), or it has just stopped and its session will expire in seconds. "

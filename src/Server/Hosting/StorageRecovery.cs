@@ -3,11 +3,15 @@ using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Raft.Recovery;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Runs a <see cref="QuorumRecovery"/> on the directories of a stopped node.</summary>
+/// <summary>Runs a <see cref="QuorumRecovery"/> or a <see cref="HistoryExit"/> on the directories of a stopped node.
+/// </summary>
 public static class StorageRecovery
 {
     /// <param name="from">The folder of another node's metadata log, or null for this node's.</param>
@@ -38,6 +42,49 @@ public static class StorageRecovery
         catch (Exception error) when (error is InvalidDataException or FormatException)
         {
             throw new NodeConfigException(error.Message, error);
+        }
+    }
+
+    /// <summary>Returns the metadata that the node gives up, and the folder that keeps it.</summary>
+    /// <param name="executes">False to change nothing.</param>
+    /// <exception cref="NodeConfigException">The node runs, has no metadata, or has no other voter to join.</exception>
+    public static (MetadataImage? Left, string Kept) LeaveHistory(IStorage storage, NodeConfig config, bool executes)
+    {
+        StorageLayout layout = new(storage, config);
+        layout.Check();
+        using NodeStorage held = NodeStorage.Lock(storage, config);
+        if (!layout.Metadata.HasMetadataLog)
+        {
+            throw new NodeConfigException($"{layout.Metadata.Path} has no metadata, so there is no history to leave.");
+        }
+
+        if (!config.Voters.Concat(config.BootstrapServers).Any(peer => peer.NodeId != config.NodeId
+            && !config.VoterListeners.Any(own => own.Host == peer.Host && own.Port == peer.Port)))
+        {
+            throw new NodeConfigException($"The configuration of node {config.NodeId} names no other controller, so "
+                + "there is no history to join. Correct controller.quorum.voters or .bootstrap.servers first.");
+        }
+
+        MetadataImage? left = TryRead(storage, held.MetadataDirectory);
+        HistoryExit exit = new(storage, held.MetadataDirectory);
+        if (executes)
+        {
+            exit.Execute(VoterSet.FromEndpoints(config.Voters));
+        }
+
+        return (left, exit.Kept);
+    }
+
+    // Earlier releases have mixed histories, which leaves records that contradict each other.
+    private static MetadataImage? TryRead(IStorage storage, string directory)
+    {
+        try
+        {
+            return StoredImage.Read(storage, directory);
+        }
+        catch (Exception error) when (error is InvalidDataException or InvariantViolationException)
+        {
+            return null;
         }
     }
 

@@ -69,6 +69,51 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
         Assert.EndsWith("\n1000\n", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Category", "Waiting")]
+    public async Task OneNode_GrowsToThree_KeepsRecordsAndOffsetsWithoutTheFirst()
+    {
+        string[] steps = [.. GuideShell.Page("docs/brokers.md").Blocks("sh").Select(block => block.TrimEnd())];
+        string voters = GuideShell.Page("docs/brokers.md").Blocks("properties")[^1].Trim();
+        for (int node = 5; node <= 7; node++)
+        {
+            await _shell.WriteMachineAsync(node, $"node.id={node - 4}\noffsets.topic.num.partitions=2\n");
+        }
+
+        string output = await _shell.RunAsync(_shell.OnLoopback($$"""
+            export KRAFTSHARP_BOOTSTRAP=192.0.2.5:9092,192.0.2.6:9092
+            ID=$(kraftsharp storage random-uuid)
+            cd "$KRAFTSHARP_DATA"
+            sed -i 's/^controller.quorum.bootstrap.*/{{Renumbered(voters)}}/' machine[567]/server.properties
+            cd machine5
+            sed '/^controller.quorum/s/,.*//; /^default.replication/d; /^min.insync/d' server.properties >one.properties
+            echo offsets.topic.replication.factor=1 >>one.properties
+            CLUSTER_ID=$ID kraftsharp server --config one.properties &>out &
+            ready out $! && first=$!
+            seq 1000 | kraftsharp produce orders
+            kraftsharp consume orders --group readers --from-beginning --max-messages 400 >/dev/null
+            for n in 6 7; do
+              cd ../machine$n
+              {{steps[0]}} &>out &
+              ready out $!
+            done
+            cd ../machine5
+            kill $first && wait $first
+            kraftsharp server --config server.properties &>again &
+            ready again $! && first=$!
+            {{steps[^1]}}
+            green
+            kill -9 $first
+            kraftsharp consume orders --group readers --until-end | wc -l
+            """));
+
+        Assert.EndsWith("\n600\n", output, StringComparison.Ordinal);
+
+        // The machines 1 to 4 belong to another test.
+        static string Renumbered(string text) =>
+            text.Replace(".1:", ".5:").Replace(".2:", ".6:").Replace(".3:", ".7:");
+    }
+
     [Theory]
     [InlineData("one-node", 1)]
     [InlineData("three-nodes", 3)]

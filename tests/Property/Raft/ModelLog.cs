@@ -30,6 +30,10 @@ internal sealed class ModelLog(VoterHistory first, List<VoterSet> sets) : IRaftL
 
     public LogPoint? LatestSnapshot => null;
 
+    public long KnownCommitted => 0;
+
+    public uint? ChecksumBefore(long offset) => null;
+
     public LogPoint EndOffsetForEpoch(int epoch)
     {
         for (int i = Entries.Count - 1; i >= 0; i--)

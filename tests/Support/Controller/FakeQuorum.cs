@@ -21,6 +21,10 @@ internal sealed class FakeQuorum(int nodeId) : IQuorum
 
     public QuorumWait? Wait => null;
 
+    public QuorumHistory? History { get; set; }
+
+    public string? Conflict => null;
+
     public bool MayHaveLostCommits { get; set; }
 
     public long HighWatermark => _committedBatches == 0 ? 0 : _batches[_committedBatches - 1].LastOffset + 1;

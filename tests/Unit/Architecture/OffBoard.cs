@@ -31,7 +31,7 @@ internal static class OffBoard
         ["It comments on the configuration, and no work fails"] =
         [
             "HostingLogMessages.ConfigWarning", "HostingLogMessages.DynamicKeyIgnored", "HostingLogMessages.NotInline",
-            "RegistryLogMessages.NotListening", "StoreLogMessages.Moved",
+            "RegistryLogMessages.NotListening", "StoreLogMessages.Moved", "RaftLogMessages.VotersChanged",
         ],
         ["Its level is chosen at run time, and is below Warning"] =
         [

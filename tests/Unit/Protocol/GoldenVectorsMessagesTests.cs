@@ -90,7 +90,8 @@ public sealed class GoldenVectorsMessagesTests
         [
             nameof(AcceptLossData), nameof(AcceptLossResultData), nameof(CopiedPartitionData),
             nameof(CopiedTopicData), nameof(CopyOriginData), nameof(CopyQueryData), nameof(CopyReportData),
-            nameof(HandoverData), nameof(LogReportsData), nameof(MirrorChangeData), nameof(MirrorChangeResultData),
+            nameof(HandoverData), nameof(IntroductionData), nameof(LogReportsData), nameof(MirrorChangeData),
+            nameof(MirrorChangeResultData),
             nameof(MirrorData), nameof(OfflinePartitionsData), nameof(RestoreData), nameof(RestoreResultData),
             nameof(UserLoginsData), nameof(UserRemovalData), nameof(VerifyData), nameof(VerifyResultData),
             nameof(WriteCheckData),

@@ -19,6 +19,10 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.Clock.Response, 258, "10000:0000000000000102");
         Pin(OwnMessages.Amnesia, true, "10000:01");
         Pin(OwnMessages.Amnesia, false, "10000:00");
+        Assert.All(OwnMessages.Introductions, one => Pin(
+            one, new() { NodeId = 1, Host = "h", Port = 2, FoundedMs = 3, FirstChecksum = 4, StaticVoters = [5] },
+            "10100:000000000001" + new string('0', 32) + "02680000000200000000000000030000000000000004"
+            + "FFFFFFFFFFFFFFFF020000000500"));
         Pin(OwnMessages.CommittedOffset, 258, "10000:0000000000000102");
         Pin(OwnMessages.Handover, new(), "10100:0000000100");
         Pin(OwnMessages.DirReport, new() { ThrottleTimeMs = 7 }, "10001:00050000000700000100");
@@ -96,10 +100,12 @@ public sealed class OwnMessageTests
     [Fact]
     public void EveryMessage_IsInTheListAndInTheDocs() => Assert.All(typeof(OwnMessages).GetFields(), field =>
     {
-        OwnMessage one = (OwnMessage)field.GetValue(null)!;
-        string row = $"| {field.Name} | {one.Carrier} | {$"{one.Tag}/{one.Prefix}".TrimEnd('/')} | {one.Right} |";
+        OwnMessage[] all = [.. field.GetValue(null) as IEnumerable<OwnMessage> ?? [(OwnMessage)field.GetValue(null)!]];
+        OwnMessage one = all[0];
+        string carriers = string.Join(", ", all.Select(each => each.Carrier));
+        string row = $"| {field.Name} | {carriers} | {$"{one.Tag}/{one.Prefix}".TrimEnd('/')} | {one.Right} |";
 
-        Assert.Contains(one, OwnMessages.All);
+        Assert.Empty(all.Except(OwnMessages.All));
         Assert.Contains(
             SourceTree.Lines("docs/internals/protocol.md"), line => line.StartsWith(row, StringComparison.Ordinal));
     });

@@ -73,7 +73,7 @@ internal sealed class FetchServer(
     /// <returns>False if the request should be parked.</returns>
     private bool TryRespond(long nowMs, object token, RaftRequest.Fetch request, bool canWait)
     {
-        if (FindDivergence(request.FetchOffset, request.LastFetchedEpoch) is { } divergence)
+        if (FindDivergence(request.FetchOffset, request.LastFetchedEpoch, request.LastChecksum) is { } divergence)
         {
             outbox.Respond(token, divergence);
             return true;
@@ -98,7 +98,7 @@ internal sealed class FetchServer(
     };
 
     /// <summary>Returns a response with a diverging epoch or a snapshot, or null if the logs match.</summary>
-    private RaftResponse.Fetch? FindDivergence(long offset, int epoch)
+    private RaftResponse.Fetch? FindDivergence(long offset, int epoch, uint? checksum)
     {
         if (offset == 0 && epoch == 0 && log.View.StartOffset == 0)
         {
@@ -114,7 +114,15 @@ internal sealed class FetchServer(
         }
 
         LogPoint end = log.View.EndOffsetForEpoch(epoch);
-        return end.Epoch != epoch || end.EndOffset < offset ? NewFetchResponse() with { Diverging = end } : null;
+        if (end.Epoch != epoch || end.EndOffset < offset)
+        {
+            return NewFetchResponse() with { Diverging = end };
+        }
+
+        // Other bytes at the same epoch and offset show two leaders of one epoch, so no epoch proves a common record.
+        return checksum is not null && log.View.ChecksumBefore(offset) is { } own && own != checksum
+            ? NewFetchResponse() with { Diverging = new LogPoint(0, 0) }
+            : null;
     }
 
     // A second fetch from a replica means that it abandoned the first or lost that connection.

@@ -32,12 +32,15 @@ internal sealed class FollowerRole(
             return;
         }
 
-        foreach ((int peer, PeerSlot slot) in peers.Fetch)
+        Search(nowMs, peers.Fetch);
+    }
+
+    /// <summary>Lets a voter without a leader find the other voters, whose stored addresses may be outdated.</summary>
+    public void AskBootstrapServers(long nowMs)
+    {
+        if (state.Role == RaftRole.Prospective && log.KRaftVersion > 0 && !state.IsOnlyVoter)
         {
-            if (slot.MaySend(nowMs))
-            {
-                peers.Send(slot, peer, NextFetch(maxWaitMs: 0));
-            }
+            Search(nowMs, peers.Fetch.Where(static source => source.Key < 0));
         }
     }
 
@@ -94,30 +97,30 @@ internal sealed class FollowerRole(
         return VoterUpdate(follower) is null ? next : Math.Min(next, follower.NextVoterUpdateMs);
     }
 
-    public void OnFetchResponse(long nowMs, PeerSlot slot, RaftResponse.Fetch response)
+    public void OnFetchResponse(long nowMs, RaftResponse.Fetch response)
     {
         FollowerState follower = state.Follower!;
         OnContact(nowMs, follower);
         log.JoinedAtOffset ??= response.HighWatermark > 0 ? response.HighWatermark : null;
         follower.CatchUp?.OnHeard(follower.LeaderId, namesLeader: true);
+        follower.CatchUp?.IsOutsider = response.LeaderVoters is { } counted && !counted.Contains(options.NodeId)
+            && !counted.MajoritiesOverlap(log.Voters);
         if (response.Diverging is { } diverging)
         {
+            long end = log.LastMatch(diverging);
+            KeepCommits(follower, Math.Min(end, diverging.EndOffset));
             follower.LeaderHighWatermark = 0;
-            log.TruncateTo(diverging);
+            log.TruncateTo(end);
         }
         else if (response.SnapshotId is { } snapshot)
         {
-            if (snapshot.EndOffset < log.HighWatermark)
-            {
-                slot.BackOff(nowMs, options.RetryBackoffMs);
-                return;
-            }
-
+            KeepCommits(follower, snapshot.EndOffset);
             follower.Snapshot = snapshot;
             follower.SnapshotPosition = 0;
         }
         else
         {
+            follower.HasMatched = true;
             follower.LeaderHighWatermark = response.HighWatermark;
             if (!response.Records.IsEmpty)
             {
@@ -200,8 +203,34 @@ internal sealed class FollowerRole(
         elections.ResetBackoff();
     }
 
-    private RaftRequest.Fetch NextFetch(int maxWaitMs) => new(
-        FetchKey, state.Epoch, log.DurableEnd, log.View.LastEpoch, log.HighWatermark, maxWaitMs);
+    private RaftRequest.Fetch NextFetch(int maxWaitMs) =>
+        new(FetchKey, state.Epoch, log.DurableEnd, log.View.LastEpoch, log.HighWatermark, maxWaitMs)
+        {
+            LastChecksum = state.Follower is { HasMatched: true } ? null : log.View.ChecksumBefore(log.DurableEnd),
+        };
+
+    private void Search(long nowMs, IEnumerable<KeyValuePair<int, PeerSlot>> sources)
+    {
+        foreach ((int peer, PeerSlot slot) in sources)
+        {
+            if (slot.MaySend(nowMs))
+            {
+                peers.Send(slot, peer, NextFetch(maxWaitMs: 0));
+            }
+        }
+    }
+
+    /// <summary>Stops a replica that would give up committed records, which every leader of its history has.</summary>
+    /// <remarks>With amnesia, it may have gone back to a deposed leader. Even that one has the first record.</remarks>
+    private void KeepCommits(FollowerState follower, long keptEnd)
+    {
+        long known = state.HasAmnesia ? Math.Min(log.View.KnownCommitted, 1) : log.View.KnownCommitted;
+        long committed = Math.Max(known, log.HighWatermark);
+        if (keptEnd < committed)
+        {
+            throw HistoryConflictException.Forked(follower.LeaderId, Math.Max(committed, log.View.KnownCommitted));
+        }
+    }
 
     // Any version of a voter rejects a fetch with its epoch and its leader, so this needs no request of our own.
     private void PollCatchUp(long nowMs, FollowerState follower)

@@ -13,6 +13,7 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
     private readonly HashSet<int> _responded = [];
     private readonly HashSet<int> _announced = [];
     private readonly Dictionary<int, long> _heardAtMs = [];
+    private readonly Dictionary<int, (PeerEndpoint From, PeerEndpoint To)> _moved = [];
     private PeerEndpoint? _leaderEndpoint;
     private long _lastRequestId;
 
@@ -63,7 +64,17 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
 
     public void SetLeaderEndpoint(PeerEndpoint endpoint) => _leaderEndpoint = endpoint;
 
-    // With dynamic voters, the leader's advertised endpoint is newer than the log. Static voters override it.
+    /// <summary>Notes the address of a dynamic voter until the log has it. That needs a leader, which voters that have
+    /// all moved could never elect.</summary>
+    public void OnLocated(ReplicaKey node, PeerEndpoint endpoint)
+    {
+        if (log.Voters.TryGet(node.Id, out Voter? voter) && voter.Value.IsFor(node))
+        {
+            _moved[node.Id] = (voter.Value.Endpoint, endpoint);
+        }
+    }
+
+    // With dynamic voters, a node's advertised endpoint is newer than the log. Static voters override it.
     public PeerEndpoint? EndpointOf(int id)
     {
         if (id <= FirstBootstrapId)
@@ -73,7 +84,7 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
 
         PeerEndpoint? learned = _leaderEndpoint is { } endpoint && endpoint.NodeId == id ? endpoint : null;
         PeerEndpoint? listed = log.Voters.TryGet(id, out Voter? voter) ? voter.Value.Endpoint : null;
-        return log.KRaftVersion > 0 ? learned ?? listed : listed ?? learned;
+        return log.KRaftVersion > 0 ? MovedTo(id, listed) ?? learned ?? listed : listed ?? learned;
     }
 
     public void Send(PeerSlot slot, int to, RaftRequest request)
@@ -128,6 +139,12 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
 
         Keep(Fetch, sources);
     }
+
+    // A later record can name a later move. One that this replica only catches up on cannot.
+    private PeerEndpoint? MovedTo(int id, PeerEndpoint? listed) =>
+        _moved.TryGetValue(id, out var move) && (move.From == listed || !(log.View.Voters.Offset >= log.JoinedAtOffset))
+            ? move.To
+            : null;
 
     private static (int, PeerSlot?)? Take(SortedDictionary<int, PeerSlot> slots, long requestId)
     {

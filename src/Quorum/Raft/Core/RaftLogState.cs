@@ -72,14 +72,17 @@ internal sealed class RaftLogState(ReplicaKey self, IRaftLogView view, long high
         }
     }
 
-    // Truncates to the last point where the logs can match. Truncating to the local high watermark could drop committed
-    // records, because it can be stale.
-    public void TruncateTo(LogPoint diverging)
+    /// <summary>Returns the last offset up to which this log and the leader's can match. The local high watermark
+    /// would not do: it can be stale, so a cut there could drop committed records.</summary>
+    public long LastMatch(LogPoint diverging)
     {
         LogPoint own = View.EndOffsetForEpoch(diverging.Epoch);
         long end = own.Epoch == diverging.Epoch ? Math.Min(own.EndOffset, diverging.EndOffset) : own.EndOffset;
-        end = Math.Min(end, EndOffset);
-        Invariant.Require(end >= HighWatermark, "committed records are not truncated", end, HighWatermark);
+        return diverging.EndOffset == 0 ? 0 : Math.Min(end, EndOffset);
+    }
+
+    public void TruncateTo(long end)
+    {
         _flushedEnd = Math.Min(_flushedEnd, end);
         IsBusy = true;
         outbox.Add(new RaftEffect.Truncate(end));

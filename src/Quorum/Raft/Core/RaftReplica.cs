@@ -132,6 +132,12 @@ internal sealed class RaftReplica
                 _peers.Running = nodes;
                 _elections.CheckRefusingLeader(nowMs);
                 break;
+            case RaftInput.PeerForeign(var nodeId):
+                _state.OnForeign(nowMs, nodeId);
+                break;
+            case RaftInput.PeerLocated(var node, var endpoint):
+                _peers.OnLocated(node, endpoint);
+                break;
             case RaftInput.ResignRequested(var epoch):
                 if (Role == RaftRole.Leader && _state.Epoch == epoch)
                 {
@@ -265,6 +271,7 @@ internal sealed class RaftReplica
                 _followerRole.PollUnattached(nowMs);
                 break;
             case RaftRole.Prospective or RaftRole.Candidate:
+                _followerRole.AskBootstrapServers(nowMs);
                 _elections.Poll(nowMs);
                 break;
             case RaftRole.Leader:

@@ -58,7 +58,7 @@ internal sealed class ResponseRouter(
                 elections.OnVoteResponse(nowMs, peer, vote);
                 break;
             case RaftResponse.Fetch fetch when state.Follower is not null:
-                followerRole.OnFetchResponse(nowMs, slot, fetch);
+                followerRole.OnFetchResponse(nowMs, fetch);
                 break;
             case RaftResponse.Snapshot snapshot when state.Follower is not null:
                 followerRole.OnSnapshotResponse(nowMs, slot, snapshot);

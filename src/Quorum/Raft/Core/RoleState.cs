@@ -10,6 +10,8 @@ internal sealed class RoleState(
     RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing,
     ElectionState election)
 {
+    private VoterSet? _formerVoters = options.FormerVoters;
+
     public long StartedMs { get; private set; }
 
     public RaftRole Role { get; private set; }
@@ -86,6 +88,15 @@ internal sealed class RoleState(
         }
     }
 
+    /// <summary>Forgets a leader that now has another history, so that nobody on this node turns to it.</summary>
+    public void OnForeign(long nowMs, int nodeId)
+    {
+        if (Election.LeaderId == nodeId && nodeId != options.NodeId)
+        {
+            BecomeUnattached(nowMs, Epoch, "the leader has another history");
+        }
+    }
+
     public void EndAmnesia()
     {
         Election = Election with { Amnesia = Amnesia.None };
@@ -150,7 +161,8 @@ internal sealed class RoleState(
     {
         Invariant.Require(Role == RaftRole.Candidate, "only a candidate becomes leader", Role, Election);
         int[] granting = [.. Tally!.Granted];
-        MayHaveLostCommits = Tally.MajorityHasAmnesia;
+        MayHaveLostCommits = Tally.HasAmnesia(majorityOf: _formerVoters ?? log.Voters);
+        _formerVoters = null;
         log.JoinedAtOffset ??= log.EndOffset;
         EndAmnesia();
         Enter(RaftRole.Leader, Election with { LeaderId = options.NodeId }, "elected");
@@ -198,7 +210,13 @@ internal sealed class RoleState(
         if (reported.Epoch == Epoch && leader is not null && Election.LeaderId != leader
             && (Election.LeaderId is not null || Role is RaftRole.Leader or RaftRole.Resigned))
         {
-            return false;
+            if (Role != RaftRole.Prospective)
+            {
+                return false;
+            }
+
+            // The silent leader may be of a history that is gone. A fetch shows if this log fits the reported one.
+            BecomeUnattached(nowMs, Epoch, "another leader has this epoch");
         }
 
         if (leader is { } reachable && endpoint is { } where)

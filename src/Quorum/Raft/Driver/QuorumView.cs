@@ -18,5 +18,9 @@ internal sealed record QuorumView(
 
     public QuorumWait? Wait { get; init; }
 
+    public QuorumHistory? History { get; init; }
+
+    public string? Conflict { get; init; }
+
     public bool MayHaveLostCommits { get; init; }
 }

@@ -50,8 +50,8 @@ public sealed class RaftDriver : IQuorum
             new LeaderAndEpoch(null, 0), RaftRole.Unattached, 0, 0, 0, null, new VoterHistory(options.Voters), null);
     }
 
-    /// <summary>Called once after a disk failure or an invariant violation. The replica is closed, and the node must
-    /// stop.</summary>
+    /// <summary>Called once after a disk failure, a <see cref="HistoryConflictException"/> or an invariant violation.
+    /// The replica is closed, and the node must stop.</summary>
     public Action<Exception>? Faulted { get; init; }
 
     /// <summary>The node's board. By default, the driver has one of its own.</summary>
@@ -69,6 +69,10 @@ public sealed class RaftDriver : IQuorum
         View is { Leader.LeaderId: not null } view && _context.Time.MonotonicMs() < view.ServedUntilMs;
 
     public QuorumWait? Wait => View.Wait;
+
+    public QuorumHistory? History => View.History;
+
+    public string? Conflict => View.Conflict;
 
     public bool MayHaveLostCommits => View.MayHaveLostCommits;
 
@@ -154,9 +158,10 @@ public sealed class RaftDriver : IQuorum
     public async Task StartAsync()
     {
         MetadataCheck check = new(_context.Options, _context.Storage, _context.Directory);
+        RaftOptions options = _context.Options with { FormerVoters = FindFormerVoters(check) };
         new StartupRepair(_context.Options, _context.Storage, check).RunOrRefuse(_context.Logger);
         _log = await MetadataLog.OpenAsync(_context.Options, _context.Storage, _context.Directory, _context.Time);
-        ReplicaLoop loop = new(_context, _log, OnFailure);
+        ReplicaLoop loop = new(_context with { Options = options }, _log, OnFailure);
         _context.Strand.Post(() =>
         {
             _loop = loop;
@@ -197,6 +202,27 @@ public sealed class RaftDriver : IQuorum
         }
     }
 
+    /// <summary>Compares the static voters of the configuration with those on the disk. Null if they agree.</summary>
+    /// <exception cref="HistoryConflictException">The change is not safe.</exception>
+    private VoterSet? FindFormerVoters(MetadataCheck check)
+    {
+        RaftOptions options = _context.Options;
+        if (options.IsBrokerOnly || check.Log.End.EndOffset == 0
+            || new QuorumStateFile(_context.Storage, check.Directory).ReadVoters() is not { } stored
+            || stored.HasSameIds(options.Voters) || check.NewestVoters().Offset is not null)
+        {
+            return null;
+        }
+
+        if (StaticVoterChange.Refusal(NodeId, stored, options.Voters) is { } refusal)
+        {
+            throw new HistoryConflictException(refusal);
+        }
+
+        _context.Logger.VotersChanged(NodeId, StaticVoterChange.Ids(stored), StaticVoterChange.Ids(options.Voters));
+        return stored;
+    }
+
     private void OnRequest(object? pending, object? unused)
     {
         PendingRaftRequest request = (PendingRaftRequest)pending!;
@@ -219,7 +245,11 @@ public sealed class RaftDriver : IQuorum
         }
 
         _hasFailed = true;
-        _context.Logger.Failed(error, NodeId);
+        if (error is not HistoryConflictException)
+        {
+            _context.Logger.Failed(error, NodeId);
+        }
+
         _loop?.Close();
         Faulted?.Invoke(error);
     }

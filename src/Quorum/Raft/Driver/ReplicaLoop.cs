@@ -30,7 +30,8 @@ internal sealed class ReplicaLoop
 
     private readonly DriverContext _context;
     private readonly MetadataLog _log;
-    private readonly QuorumStateFile _stateFile;
+    private readonly StoredElection _election;
+    private readonly HistoryGate _gate;
     private readonly KnownVotersFile _knownVoters;
     private readonly RaftReplica _replica;
     private readonly GroupFlush _flush;
@@ -57,10 +58,12 @@ internal sealed class ReplicaLoop
         RaftOptions options = context.Options;
         _context = context;
         _log = log;
-        _stateFile = new QuorumStateFile(context.Storage, log.Directory);
+        _election = new StoredElection(new QuorumStateFile(context.Storage, log.Directory), options);
+        _gate = new HistoryGate(context, log, Process);
         _knownVoters = new KnownVotersFile(context.Storage, log.Directory);
-        ElectionState state = _stateFile.Read();
+        ElectionState state = _election.State;
         RaftOptions withPeers = state.Amnesia == Amnesia.LostRecords ? _knownVoters.AddAsServers(options) : options;
+        withPeers = log.Voters.KRaftVersion > 0 ? withPeers.WithServers(options.Voters) : withPeers;
         _replica = new RaftReplica(withPeers, state, log, log.LatestSnapshot?.EndOffset ?? 0, context.Prng);
         _flush = new GroupFlush(log, context.Strand, OnFlushed, failed);
         RunningRepair repair = new(context, log, end => _hub!.RequestSnapshot(end), PostResign);
@@ -135,15 +138,7 @@ internal sealed class ReplicaLoop
         }
         else
         {
-            (RaftRequest? request, IApiMessage? error) = _responses.Read(pending.Request, pending.Version);
-            if (request is null)
-            {
-                pending.Respond(error!, null);
-            }
-            else
-            {
-                Process(new RaftInput.Requested(pending, request));
-            }
+            HandleFromPeer(pending);
         }
     }
 
@@ -215,16 +210,40 @@ internal sealed class ReplicaLoop
         _handedOver.TrySetResult();
     }
 
+    private void HandleFromPeer(PendingRaftRequest pending)
+    {
+        (RaftRequest? request, IApiMessage? error) = _responses.Read(pending.Request, pending.Version);
+        if (request is null)
+        {
+            pending.Respond(error!, null);
+            return;
+        }
+
+        Introduction? peer = Introduction.In(pending.Request);
+        PendingRaftRequest introduced = peer is null
+            ? pending
+            : pending with { Respond = (response, lease) => pending.Respond(_gate.Own.AddTo(response), lease) };
+        if (!_gate.Admits(peer))
+        {
+            introduced.Respond(RaftResponseWriter.Refusal(pending.Request, ErrorCode.InconsistentClusterId), null);
+            return;
+        }
+
+        request = request is RaftRequest.Fetch fetch ? fetch with { LastChecksum = peer?.LastChecksum } : request;
+        Process(new RaftInput.Requested(introduced, request));
+    }
+
     private void Perform(RaftEffect effect)
     {
         switch (effect)
         {
             case RaftEffect.PersistVote(var state):
-                _stateFile.Write(state, _context.Options.Voters, _log.Voters.KRaftVersion);
+                _election.Write(state, _log.Voters.KRaftVersion);
                 _inputs.Enqueue(new RaftInput.VotePersisted(state));
                 break;
             case RaftEffect.Send(var to, var endpoint, var id, var request):
-                _peers.Send(to, endpoint, request, response => _context.Strand.Post(OnResponse, id, response));
+                _peers.Send(
+                    to, endpoint, request, _gate.Own, response => _context.Strand.Post(OnResponse, id, response));
                 break;
             case RaftEffect.Respond(Action<ErrorCode, string?> completion, RaftResponse.VoterChange change):
                 completion(change.Error, change.Message);
@@ -234,6 +253,8 @@ internal sealed class ReplicaLoop
                 break;
             case RaftEffect.Commit(var highWatermark):
                 _log.NoteHighWatermark(highWatermark);
+                _election.OnCommitted(isLeader: _term is not null, _log.Voters.KRaftVersion);
+                _gate.HasJoined = true;
                 _hub.OnCommitted(highWatermark);
                 _context.Stats.Committed(highWatermark);
                 break;
@@ -366,7 +387,27 @@ internal sealed class ReplicaLoop
     private void OnResponse(object? requestId, object? result)
     {
         using RpcResult received = (RpcResult)result!;
+        Introduction? peer = received.Response is { } message ? Introduction.In(message) : null;
+        if (_isClosed)
+        {
+            return;
+        }
+
+        if (!_gate.Admits(peer))
+        {
+            _gate.StopIfOutdone();
+            Process(new RaftInput.Failed((long)requestId!, RpcStatus.Refused));
+            return;
+        }
+
         RaftResponse? answer = received.Response is { } response ? IncomingResponses.FromMessage(response) : null;
+        if (answer is RaftResponse.Fetch or RaftResponse.Snapshot && answer.Error == ErrorCode.None)
+        {
+            _log.Histories.Offer(peer?.History);
+            _election.LeaderVoters = peer?.StaticVoters;
+            answer = answer is RaftResponse.Fetch fetch ? fetch with { LeaderVoters = peer?.StaticVoters } : answer;
+        }
+
         Process(answer is not null
             ? new RaftInput.ResponseReceived((long)requestId!, answer)
             : new RaftInput.Failed(
@@ -413,6 +454,8 @@ internal sealed class ReplicaLoop
     {
         ServedUntilMs = _replica.ServedUntilMs,
         MayHaveLostCommits = _replica.MayHaveLostCommits,
+        History = _log.Histories.History,
+        Conflict = _gate.Conflict,
         Wait = _replica.FindWait(_context.Time.MonotonicMs()),
     };
 }

@@ -62,6 +62,12 @@ internal abstract record RaftInput
     /// <summary>The nodes whose pulses show that they run.</summary>
     public sealed record PeersRunning(IReadOnlyCollection<int> Nodes) : RaftInput;
 
+    /// <summary>A node has another <see cref="QuorumHistory"/>, so its messages are refused.</summary>
+    public sealed record PeerForeign(int NodeId) : RaftInput;
+
+    /// <summary>A node of this history has named its own controller listener.</summary>
+    public sealed record PeerLocated(ReplicaKey Node, PeerEndpoint Endpoint) : RaftInput;
+
     public sealed record ResignRequested(int Epoch) : RaftInput;
 
     public sealed record ShutdownRequested : RaftInput

@@ -35,7 +35,11 @@ internal abstract record RaftRequest
     /// omitted.</param>
     public sealed record Fetch(
         ReplicaKey Replica, int CurrentEpoch, long FetchOffset, int LastFetchedEpoch, long HighWatermark, int MaxWaitMs)
-        : RaftRequest;
+        : RaftRequest
+    {
+        /// <summary>The checksum of the sender's last batch, until a leader has found it in its own log.</summary>
+        public uint? LastChecksum { get; init; }
+    }
 
     public sealed record FetchSnapshot(ReplicaKey Replica, int CurrentEpoch, LogPoint SnapshotId, long Position)
         : RaftRequest;

@@ -42,6 +42,9 @@ internal abstract record RaftResponse(ErrorCode Error, LeaderAndEpoch Leader)
         /// <summary>The snapshot to download first, because the fetch offset is before the leader's log.</summary>
         public LogPoint? SnapshotId { get; init; }
 
+        /// <summary>On the follower: the leader's static voters, if it names them.</summary>
+        public VoterSet? LeaderVoters { get; init; }
+
         /// <summary>On the leader: the offset from which the driver reads the records to send, or null.</summary>
         public long? ReadFrom { get; init; }
 

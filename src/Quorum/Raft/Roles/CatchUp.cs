@@ -16,6 +16,10 @@ internal sealed class CatchUp(int self, long candidaciesEndMs)
     /// still counts what the follower acknowledged above it before the loss.</summary>
     public bool HasLeadersLog { get; set; }
 
+    /// <summary>True while the leader has other static voters, and commits without regard to this follower. Its vote
+    /// could then elect a log that lacks those commits.</summary>
+    public bool IsOutsider { get; set; }
+
     public void OnAsked(long nowMs, int peer)
     {
         if (nowMs >= candidaciesEndMs)
@@ -43,6 +47,6 @@ internal sealed class CatchUp(int self, long candidaciesEndMs)
         bool isLatest = (knowsAllCandidates && others.All(_heard.Contains))
             || others.All(_namesLeaderLate.ContainsKey)
             || others.Count(_namesLeaderLate.GetValueOrDefault) >= voters.Majority;
-        return HasLeadersLog && isLatest;
+        return HasLeadersLog && isLatest && !IsOutsider;
     }
 }

@@ -27,9 +27,6 @@ internal sealed class ElectionTally
     /// <summary>True if too many voters have rejected the candidate or are unreachable.</summary>
     public bool IsLost => !CanWin;
 
-    /// <summary>True if so many voters have amnesia that a committed record can be lost on all of them.</summary>
-    public bool MajorityHasAmnesia => _voters.Count > 1 && Count(Ballot.IfUnanimous) >= _voters.Majority;
-
     private int Pending => _voters.Count - _ballots.Count - _unreachable.Count;
 
     // Assumes that the pending voters grant their votes.
@@ -42,6 +39,12 @@ internal sealed class ElectionTally
     // A new cluster must start with a majority of its voters. One voter that knows of records shows that it is not new.
     private bool CanFound =>
         Count(Ballot.Rejected) + Count(Ballot.IfUnanimous) == 0 && Granted.Count() + Pending >= _voters.Majority;
+
+    /// <summary>True if so many voters have amnesia that a committed record can be lost on all of them.</summary>
+    /// <param name="majorityOf">The voters that have committed the records. An added one had nothing to lose.</param>
+    public bool HasAmnesia(VoterSet majorityOf) => majorityOf.Count > 1
+        && _ballots.Count(cast => cast.Value == Ballot.IfUnanimous && majorityOf.Contains(cast.Key))
+            >= majorityOf.Majority;
 
     public bool IsOpen(int voterId) => !_ballots.ContainsKey(voterId);
 

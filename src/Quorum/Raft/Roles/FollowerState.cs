@@ -16,6 +16,9 @@ internal sealed class FollowerState(int leaderId, long fetchDeadlineMs)
     /// <summary>True after a successful fetch. Pre-votes are then rejected (KIP-996).</summary>
     public bool HasFetched { get; set; }
 
+    /// <summary>True once the leader has accepted the end of this log.</summary>
+    public bool HasMatched { get; set; }
+
     /// <summary>True if the leader died, resigned or restarted. Pre-votes are then granted again (decision
     /// 11).</summary>
     public bool LeaderGone { get; set; }

@@ -9,6 +9,7 @@ using KRaftSharp.Tests.Property.Simulation.Coordinators;
 using KRaftSharp.Tests.Property.Simulation.Damage;
 using KRaftSharp.Tests.Property.Simulation.Mirrors;
 using KRaftSharp.Tests.Property.Simulation.Operations;
+using KRaftSharp.Tests.Property.Simulation.Operators;
 using KRaftSharp.Tests.Property.Simulation.OwnClients;
 using KRaftSharp.Tests.Property.Simulation.Quorum;
 using KRaftSharp.Tests.Property.Simulation.Recovery;
@@ -41,6 +42,7 @@ internal sealed class SimulateCommand(TextWriter output)
     [
         new QuorumSimulation(),
         new VoterDiskSimulation(),
+        new OperatorSimulation(),
         new DurableSimulation(),
         new RecoverySimulation(),
         new DamageSimulation(),

@@ -20,6 +20,10 @@ internal sealed class ListLog(IEnumerable<int> epochs) : IRaftLogView
 
     public LogPoint? LatestSnapshot => EarliestSnapshot;
 
+    public long KnownCommitted => 0;
+
+    public uint? ChecksumBefore(long offset) => null;
+
     public LogPoint EndOffsetForEpoch(int epoch)
     {
         int last = Epochs.FindLastIndex(other => other <= epoch);

@@ -24,7 +24,8 @@ public sealed class PeerChannelsTests
             options, new MemoryStorage(), "/a", transport, new ManualTime(), new Prng(1), NullLogger.Instance,
             new Strand()));
 
-        channels.Send(id, new(id, host, 9093), ReplicaFixture.Fetch(1, 0, 0, 0), result => result.Dispose());
+        channels.Send(
+            id, new(id, host, 9093), ReplicaFixture.Fetch(1, 0, 0, 0), new(default, null), result => result.Dispose());
         transport.Respond(id, status);
 
         Assert.Equal(disconnects, transport.Disconnects);

@@ -35,6 +35,10 @@ internal static partial class RaftLogMessages
     [LoggerMessage(3009, LogLevel.Information, "Quorum {NodeId}: changing the voters in epoch {Epoch} to {Voters}")]
     public static partial void AppendsVoters(this ILogger logger, int nodeId, int epoch, VoterSet voters);
 
+    [LoggerMessage(3023, LogLevel.Warning, "Quorum {NodeId}: controller.quorum.voters has changed from {Former} to "
+        + "{Voters}. Give all controllers this list, and restart them one at a time, before you change it again.")]
+    public static partial void VotersChanged(this ILogger logger, int nodeId, string former, string voters);
+
     [LoggerMessage(3008, LogLevel.Critical,
         "Quorum {NodeId}: stopped after a fatal error; fix the cause and restart the node")]
     public static partial void Failed(this ILogger logger, Exception error, int nodeId);

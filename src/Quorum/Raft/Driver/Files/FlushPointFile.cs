@@ -9,7 +9,9 @@ namespace KRaftSharp.Quorum.Raft.Driver.Files;
 /// damage, and not a write that a crash interrupted.</summary>
 /// <remarks>An old, lower point is still true, so raising it needs no flush. The file has two entries, and
 /// only the first is raised. If that write is torn, the second is still valid.</remarks>
-internal sealed class FlushPointFile(IStorage storage, string directory) : IDisposable
+/// <param name="name">Another name for another point that only grows.</param>
+internal sealed class FlushPointFile(IStorage storage, string directory, string name = FlushPointFile.FileName)
+    : IDisposable
 {
     public const string FileName = "kraftsharp-flush-point";
 
@@ -18,14 +20,14 @@ internal sealed class FlushPointFile(IStorage storage, string directory) : IDisp
     private const int CrcAt = 13;
     private const int Size = 17;
 
-    private readonly IStorageFile _file = storage.Open($"{directory}/{FileName}", StorageOpenMode.OpenOrCreate);
+    private readonly IStorageFile _file = storage.Open($"{directory}/{name}", StorageOpenMode.OpenOrCreate);
 
     public LogPoint Point { get; private set; }
 
     /// <summary>Returns null if the file is missing or damaged.</summary>
-    public static (LogPoint Point, bool IsClosed)? Read(IStorage storage, string directory)
+    public static (LogPoint Point, bool IsClosed)? Read(IStorage storage, string directory, string name = FileName)
     {
-        string path = $"{directory}/{FileName}";
+        string path = $"{directory}/{name}";
         ReadOnlySpan<byte> bytes = storage.FileExists(path) ? storage.ReadAllBytes(path) : [];
         return Parse(bytes) ?? Parse(bytes[Math.Min(Size, bytes.Length)..]);
     }

@@ -18,15 +18,8 @@ internal sealed class KnownVotersFile(IStorage storage, string directory)
             : null;
 
     /// <summary>Adds the other voters to the bootstrap servers, which a replica asks for the leader.</summary>
-    public RaftOptions AddAsServers(RaftOptions options) => options with
-    {
-        BootstrapServers =
-        [
-            .. options.BootstrapServers,
-            .. (Read(options.ControllerListenerName)?.Current.All ?? [])
-                .Where(voter => voter.Id != options.NodeId).Select(static voter => voter.Endpoint),
-        ],
-    };
+    public RaftOptions AddAsServers(RaftOptions options) =>
+        options.WithServers(Read(options.ControllerListenerName)?.Current ?? VoterSet.Empty);
 
     /// <summary>Writes the voters if they are from the log and have changed.</summary>
     public void Update(VoterHistory voters)

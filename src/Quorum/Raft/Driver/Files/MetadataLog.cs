@@ -29,12 +29,17 @@ internal sealed class MetadataLog : IRaftLogView
         _storage = storage;
         _log = log;
         _flushPoint = new FlushPointFile(storage, log.Directory);
+        Histories = new HistoryFiles(storage, log.Directory);
         _foreignWriter = new SecondWriterCheck(log);
         Snapshots = snapshots;
         _voters = new VoterHistory(options.Voters);
     }
 
     public SnapshotStore Snapshots { get; }
+
+    public HistoryFiles Histories { get; }
+
+    public long KnownCommitted => Histories.Committed;
 
     /// <summary>The directory of the log, its snapshots and quorum-state.</summary>
     public string Directory => _log.Directory;
@@ -80,6 +85,7 @@ internal sealed class MetadataLog : IRaftLogView
         opened.LoadVoters();
         await log.FlushAsync();
         opened._flushPoint.Set(opened.PointAt(opened.EndOffset));
+        opened.Histories.Load(opened.LatestSnapshot?.EndOffset ?? 0, opened.EndOffset, opened.DeriveHistory());
         storage.SyncDirectory(directory);
         opened._inUse = InUseLink.TryCreate(storage, directory);
         return opened;
@@ -145,19 +151,9 @@ internal sealed class MetadataLog : IRaftLogView
 
     /// <summary>Tests if an offset lies inside an intact batch, and not at its start. No replica's log ends there.
     /// </summary>
-    public bool IsInsideBatch(long offset)
-    {
-        using LogReadResult found = _log.Read(offset, 1, EndOffset, minOneBatch: true);
-        if (!RecordBatchView.TryParse(found.Records.Span, out RecordBatchView batch) || batch.BaseOffset >= offset)
-        {
-            return false;
-        }
+    public bool IsInsideBatch(long offset) => FindIntact(offset)?.BaseOffset < offset;
 
-        // A damaged base offset can point into an earlier batch.
-        using LogReadResult whole = Read(batch.BaseOffset, 1, EndOffset);
-        return !whole.Records.IsEmpty && whole.Position == found.Position
-            && whole.SegmentBaseOffset == found.SegmentBaseOffset;
-    }
+    public uint? ChecksumBefore(long offset) => FindIntact(offset - 1)?.Checksum;
 
     /// <summary>Returns the time of the last batch, or null if the log has none.</summary>
     public long? LastTimestampMs()
@@ -191,8 +187,12 @@ internal sealed class MetadataLog : IRaftLogView
         _voters = _voters.TruncateTo(endOffset);
     }
 
-    /// <summary>Sets the high watermark of the underlying log. The replica tracks its own.</summary>
-    public void NoteHighWatermark(long highWatermark) => _log.SetHighWatermark(highWatermark);
+    /// <summary>Notes a commit in the files. The replica tracks its own high watermark.</summary>
+    public void NoteHighWatermark(long highWatermark)
+    {
+        _log.SetHighWatermark(highWatermark);
+        Histories.OnCommitted(highWatermark, DeriveHistory);
+    }
 
     /// <summary>Discards the log and restarts it at the end of a published snapshot.</summary>
     public void StartAt(LogPoint snapshot)
@@ -248,6 +248,7 @@ internal sealed class MetadataLog : IRaftLogView
     public async ValueTask CloseAsync()
     {
         using (_flushPoint)
+        using (Histories)
         {
             await _log.CloseAsync();
             _flushPoint.Set(PointAt(_log.RecoveryPoint), isClosed: _log.RecoveryPoint >= EndOffset);
@@ -260,7 +261,46 @@ internal sealed class MetadataLog : IRaftLogView
     {
         _log.Dispose();
         _flushPoint.Dispose();
+        Histories.Dispose();
         _inUse?.Dispose();
+    }
+
+    /// <summary>Returns the header of the batch with an offset, or null if it is deleted or damaged.</summary>
+    private (long BaseOffset, uint Checksum, long TimestampMs)? FindIntact(long offset)
+    {
+        if (offset < StartOffset || offset >= EndOffset)
+        {
+            return null;
+        }
+
+        using LogReadResult found = _log.Read(offset, 1, EndOffset, minOneBatch: true);
+        if (!RecordBatchView.TryParse(found.Records.Span, out RecordBatchView batch) || batch.BaseOffset > offset)
+        {
+            return null;
+        }
+
+        // A damaged base offset can point into an earlier batch.
+        using LogReadResult whole = Read(batch.BaseOffset, 1, EndOffset);
+        return !whole.Records.IsEmpty && whole.Position == found.Position
+            && whole.SegmentBaseOffset == found.SegmentBaseOffset
+                ? (batch.BaseOffset, batch.Crc, batch.MaxTimestamp)
+                : null;
+    }
+
+    private QuorumHistory? DeriveHistory()
+    {
+        if (FindIntact(StartOffset) is { } first)
+        {
+            return new QuorumHistory(first.TimestampMs, StartOffset == 0 ? first.Checksum : null);
+        }
+
+        if (Snapshots.Latest is not { EndOffset: > 0 } latest)
+        {
+            return null;
+        }
+
+        using SnapshotFileReader reader = new(latest, Snapshots.Open(latest));
+        return reader.LastContainedTimestampMs > 0 ? new QuorumHistory(reader.LastContainedTimestampMs, null) : null;
     }
 
     private bool Continues(ReadOnlySpan<byte> batches, int epoch)

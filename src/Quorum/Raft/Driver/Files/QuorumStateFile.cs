@@ -57,10 +57,27 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
                 },
             };
         }
-        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException
-            or FormatException or ArgumentException)
+        catch (Exception error) when (IsDamage(error))
         {
             throw new InvalidDataException($"{Path} is damaged: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Returns the static voters that the file names, or null if it has none or is damaged.</summary>
+    public VoterSet? ReadVoters()
+    {
+        try
+        {
+            using JsonDocument? document = storage.FileExists(Path)
+                ? JsonDocument.Parse(storage.ReadAllBytes(Path))
+                : null;
+            VoterSet voters = VoterSet.FromIds(document?.RootElement.GetProperty("currentVoters").EnumerateArray()
+                .Select(static voter => voter.GetProperty("voterId").GetInt32()) ?? []);
+            return voters.Count > 0 ? voters : null;
+        }
+        catch (Exception error) when (IsDamage(error))
+        {
+            return null;
         }
     }
 
@@ -90,4 +107,7 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
         storage.WriteAtomically(
             Path, Encoding.UTF8.GetBytes($"{{{fields},\"data_version\":{(kraftVersion == 0 ? 0 : 1)}}}"));
     }
+
+    private static bool IsDamage(Exception error) => error is JsonException or KeyNotFoundException
+        or InvalidOperationException or FormatException or ArgumentException;
 }

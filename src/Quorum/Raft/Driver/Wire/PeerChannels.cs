@@ -13,7 +13,7 @@ internal sealed class PeerChannels(DriverContext context) : IDisposable
 
     /// <param name="endpoint">The peer's current endpoint. A change reopens the channel.</param>
     /// <param name="completion">Called once, on any thread.</param>
-    public void Send(int to, PeerEndpoint endpoint, RaftRequest request, Action<RpcResult> completion)
+    public void Send(int to, PeerEndpoint endpoint, RaftRequest request, Introduction own, Action<RpcResult> completion)
     {
         bool isFetch = request is RaftRequest.Fetch or RaftRequest.FetchSnapshot;
         Dictionary<int, IRpcChannel> channels = isFetch ? _fetch : _control;
@@ -25,7 +25,8 @@ internal sealed class PeerChannels(DriverContext context) : IDisposable
         }
 
         channel.Send(
-            _requests.ToMessage(to, request),
+            (own with { LastChecksum = (request as RaftRequest.Fetch)?.LastChecksum })
+                .AddTo(_requests.ToMessage(to, request)),
             OutgoingRequests.MaxVersion(request),
             TimeSpan.FromMilliseconds(context.Options.RequestTimeoutMs),
             MayBeSeveralNodes(endpoint) ? Disconnecting(channel, completion) : completion);

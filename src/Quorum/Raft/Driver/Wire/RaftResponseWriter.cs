@@ -23,17 +23,19 @@ internal sealed class RaftResponseWriter(
         _requests.Read(message, version);
 
     /// <summary>Builds the error response of a replica that has not started or has stopped.</summary>
-    public static IApiMessage Unavailable(IApiMessage request) => request switch
+    public static IApiMessage Unavailable(IApiMessage request) => Refusal(request, ErrorCode.BrokerNotAvailable);
+
+    public static IApiMessage Refusal(IApiMessage request, ErrorCode error) => request switch
     {
-        VoteRequest => new VoteResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
-        BeginQuorumEpochRequest => new BeginQuorumEpochResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
-        EndQuorumEpochRequest => new EndQuorumEpochResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
-        FetchRequest => new FetchResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
-        FetchSnapshotRequest => new FetchSnapshotResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
-        DescribeQuorumRequest => new DescribeQuorumResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
-        AddRaftVoterRequest => new AddRaftVoterResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
-        RemoveRaftVoterRequest => new RemoveRaftVoterResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
-        UpdateRaftVoterRequest => new UpdateRaftVoterResponse { ErrorCode = ErrorCode.BrokerNotAvailable },
+        VoteRequest => new VoteResponse { ErrorCode = error },
+        BeginQuorumEpochRequest => new BeginQuorumEpochResponse { ErrorCode = error },
+        EndQuorumEpochRequest => new EndQuorumEpochResponse { ErrorCode = error },
+        FetchRequest => new FetchResponse { ErrorCode = error },
+        FetchSnapshotRequest => new FetchSnapshotResponse { ErrorCode = error },
+        DescribeQuorumRequest => new DescribeQuorumResponse { ErrorCode = error },
+        AddRaftVoterRequest => new AddRaftVoterResponse { ErrorCode = error },
+        RemoveRaftVoterRequest => new RemoveRaftVoterResponse { ErrorCode = error },
+        UpdateRaftVoterRequest => new UpdateRaftVoterResponse { ErrorCode = error },
         _ => throw new UnreachableException(),
     };
 

@@ -13,6 +13,9 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
 {
     private const string OwnInvariants = "/v1/node/invariants";
 
+    private static readonly AdminQuery WithoutQuorum = new("without_quorum", "boolean",
+        "True to stay ready while the quorum has no leader. The node then still serves readers and the console.");
+
     public IEnumerable<AdminRoute> Routes =>
     [
         new("GET", "/healthz", Right.Open, "Liveness: 200 while the process runs.",
@@ -21,7 +24,7 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
         new("GET", "/readyz", Right.Open,
             "Readiness: 200 when this node follows the quorum's leader, has read the metadata, is not fenced, and has"
             + " loaded its coordinators. Otherwise 503 with the reasons.", Ready)
-        { Response = AdminJson.Default.HealthResult, OtherStatus = (503, "Not ready.") },
+        { Response = AdminJson.Default.HealthResult, OtherStatus = (503, "Not ready."), Query = [WithoutQuorum] },
         new("GET", "/v1/health", Right.DescribeCluster, "The health of the cluster, with reasons.",
             async _ => AdminResponse.Ok((await hub.TakeAsync()).Health, AdminJson.Default.HealthResult))
         { Response = AdminJson.Default.HealthResult },
@@ -45,7 +48,7 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
     private ValueTask<AdminResponse> Ready(AdminCall call)
     {
         List<HealthReason> reasons = [];
-        if (!services.Node.Quorum.HasWorkingLeader)
+        if (!services.Node.Quorum.HasWorkingLeader && !(call.Flag(WithoutQuorum.Name) && services.Node.HasStarted))
         {
             reasons.Add(new HealthReason(HealthStatus.Red, "no-controller", "No quorum leader serves this node", []));
         }

@@ -41,6 +41,8 @@ spec:
   replicas: 3 # must match the voters below
   podManagementPolicy: Parallel
   minReadySeconds: 10
+  # With Parallel, a rolling update would stop a pod while another is down. docs/install.md has the steps of an update.
+  updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: kraftsharp}
   template:
@@ -109,8 +111,8 @@ spec:
             httpGet: {path: /healthz, port: admin}
             timeoutSeconds: 5
             failureThreshold: 6
-          readinessProbe:
-            httpGet: {path: /readyz, port: admin}
+          readinessProbe: # without a quorum, a node still serves readers and the console
+            httpGet: {path: "/readyz?without_quorum=true", port: admin}
             periodSeconds: 5
             timeoutSeconds: 3
           lifecycle:

@@ -45,6 +45,11 @@ internal static class StorageRecoverQuorumCommand
             + (plan.LastTimestampMs is { } ms ? $", written {Cell.Time(ms).Text}" : "");
         yield return $"voters:       {string.Join(", ", plan.Voters.All.Select(voter => voter.Id))} "
             + (plan.IsDynamic ? "(dynamic)" : "(static)");
+        if (plan.History is { } history)
+        {
+            yield return $"history:      {history}; compare the ends only of copies with the same history";
+        }
+
         if (plan.Damage is { } damage)
         {
             yield return $"damage:       {damage}";

@@ -8,8 +8,8 @@ namespace KRaftSharp.Quorum.Raft;
 /// <param name="Checksum">Null if retention had deleted the first batch before any node noted it.</param>
 public readonly record struct QuorumHistory(long FoundedMs, uint? Checksum)
 {
-    /// <summary>The two times come from the clocks of different leaders.</summary>
-    private const long MaxSkewMs = 60_000;
+    // The two times come from the clocks of different leaders. Within one history, retention lies between them too.
+    private const long MaxSkewMs = 1000;
 
     /// <summary>True if the two cannot be the same history.</summary>
     public bool ConflictsWith(QuorumHistory other) => (Checksum, other.Checksum) switch

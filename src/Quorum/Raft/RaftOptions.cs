@@ -80,6 +80,9 @@ public sealed record RaftOptions
     /// <summary>The highest kraft.version of this software.</summary>
     internal const short MaxKRaftVersion = 1;
 
+    /// <summary>Bootstrap servers have no id yet: the first is -2, as in Kafka.</summary>
+    internal const int FirstBootstrapId = -2;
+
     /// <summary>The time without a fetch after which a leader sends BeginQuorumEpoch to a voter again.</summary>
     internal long BeginEpochIntervalMs => Math.Max(FetchTimeoutMs / 2, 1);
 
@@ -91,6 +94,12 @@ public sealed record RaftOptions
     /// <summary>This node's entry in a dynamic voter set. Null on a broker, which never votes.</summary>
     internal Voter? OwnVoter => Voter.TryCreate(OwnKey, OwnListeners, ControllerListenerName, 0, MaxKRaftVersion);
 
+    /// <summary>Returns the bootstrap servers that are neither a voter nor this node, with their peer ids.</summary>
+    internal IEnumerable<(int Id, PeerEndpoint Server)> ServersBeside(VoterSet voters) => BootstrapServers
+        .Select(static (server, index) => (Id: FirstBootstrapId - index, Server: server))
+        .Where(one => !voters.All.Any(voter => IsAt(one.Server, voter.Endpoint.Host, voter.Endpoint.Port))
+            && !OwnListeners.Any(own => IsAt(one.Server, own.Host, own.Port)));
+
     /// <summary>Adds the addresses of the other voters to the bootstrap servers.</summary>
     internal RaftOptions WithServers(VoterSet voters) => this with
     {
@@ -100,4 +109,7 @@ public sealed record RaftOptions
             .. voters.All.Where(voter => voter.Id != NodeId).Select(static voter => voter.Endpoint),
         ],
     };
+
+    private static bool IsAt(PeerEndpoint server, string host, int port) =>
+        server.Port == port && string.Equals(server.Host, host, StringComparison.OrdinalIgnoreCase);
 }

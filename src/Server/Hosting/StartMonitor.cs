@@ -157,8 +157,8 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
             _ when Conflict() is { } conflict => conflict,
             _ when HasOtherHistory() => "the controllers lack metadata that this broker has: they have lost their "
                 + $"data or were formatted again. Restore it; {config.MetadataDirectory}/{DirectoryNames.MetadataLog} "
-                + "may be the last copy. To join them without it, run 'kraftsharp storage leave-history'; unknown "
-                + "partitions then become stray logs.",
+                + "may be the last copy, for 'kraftsharp storage recover-quorum --from'. To join them without it, run "
+                + "'kraftsharp storage leave-history'; unknown partitions then become stray logs.",
             ErrorCode.None => "the broker is registered and is still reading the metadata.",
             ErrorCode.DuplicateBrokerRegistration => $"another running broker has node.id {config.NodeId} "
                 + "(DUPLICATE_BROKER_REGISTRATION), or it has just stopped and its session will expire in seconds. "

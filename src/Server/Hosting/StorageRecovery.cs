@@ -62,7 +62,8 @@ public static class StorageRecovery
             && !config.VoterListeners.Any(own => own.Host == peer.Host && own.Port == peer.Port)))
         {
             throw new NodeConfigException($"The configuration of node {config.NodeId} names no other controller, so "
-                + "there is no history to join. Correct controller.quorum.voters or .bootstrap.servers first.");
+                + "there is no history to join. To continue from the copy of a broker, run 'kraftsharp storage "
+                + "recover-quorum --from'. Otherwise correct the controllers in the configuration.");
         }
 
         MetadataImage? left = TryRead(storage, held.MetadataDirectory);

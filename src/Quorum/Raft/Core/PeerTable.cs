@@ -7,9 +7,6 @@ namespace KRaftSharp.Quorum.Raft.Core;
 /// <summary>The peers of a replica (voters, leader, bootstrap servers): endpoints and requests in flight.</summary>
 internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbox outbox)
 {
-    /// <summary>Bootstrap servers have no id yet: the first is -2, as in Kafka.</summary>
-    private const int FirstBootstrapId = -2;
-
     private readonly HashSet<int> _responded = [];
     private readonly HashSet<int> _announced = [];
     private readonly Dictionary<int, long> _heardAtMs = [];
@@ -77,9 +74,9 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
     // With dynamic voters, a node's advertised endpoint is newer than the log. Static voters override it.
     public PeerEndpoint? EndpointOf(int id)
     {
-        if (id <= FirstBootstrapId)
+        if (id <= RaftOptions.FirstBootstrapId)
         {
-            return options.BootstrapServers[FirstBootstrapId - id];
+            return options.BootstrapServers[RaftOptions.FirstBootstrapId - id];
         }
 
         PeerEndpoint? learned = _leaderEndpoint is { } endpoint && endpoint.NodeId == id ? endpoint : null;
@@ -127,16 +124,7 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
             sources.Add(leader);
         }
 
-        for (int i = 0; i < options.BootstrapServers.Count; i++)
-        {
-            PeerEndpoint server = options.BootstrapServers[i];
-            if (!log.Voters.All.Any(voter => IsSame(server, voter.Endpoint.Host, voter.Endpoint.Port))
-                && !options.OwnListeners.Any(own => IsSame(server, own.Host, own.Port)))
-            {
-                sources.Add(FirstBootstrapId - i);
-            }
-        }
-
+        sources.UnionWith(options.ServersBeside(log.Voters).Select(static server => server.Id));
         Keep(Fetch, sources);
     }
 
@@ -169,9 +157,6 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
 
         return next;
     }
-
-    private static bool IsSame(PeerEndpoint server, string host, int port) =>
-        server.Port == port && string.Equals(server.Host, host, StringComparison.OrdinalIgnoreCase);
 
     private static void Keep(SortedDictionary<int, PeerSlot> slots, SortedSet<int> ids)
     {

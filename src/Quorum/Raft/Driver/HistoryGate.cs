@@ -20,7 +20,8 @@ internal sealed class HistoryGate(DriverContext context, MetadataLog log, Action
     private const string Title = "The cluster id was founded twice, so its nodes keep apart";
 
     private const string Remedy = "Nothing was deleted. To keep the older history, stop all nodes of the newer one, "
-        + $"run {HistoryConflictException.Command} on each, and start them. {HistoryConflictException.Guide}";
+        + $"run {HistoryConflictException.Command} on each, and start them. If only a broker has it, give the "
+        + $"controllers its copy with 'kraftsharp storage recover-quorum --from'. {HistoryConflictException.Guide}";
 
     // A node without a leader calls the voters every few seconds.
     private static readonly ConditionKind Older = new("two-histories", Title, Remedy)

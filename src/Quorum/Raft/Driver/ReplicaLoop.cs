@@ -38,6 +38,7 @@ internal sealed class ReplicaLoop
     private readonly LeaderAppends _appends;
     private readonly ListenerHub _hub;
     private readonly PeerChannels _peers;
+    private readonly BootstrapProbe _probe;
     private readonly SnapshotDownload _download;
     private readonly LocalSnapshots _localSnapshots;
     private readonly RaftResponseWriter _responses;
@@ -72,6 +73,7 @@ internal sealed class ReplicaLoop
         _hub = new ListenerHub(log, reader, options.NodeId, repair);
         _hub.OnCommitted(_replica.HighWatermark);
         _peers = new PeerChannels(context);
+        _probe = new BootstrapProbe(context, _peers, peer => _ = _isClosed || _gate.Admits(peer));
         _download = new SnapshotDownload(log);
         _localSnapshots = new LocalSnapshots(context, log, repair, failed) { Added = OnSnapshotAdded };
         _responses = new RaftResponseWriter(options, log, repair, () => _replica.LeaderEndpoint);
@@ -445,6 +447,11 @@ internal sealed class ReplicaLoop
     {
         _context.Stats.SetState(_replica.Role, _replica.Election);
         _roleLog.Check(_context.Time.MonotonicMs());
+        if (_term is not null && _log.Histories.History is not null)
+        {
+            _probe.SendIfDue(_log.Voters.Current, () => _gate.Own);
+        }
+
         _view = MakeView();
     }
 

@@ -29,7 +29,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
 
     /// <summary>Reads the logs, and changes nothing.</summary>
     /// <param name="from">The folder of another node's metadata log, or null for this node's.</param>
-    /// <exception cref="InvalidDataException">The log is empty, or older than this node's.</exception>
+    /// <exception cref="InvalidDataException">The log is empty, or this node's is the better one.</exception>
     public async Task<RecoveryPlan> PlanAsync(string? from)
     {
         string source = from ?? Own;
@@ -40,14 +40,9 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
                 + $"survived, or name a copy of its folder {MetadataLog.DirectoryName} with --from.");
         }
 
-        if (from is not null && (await ReadAsync(Own)).Plan.End is var own && own > plan.End)
-        {
-            throw new InvalidDataException(
-                $"This node's metadata log (epoch {own.Epoch}, offset {own.EndOffset}) is newer than {source} "
-                + $"(epoch {plan.End.Epoch}, offset {plan.End.EndOffset}). Recover from the newest copy.");
-        }
-
-        return plan;
+        return from is not null && Objection((await ReadAsync(Own)).Plan, plan) is { } objection
+            ? throw new InvalidDataException(objection)
+            : plan;
     }
 
     /// <summary>Installs the log of a plan. With dynamic voters, this node becomes the only voter.</summary>
@@ -82,6 +77,23 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
         storage.DeleteDirectory(Scratch);
     }
 
+    // Epochs and offsets compare only within one history.
+    private static string? Objection(RecoveryPlan own, RecoveryPlan plan)
+    {
+        if (own.History is { } ours && plan.History is { } theirs && ours.ConflictsWith(theirs))
+        {
+            return ours.FoundedMs > theirs.FoundedMs
+                ? null
+                : $"{plan.Source} has a newer history, {theirs}, than this node, {ours}. It probably lacks your "
+                    + $"topics. To give the older history up, first run {HistoryConflictException.Command}.";
+        }
+
+        return own.End > plan.End
+            ? $"This node's metadata log (epoch {own.End.Epoch}, offset {own.End.EndOffset}) is newer than "
+                + $"{plan.Source} (epoch {plan.End.Epoch}, offset {plan.End.EndOffset}). Recover from the newest copy."
+            : null;
+    }
+
     /// <returns>The plan, and whether the quorum may continue from this log even if it is empty.</returns>
     private async Task<(RecoveryPlan Plan, bool MayBeEmpty)> ReadAsync(string source)
     {
@@ -100,6 +112,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
                 source, new LogPoint(log.LastEpoch, log.EndOffset), log.LastTimestampMs(), log.Voters.Current,
                 log.Voters.KRaftVersion > 0 || (log.EndOffset == 0 && options.Voters.Count == 0), kept)
             {
+                History = log.Histories.History,
                 Damage = check.HasLostRecords ? check.Damage!.Replace(Staged, source, StringComparison.Ordinal) : null,
             };
             await log.CloseAsync();

@@ -18,7 +18,11 @@ internal sealed class Chart(int nodeCount, bool isDynamic, bool deletesOldRecord
     /// <summary>Another port stands for other addresses.</summary>
     public int Port { get; set; } = 9093;
 
-    public VoterSet InitialControllers => new(Voters.Select(id => OptionsOf(id).OwnVoter!.Value));
+    /// <summary>True if each dynamic voter formats itself as the only one.</summary>
+    public bool IsStandalone { get; init; }
+
+    public VoterSet InitialControllers(int nodeId) =>
+        new((IsStandalone ? [nodeId] : Voters).Select(id => OptionsOf(id).OwnVoter!.Value));
 
     public int NextRecord() => _records++;
 

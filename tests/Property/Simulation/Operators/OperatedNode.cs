@@ -106,7 +106,7 @@ internal sealed class OperatedNode(SimWorld world, int id, Chart chart) : SimMac
         process.Storage.CreateDirectory(Directory);
         if (chart.IsDynamic && !process.Storage.DirectoryExists($"{Directory}/{MetadataLog.DirectoryName}"))
         {
-            BootstrapFile.Write(process.Storage, Directory, [], chart.InitialControllers, 1, process.Time);
+            BootstrapFile.Write(process.Storage, Directory, [], chart.InitialControllers(Id), 1, process.Time);
         }
 
         _driver = new RaftDriver(

@@ -36,6 +36,20 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public void TwoStandaloneVoters_NameEachOtherAsBootstrapServers_BothSayIt()
+    {
+        OperatedCluster cluster = Start(new Chart(3, true, false) { Voters = [0], IsStandalone = true });
+        cluster.Chart.Voters = [0, 1];
+        cluster.Restart(cluster.Nodes[0], 8000);
+
+        cluster.Wait(20_000);
+
+        Assert.Contains("Node 1 has a newer history", cluster.Nodes[0].Complaint);
+        Assert.Contains("Node 0 has an older history", cluster.Nodes[1].Complaint);
+        Assert.Empty(_world.Violations.Found);
+    }
+
+    [Fact]
     public void OneVoter_OthersStartFirstWhileItRuns_GrowsToThree()
     {
         OperatedCluster cluster = Start(new Chart(3, false, true) { Voters = [0] });

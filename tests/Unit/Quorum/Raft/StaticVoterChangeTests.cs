@@ -30,9 +30,9 @@ public sealed class StaticVoterChangeTests
     [InlineData(1, 1u, 0, null, false)]
     [InlineData(2, 1u, 0, null, true)]
     public void Histories_FirstBatchIsUnknown_ConflictOnlyWithALaterFounding(
-        int minute, uint? checksum, int otherMinute, uint? otherChecksum, bool conflicts)
+        int second, uint? checksum, int otherSecond, uint? otherChecksum, bool conflicts)
     {
-        QuorumHistory one = new(minute * 60_000L, checksum), other = new(otherMinute * 60_000L, otherChecksum);
+        QuorumHistory one = new(second * 1000L, checksum), other = new(otherSecond * 1000L, otherChecksum);
 
         Assert.Equal((conflicts, conflicts), (one.ConflictsWith(other), other.ConflictsWith(one)));
     }

@@ -84,16 +84,16 @@ public sealed class PendingSendTests
             MaxBlock = TimeSpan.Zero,
             RetryBackoff = TimeSpan.FromMinutes(1),
         });
-        using ManualResetEventSlim allSent = new();
+        TaskCompletionSource allSent = new(); // needs no disposal, which a late request would meet
         int requests = 0;
         _cluster.OnRequest = request =>
         {
-            allSent.Wait();
+            allSent.Task.Wait();
             requests += request is MetadataRequest ? 1 : 0;
         };
 
         Task[] sends = Send(producer, 300);
-        allSent.Set();
+        allSent.SetResult();
 
         await Task.WhenAll(sends.Select(Error));
         Assert.InRange(requests, 0, 5);

@@ -21,7 +21,7 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
     /// <summary>The later segments, whose files the receiver may take.</summary>
     public IReadOnlyList<LogSegment> Segments { get; init; } = [];
 
-    /// <summary>Returns the bytes from the first intact batch after an invalid one on, or null.</summary>
+    /// <summary>Returns the bytes from the first intact batch at or after an invalid one on, or null.</summary>
     /// <param name="wasFlushed">False if a crash can explain the damage. Only the next batch then counts.</param>
     public static SegmentTail? TailAfterDamage(IStorageFile file, long damagedAt, bool wasFlushed)
     {
@@ -32,7 +32,8 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
             tail = TailAt(file, at);
         }
 
-        return tail;
+        // A last batch with a wrong offset still has its records, because no checksum covers the offset.
+        return tail ?? (wasFlushed && TailAt(file, damagedAt) is { BaseOffset: >= 0 } whole ? whole : null);
     }
 
     private static SegmentTail? TailAfterBatch(IStorageFile file, long damagedAt)

@@ -111,6 +111,23 @@ public sealed class QuorumRecoveryTests : IAsyncLifetime
         await RejectsAsync("is locked", 1, from: null);
     }
 
+    [Fact]
+    public async Task Recover_CopyOfASecondFounding_IsRefusedButTakesTheOlderLog()
+    {
+        await StartClusterAsync();
+        await StopAsync();
+        string older = $"{_root}/older";
+        Directory.Move(LogOf(1), older);
+        Array.ForEach([.. Voters, BrokerId], node => Directory.Delete(DirectoryOf(node), recursive: true));
+        await StartClusterAsync();
+        await StopAsync();
+
+        RecoveryPlan plan = await RecoverAsync(1, older);
+
+        Assert.NotNull(plan.History);
+        await RejectsAsync("has a newer history", 1, LogOf(2));
+    }
+
     private StorageFormat Blank => new(ClusterId, Bootstrap.LatestProduction) { HasNoInitialControllers = _isDynamic };
 
     private static string[] FilesOf(string folder) =>

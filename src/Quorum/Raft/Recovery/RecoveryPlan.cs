@@ -4,7 +4,7 @@ namespace KRaftSharp.Quorum.Raft.Recovery;
 
 /// <summary>The log from which a quorum is recovered, and the place for the old files.</summary>
 /// <param name="Source">The folder of the metadata log that the quorum continues from.</param>
-/// <param name="End">The end of that log. Of two copies of one history, the one with the greater end holds more.</param>
+/// <param name="End">The end of that log. Within one history, the copy with the greater end holds more.</param>
 /// <param name="LastTimestampMs">The time of its last record, or null if it consists of a snapshot.</param>
 /// <param name="Voters">The voters before the recovery.</param>
 /// <param name="IsDynamic">True if the voters are in the log, and false if they are in the configuration.</param>

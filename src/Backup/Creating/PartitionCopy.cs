@@ -118,12 +118,24 @@ internal sealed class PartitionCopy
         return end;
     }
 
+    private async Task<FetchedBatches> RequestAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await _source.FetchAsync(Plan.Topic, Plan.Partition.Partition, _read.FetchOffset, cancellation);
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.CorruptMessage)
+        {
+            throw new KafkaException(
+                ErrorCode.CorruptMessage, $"the leader of {Plan.Partition} cannot read offset {_read.FetchOffset}");
+        }
+    }
+
     /// <summary>Takes one response. Returns null to continue.</summary>
     private async Task<CopyEnd?> FetchAsync(CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        using FetchedBatches fetched =
-            await _source.FetchAsync(Plan.Topic, Plan.Partition.Partition, _read.FetchOffset, cancellation);
+        using FetchedBatches fetched = await RequestAsync(cancellation);
         switch (fetched)
         {
             case { Error: ErrorCode.OffsetOutOfRange } when _read.RepeatsLastBatch:

@@ -17,7 +17,7 @@ public static class Planner
         List<PlacementBroker> usable = [.. brokers.Where(broker => !broker.IsCordoned)];
         if (usable.TrueForAll(broker => broker.IsFenced))
         {
-            return ([], "All brokers are currently fenced.");
+            return ([], "All brokers are currently fenced, or have all their log directories cordoned.");
         }
 
         return factor > usable.Count

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Replication.Remote;
 using KRaftSharp.Log;
@@ -26,7 +27,7 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
         "Consumers wait there. Restore the object, or move them past its offsets.")
     {
         PatienceMs = 0,
-        LapseMs = ConditionKind.DemandMs,
+        LapseMs = 600_000, // A consumer may give up, and the object stays damaged.
     };
 
     private static readonly ConditionKind Failing = new(
@@ -45,6 +46,7 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
     private readonly PendingReads _pending;
     private readonly FetchQuota _quota;
     private readonly int _maxFetchBytes;
+    private readonly ConditionalWeakTable<PartitionLog, FailedFetch> _failed = [];
 
     /// <param name="memoryBytes">Null for an eighth of the heap, up to 256 MiB. A quarter is for the results of reads,
     /// and the rest for the cache.</param>
@@ -117,12 +119,24 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
     {
         try
         {
-            return new RemoteFetch(await CountAsync(key.Log, () => RunAsync(
+            RemoteRecords records = await CountAsync(key.Log, () => RunAsync(
                 key.Log, remote => remote.ReadAsync(key.Offset, endOffset, maxBytes, key.IsReadCommitted),
-                CancellationToken.None)));
+                CancellationToken.None));
+            if (_failed.TryGetValue(key.Log, out FailedFetch? failed) && failed.IsMendedBy(key.Offset, records))
+            {
+                _failed.Remove(key.Log);
+                _conditions.Clear(Unreadable, failed.Cause);
+            }
+
+            return new RemoteFetch(records);
         }
         catch (RemoteReadException error)
         {
+            if (error.Error == ErrorCode.UnknownServerError)
+            {
+                _failed.AddOrUpdate(key.Log, new FailedFetch(key.Offset, error.Message));
+            }
+
             if (error.Error != ErrorCode.OffsetOutOfRange)
             {
                 await _time.DelayAsync(Math.Min(ErrorPauseMs, MaxWaitMs / 2));
@@ -207,5 +221,12 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
     {
         _stats.LastBadObject = new BadObject(error.Message, _time.MonotonicMs());
         _conditions.Raise(Unreadable, error.Message, new(error.Message) { Remedy = remedy, IsError = true });
+    }
+
+    /// <summary>The last fetch of a log that the store could not serve.</summary>
+    private sealed record FailedFetch(long Offset, string Cause)
+    {
+        public bool IsMendedBy(long fetchOffset, RemoteRecords records) =>
+            fetchOffset <= Offset && Offset < records.NextOffset;
     }
 }

@@ -92,9 +92,15 @@ public sealed class TieringViewTests : IAsyncLifetime
         Assert.Matches("_remotecopyerrors_total [1-9]", metrics);
 
         string lost = _cluster.RemoteStore.Entries.First(IsLog).Key;
+        byte[]? bytes = _cluster.RemoteStore[lost];
         _cluster.RemoteStore[lost] = null;
         Assert.Equal(1, (await ToolAsync($"consume {Topic} --from-beginning --until-end --timeout-ms 5000")).Code);
         await ShowsAsync("remote-object-unreadable", lost);
+
+        _cluster.RemoteStore[lost] = bytes;
+        Assert.Equal(0, (await ToolAsync($"consume {Topic} --from-beginning --until-end")).Code);
+        await Wait.UntilAsync(
+            async () => !(await GetAsync("/v1/health")).Contains("remote-", StringComparison.Ordinal));
     }
 
     private static bool IsLog(ObjectEntry entry) => entry.Key.EndsWith(".log", StringComparison.Ordinal);

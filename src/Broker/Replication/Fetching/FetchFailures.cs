@@ -47,6 +47,9 @@ internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Fun
         conditions.Raise(OfPartition, name, cause with
         {
             PatienceMs = refusal is null ? cause.PatienceMs : 0,
+            Remedy = error == ErrorCode.NotLeaderOrFollower
+                ? $"Check that the address in advertised.listeners of {_leader} leads to no other broker."
+                : cause.Remedy,
             IsError = refusal is not null,
             IsGone = () => fetched.IsRemoved || fetched.IsAbandoned,
         });

@@ -27,7 +27,7 @@ internal static class MirrorHealth
                group (topic.Topic, fault.Value.Cause) by (topic.Mirror, fault.Value.Code) into same
                select new MirrorFault(
                    same.Key.Mirror, same.Key.Code, [.. same.Select(one => one.Topic).Take(ClusterHealth.MaxExamples)],
-                   $"Topic {same.First().Topic}: {same.First().Cause}"),
+                   $"Topic {same.First().Topic}{OthersOf(same.Count())}: {same.First().Cause}"),
         ];
         return faults.Count > 0 ? faults : null;
     }
@@ -51,6 +51,8 @@ internal static class MirrorHealth
         }
     }
 
+    private static string OthersOf(int topics) => topics > 1 ? $", the first of {topics}" : "";
+
     private static (string Code, string Cause)? FaultOf(MirroredTopicStatus topic, DateTimeOffset now)
     {
         string reason = topic.Reason is { } text ? $"{text.TrimEnd('.')}. " : "";
@@ -73,7 +75,7 @@ internal static class MirrorHealth
         {
             Unreachable => ("cannot read its source",
                 $"Check the source and the network. If its credentials or its address have changed, {alter}"),
-            Stopped => ("has stopped topics", $"Remove the cause. If the credentials have changed, {alter}"),
+            Stopped => ("has stopped topics", "Remove the cause, such as damage or a missing right at the source."),
             Behind => ("is more than a minute behind its source", "Check the network, and the source's quotas."),
             _ => ("does not copy all that it should", $"Remove the cause. If the credentials have changed, {alter}"),
         };

@@ -23,20 +23,6 @@ internal static class StoreHealth
             }
         }
 
-        if (samples.Where(one => one.Store?.BadObject is not null).ToArray() is [_, ..] readers)
-        {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "remote-object-unreadable", "An object in the remote store is missing or damaged",
-                [.. readers.Select(one => $"{one.Node}")])
-            {
-                Details =
-                [
-                    .. readers.Select(one => $"Node {one.Node}: {one.Store!.BadObject}"),
-                    "Consumers wait there. Restore the object, or move them past its offsets.",
-                ],
-            };
-        }
-
         if (samples.SelectMany(one => one.Store?.Strays ?? []).Distinct()
             .OrderBy(stray => stray.Topic, StringComparer.Ordinal).ToArray() is [_, ..] strays)
         {

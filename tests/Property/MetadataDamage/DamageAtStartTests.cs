@@ -134,6 +134,20 @@ public sealed class DamageAtStartTests
         Assert.Equal(0, world.Log.StartOffset);
     }
 
+    [Theory]
+    [InlineData(1, Amnesia.NoState)]
+    [InlineData(3, Amnesia.LostRecords)]
+    public void Folder_FormattedAgainBesidePartitions_FoundsOnlyAsTheSoleVoter(int voters, Amnesia expected)
+    {
+        MetadataWorld world = new(1, voters);
+        world.Options = world.Options with { FindPartition = () => "orders-0" };
+        BootstrapFile.Write(world.Storage, MetadataWorld.Root, [], null, 0, new ManualTime());
+
+        world.Start();
+
+        Assert.Equal(expected, world.State.Amnesia);
+    }
+
     [Fact]
     public void Damage_OnABroker_DoesNotStopIt()
     {

@@ -172,8 +172,10 @@ internal sealed class MetadataCheck
             return $"the log in {Directory} ends before the last change of the voters";
         }
 
-        // Formatting gives a controller a snapshot, and partitions come only from metadata.
-        return end == 0 && _snapshot is null && !_options.IsBrokerOnly && _options.FindPartition?.Invoke() is { } found
+        // Partitions come only from metadata, so this node must found nothing. Formatting, which writes a snapshot,
+        // lets only the sole voter begin again: no other one can have the old log.
+        return end == 0 && !_options.IsBrokerOnly && _options.FindPartition?.Invoke() is { } found
+            && (_snapshot is null || !IsOnlyVoter())
             ? $"{Directory} is missing or empty, although this node has partitions such as {found}"
             : null;
     }

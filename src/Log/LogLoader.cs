@@ -226,6 +226,11 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     {
         if (!TryAccept(segment, limitOffset, isLast) || Losses.IsShortened(segment))
         {
+            if (isLast)
+            {
+                Losses.RestoreLastOffset(segment);
+            }
+
             Recover(segment, limitOffset, isUnflushed: false);
         }
     }

@@ -69,6 +69,9 @@ public sealed record LogOpenOptions
     /// <summary>Null outside a node.</summary>
     public ConditionBoard? Conditions { get; init; }
 
+    /// <summary>Takes the words for damage that a start has mended.</summary>
+    public Action<string>? Warn { get; init; }
+
     /// <summary>Called with the duration of each flush, on any thread.</summary>
     public Action<TimeSpan>? Flushed { get; init; }
 

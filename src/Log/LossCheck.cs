@@ -1,5 +1,7 @@
+using System.Buffers.Binary;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log;
 
@@ -7,6 +9,9 @@ namespace KRaftSharp.Log;
 /// <remarks>Compaction, mirrors and restores leave gaps, so a gap counts only with a second sign of a loss.</remarks>
 internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
 {
+    // The default limit of a request. A log does not know its own limit before the metadata is read.
+    private const int MaxBatchBytes = 100 * 1024 * 1024;
+
     private SortedDictionary<long, (long Size, long? OffsetSum)> _listed = [];
 
     /// <summary>Puts an empty segment in the place of each one that only the manifest still has.</summary>
@@ -30,6 +35,32 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         && expected + batch.LastOffset - batch.BaseOffset + 1 == openOptions.RecoveryPoint
             ? openOptions.RecoveryPoint
             : long.MaxValue;
+
+    /// <summary>Writes the offset of the last batch again, if the batch before it and the end of the clean shutdown
+    /// agree on another one. No checksum covers it, so its records are intact, and may have no other copy.</summary>
+    public void RestoreLastOffset(LogSegment last)
+    {
+        (long at, long expected, long length) = (0, last.BaseOffset, last.File.Length);
+        using BatchScanner before = new(last.File, 0, length, checksCrc: true);
+        while (before.MoveNext() && before.Position < length)
+        {
+            (at, expected) = (before.Position, before.LastOffset + 1);
+        }
+
+        // The scanner would refuse a negative offset.
+        byte[] bytes = new byte[length - at <= MaxBatchBytes ? length - at : 0];
+        if (openOptions.HadCleanShutdown && last.File.Read(bytes, at) == bytes.Length
+            && RecordBatchView.TryParse(bytes, out RecordBatchView batch) && batch.SizeInBytes == bytes.Length
+            && batch.IsCrcValid() && batch.BaseOffset != expected
+            && expected + batch.LastOffsetDelta + 1 == openOptions.RecoveryPoint)
+        {
+            openOptions.Warn?.Invoke($"{last.File.Path}: the last batch has the damaged offset {batch.BaseOffset}, "
+                + $"and gets its offset {expected} again. No record is lost. Check the disk.");
+            BinaryPrimitives.WriteInt64BigEndian(bytes, expected);
+            last.File.Write(bytes.AsSpan(0, sizeof(long)), at);
+            last.File.Flush();
+        }
+    }
 
     /// <summary>True if the last segment ends elsewhere than at the clean shutdown. Only a scan shows whether that
     /// checkpoint is old or an offset has changed; see <see cref="CleanEnd"/>.</summary>

@@ -326,6 +326,7 @@ public sealed partial class LogManager : IDisposable
             Flushed = _options.Flushed,
             Conditions = _options.Conditions,
             Cutting = KeepAside,
+            Warn = _options.Warn,
             Damaged = description => _options.Warn?.Invoke($"{description} {DamagedRange.Advice}"),
             RecoveryPointLowered = log => _checkpoints.OnRecoveryPointLowered(directory, log),
         };

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using FsCheck;
 using FsCheck.Xunit;
+using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
 
@@ -11,7 +12,7 @@ namespace KRaftSharp.Tests.Property.Log.Order;
 public sealed class CleanEndTests
 {
     [Property(MaxTest = 200)]
-    public void Start_OffsetOfTheLastBatchIsChanged_EndsBeforeThatBatch(DoNotSize<ulong> seed)
+    public void Start_OffsetOfTheLastBatchIsChanged_RestoresIt(DoNotSize<ulong> seed)
     {
         Prng random = new(seed.Item);
         (LogWorld world, ModelBatch last) = WriteAndClose(random);
@@ -20,7 +21,9 @@ public sealed class CleanEndTests
 
         world.Open(isClean: true, recoveryPoint: last.LastOffset + 1);
 
-        Assert.Equal(last.BaseOffset, world.Log.LogEndOffset);
+        Assert.Equal(last.LastOffset + 1, world.Log.LogEndOffset);
+        using LogReadResult read = world.Log.Read(last.BaseOffset, 1, last.LastOffset + 1, minOneBatch: true);
+        Assert.Equal(last.Bytes, read.Records.ToArray());
     }
 
     [Property(MaxTest = 100)]

@@ -78,8 +78,7 @@ internal sealed class MetadataCheck
 
         // Without the second copy of the voters, the lost records may have added some.
         return (voters.Offset is null && voters.Current.Count > 0) || KnownVoters() is not null
-            || _options.BootstrapServers.All(server => _options.OwnListeners.Any(own =>
-                own.Port == server.Port && string.Equals(own.Host, server.Host, StringComparison.OrdinalIgnoreCase)));
+            || !_options.ServersBeside(VoterSet.Empty).Any();
     }
 
     /// <summary>Returns the newest voters that any intact part of the folder names, also after the damage.</summary>

@@ -4,8 +4,8 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Quorum.Raft;
 
-/// <summary>What a replica says about itself in each request and response. Apache Kafka and releases before 0.4 say
-/// nothing, and are taken for members of any history.</summary>
+/// <summary>A replica's description of itself in each request and response. Apache Kafka and releases before 0.4 send
+/// none, and are taken for members of any history.</summary>
 /// <param name="History">Null if the replica has seen no record committed.</param>
 public sealed record Introduction(ReplicaKey Node, QuorumHistory? History)
 {

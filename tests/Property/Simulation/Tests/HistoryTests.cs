@@ -4,7 +4,7 @@ using KRaftSharp.Tests.Property.Simulation.World;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
-/// <summary>What operators do to a quorum, at random and as the schedules of tests/Models/founding.pml.</summary>
+/// <summary>Operators' changes of a quorum, at random and as the schedules of tests/Models/founding.pml.</summary>
 public sealed class HistoryTests
 {
     private readonly SimWorld _world = new(new Scenario(1, 3, 0, []), isVerbose: false);

@@ -5,8 +5,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Quorum.Raft.Driver.Files;
 
-/// <summary>What a node has seen committed: the identity of that history, which outlasts the first batch, and how far
-/// it reaches.</summary>
+/// <summary>The files with the identity of a node's history, which outlasts the first batch, and with its highest
+/// committed offset.</summary>
 /// <remarks>A log without a committed record has no history yet, because the next leader may replace all of it.
 /// </remarks>
 internal sealed class HistoryFiles(IStorage storage, string directory) : IDisposable

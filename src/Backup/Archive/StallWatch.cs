@@ -20,7 +20,8 @@ internal static class StallWatch
         {
             (long, long, long) before = Activity();
             await ((Task)running).WaitAsync(limit / Looks, archive.Services.Time, CancellationToken.None)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing
+                    | ConfigureAwaitOptions.ContinueOnCapturedContext);
             if (running.IsCompleted)
             {
                 return await running;

@@ -8,6 +8,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Tests.Property.Client.Sharing;
 
 namespace KRaftSharp.Tests.Property.Backup;
 
@@ -71,14 +72,18 @@ internal sealed class BackupWorld
     public T Run<T>(Func<Task<T>> command)
     {
         SynchronizationContext? context = SynchronizationContext.Current;
-        SynchronizationContext.SetSynchronizationContext(null);
+
+        // A cancelled Task.Delay would otherwise continue on a thread of the pool.
+        ScenarioContext posted = new();
+        SynchronizationContext.SetSynchronizationContext(posted);
         try
         {
             Task<T> task = command();
             for (int waitedMs = 0; !task.IsCompleted; waitedMs++)
             {
                 Assert.True(waitedMs < 1_000_000, "a command ends");
-                Time.Advance(1);
+                posted.Run();
+                Time.Advance(task.IsCompleted ? 0 : 1);
 
                 // The steps of the model inside a timer's callback have moved the clock further.
                 Time.Advance(Math.Max(Source.Load.LastStepMs - Time.NowMs, 0));

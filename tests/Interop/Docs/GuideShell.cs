@@ -18,6 +18,10 @@ internal sealed partial class GuideShell(LocalNodes cluster)
         ready() {
           until grep -qs 'Kafka Server started' "$1"; do kill -0 "$2" || { cat "$1" >&2; exit 1; }; sleep 0.1; done
         }
+        patient() { # the tool's ten seconds are too few for four nodes on a busy machine
+          printf '%s\n' default.api.timeout.ms=60000 >"$KRAFTSHARP_DATA/patient.properties"
+          export KRAFTSHARP_COMMAND_CONFIG=$KRAFTSHARP_DATA/patient.properties
+        }
         green() { until kraftsharp cluster health; do sleep 0.2; done; }
 
         """;

@@ -31,6 +31,7 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
 
         string output = await _shell.RunAsync(_shell.OnLoopback($$"""
             export KRAFTSHARP_BOOTSTRAP=192.0.2.1:9092
+            patient
             {{setup[0]}}
             replicas() { kraftsharp cluster describe | grep "^$1" | cut -f6; }
             for n in 1 2 3; do

@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
@@ -28,6 +29,7 @@ public sealed class StoreFactory(Func<StoreAddress, IObjectStore>? openCloud = n
             Name = address.ToString(),
             CreatesRoot = createsFolder,
             CheckVolume = new FolderVolume(address.Root, "/etc/fstab", "/proc/self/mounts").Check,
+            IsAnchor = static key => key.EndsWith(OwnObjects.ClusterId, StringComparison.Ordinal),
             Run = (work, cancellation) => RunAsync(threads, work, cancellation),
         };
     }

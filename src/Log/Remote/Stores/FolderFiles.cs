@@ -18,6 +18,8 @@ internal sealed class FolderFiles(IStorage storage, string root, Prng random)
 
     public bool HasRoot => storage.DirectoryExists(Root);
 
+    public bool IsEmpty => HasRoot && storage.ListDirectories(Root).Count == 0 && storage.ListFiles(Root).Count == 0;
+
     public void CreateRoot()
     {
         string parent = FolderKeys.FolderOf(Root) is { Length: > 0 } folder ? folder : ".";

@@ -10,6 +10,7 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
 {
     private readonly FolderFiles _files = new(storage, root, random);
     private volatile bool _hasSeenRoot;
+    private volatile string? _anchor;
 
     public string Name { get; init; } = root;
 
@@ -19,6 +20,10 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
 
     /// <summary>Returns the reason why the folder is not on its volume, or null. It may block.</summary>
     public Func<string?> CheckVolume { get; init; } = static () => null;
+
+    /// <summary>Tests for the key of an object that stays for good. Once it was there, an empty folder is another
+    /// volume.</summary>
+    public Predicate<string> IsAnchor { get; init; } = static _ => false;
 
     /// <summary>Runs blocking work apart from the caller. The token can end the wait for a thread.</summary>
     public Func<Action, CancellationToken, Task> Run { get; init; } = (work, _) => storage.RunFlushesAsync(work);
@@ -146,7 +151,16 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
 
                 try
                 {
+                    if (_anchor is { } anchor && !storage.FileExists(anchor) && _files.IsEmpty)
+                    {
+                        throw StoreErrors.Of(
+                            ObjectStoreError.NoStore, this, action, key,
+                            "the folder had objects and is empty now; if that is intended, restart the node");
+                    }
+
                     result = call();
+                    string? path = IsAnchor(key) ? $"{_files.Root}/{FolderKeys.PathOf(key)}" : null;
+                    _anchor ??= path is not null && storage.FileExists(path) ? path : null;
                 }
                 catch (StorageException error) when (IsOwn(error))
                 {

@@ -66,6 +66,7 @@ internal sealed class BackupCreateCommand
                 PointSummary point = await session.WatchAsync(maxStall, CreateAsync, cancellation);
                 hasAdded = true;
                 Print(context, session, point);
+                await KnownLosses.WarnAsync(context, cancellation);
                 MetricsFile.Write(context.Value(_metrics), session.Archive.Name, point);
                 if (every is null && point.Unmatched + point.IncompleteTopics > 0)
                 {

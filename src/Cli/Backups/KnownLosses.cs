@@ -1,0 +1,32 @@
+using System.Text.Json;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+
+namespace KRaftSharp.Cli.Backups;
+
+/// <summary>Names the records that the cluster knows to have lost. No read shows a lost end of a log.</summary>
+internal static class KnownLosses
+{
+    public static async Task WarnAsync(ToolContext context, CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.Admin(warns: false);
+        try
+        {
+            using var health = JsonDocument.Parse(
+                await admin.Cluster.DescribeHealthAsync(cancellation) ?? """{"reasons":[]}"""u8.ToArray());
+            foreach (JsonElement reason in health.RootElement.GetProperty("reasons").EnumerateArray())
+            {
+                if ((reason.GetProperty("code").GetString(), reason.GetProperty("status").GetString())
+                    is ("records-cut", _) or ("damaged-logs", "Red"))
+                {
+                    context.Warn("the cluster has lost records, which no new restore point has; keep the older points: "
+                        + reason.GetProperty("details")[0].GetString());
+                }
+            }
+        }
+        catch (KafkaException)
+        {
+            // The user of a backup need not have the right to see the health.
+        }
+    }
+}

@@ -12,6 +12,9 @@ internal sealed class CheckedClock(TimeProvider machine) : TimeProvider, IExpiry
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>True if fresh readings have shown that this node's clock is wrong.</summary>
+    public bool IsKnownWrong { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public long ExpiryMs
     {
         get
@@ -29,13 +32,15 @@ internal sealed class CheckedClock(TimeProvider machine) : TimeProvider, IExpiry
     public override long GetTimestamp() => machine.GetTimestamp();
 
     /// <summary>Returns the majority's time if the machine is far behind, because the others would expire whatever
-    /// gets its timestamps. A clock that is ahead stays: after a sleep it is right, and the readings are old.</summary>
+    /// gets its timestamps. A time that is far ahead would stop retention. It is corrected only when it is known to be
+    /// wrong: after a sleep it is right, and the readings are old.</summary>
     public override DateTimeOffset GetUtcNow()
     {
         DateTimeOffset now = machine.GetUtcNow();
-        return Readings?.LagOf(now.ToUnixTimeMilliseconds() - machine.MonotonicMs()) is > 0 and long lagMs
-            ? now.AddMilliseconds(lagMs)
-            : now;
+        return Readings?.LagOf(now.ToUnixTimeMilliseconds() - machine.MonotonicMs()) is long lagMs
+            && (lagMs > 0 || IsKnownWrong)
+                ? now.AddMilliseconds(lagMs)
+                : now;
     }
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

@@ -40,6 +40,7 @@ internal sealed class ClockCheck(int nodeId, int maxSkewMs, TimeProvider machine
         WrongClock[] suspects = Clock.Readings?.FindWrong(nodeId, machine.WallClockMs() - machine.MonotonicMs()) ?? [];
         _wrong = Array.FindAll(suspects, one => _suspects.Any(earlier => earlier.Node == one.Node));
         _suspects = suspects;
+        Clock.IsKnownWrong = Array.Exists(_wrong, one => one.Node == nodeId);
         conditions.Report(Skew, $"node {nodeId}", Array.Find(_wrong, one => one.Node == nodeId) is { } own
             ? new($"The clock of node {nodeId} differs from that of node {own.OtherNode} by {own.AheadMs / 1000} s, "
                 + "and no majority confirms it")

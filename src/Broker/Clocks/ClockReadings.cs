@@ -37,8 +37,10 @@ internal sealed class ClockReadings
 
     public bool Confirms(long ownBaseMs) => 1 + CountNear(_others, ownBaseMs) >= _majority;
 
-    /// <summary>Returns the time by which this node is behind a majority, or 0 if that is within the limit.</summary>
-    public long LagOf(long ownBaseMs) => _majorityBaseMs - ownBaseMs is { } lagMs && lagMs > _maxSkewMs ? lagMs : 0;
+    /// <summary>Returns the time by which this node is behind a majority, or 0 if that is within the limit. It is
+    /// negative for a clock that is ahead.</summary>
+    public long LagOf(long ownBaseMs) =>
+        _majorityBaseMs is { } baseMs && !IsNear(baseMs, ownBaseMs) ? baseMs - ownBaseMs : 0;
 
     /// <summary>Returns the clocks that lack a majority and differ from another one.</summary>
     public WrongClock[] FindWrong(int nodeId, long ownBaseMs)

@@ -14,4 +14,11 @@ public enum DamageKind
 
     /// <summary>A batch of the segment has a wrong offset inside a gap. Records and order are right.</summary>
     Moved,
+
+    /// <summary>The records are intact, but contradict another replica or another file. A comparison decides.</summary>
+    Differs,
+
+    /// <summary>No damage is known, but the replica may have missed records. It is compared before it joins the ISR.
+    /// </summary>
+    Unproven,
 }

@@ -9,10 +9,13 @@ namespace KRaftSharp.Log;
 public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffset, long EndOffset)
 {
     /// <summary>The remedy for a damaged log.</summary>
-    public const string Advice = "Check the disk. The node copies the records from another replica by itself. If the "
-        + "damage stays, 'kraftsharp partitions accept-loss TOPIC' shows the reason.";
+    public const string Advice = "Check the disk. The node repairs the log by itself if another copy is intact. If "
+        + "the damage stays, 'kraftsharp partitions accept-loss TOPIC' shows the reason.";
 
     internal const int FieldCount = 4;
+
+    /// <summary>True for damage that ends when its segment is written again.</summary>
+    public bool IsOfSegment => Kind is DamageKind.Unreadable or DamageKind.Hole or DamageKind.Moved;
 
     public string Describe(string directory)
     {
@@ -23,12 +26,13 @@ public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffse
             DamageKind.Unreadable => $"{file} is damaged at {offsets}.",
             DamageKind.Hole => $"{file} was damaged or removed: this replica has lost {offsets}.",
             DamageKind.Moved => $"{file} is damaged: a batch among {offsets} has a wrong offset.",
+            DamageKind.Differs => $"{directory} may differ from the other replicas among {offsets}.",
             _ => $"{directory} is shorter than it was: this replica has lost {offsets}.",
         };
     }
 
     internal static DamagedRange? TryParse(string[] fields) =>
-        Enum.TryParse(fields[0], out DamageKind kind) && Enum.IsDefined(kind) && kind != DamageKind.LostEnd
+        Enum.TryParse(fields[0], out DamageKind kind) && Enum.IsDefined(kind)
         && long.TryParse(fields[1], CultureInfo.InvariantCulture, out long segment)
         && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long first)
         && long.TryParse(fields[3], CultureInfo.InvariantCulture, out long end) && first < end

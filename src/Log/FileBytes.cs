@@ -34,7 +34,7 @@ public sealed class FileBytes : MemoryManager<byte>
 
     /// <summary>Takes ownership of the slice. Returns null if it is not in an operating system file.</summary>
     internal static FileBytes? TryCreate(in LogSlice slice, ReadBufferPool buffers) =>
-        slice.File is IOsFile file ? new FileBytes(file, slice, buffers) : null;
+        FileWrapper.OsFileOf(slice.File) is { } file ? new FileBytes(file, slice, buffers) : null;
 
     /// <summary>Reads the file, once.</summary>
     /// <exception cref="StorageException">The read failed or the file was truncated.</exception>

@@ -293,7 +293,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             return true;
         }
 
-        long firstMs = active.FirstTimestampMs ?? _stagedBatches[0].MaxTimestampMs;
+        long firstMs = active.FirstTimestampMs ?? (_stagedBatches is [var first, ..] ? first.MaxTimestampMs : -1);
         long waitedMs = firstMs >= 0 ? batch.MaxTimestampMs - firstMs : nowMs - active.CreatedMs;
         return waitedMs > log.Options.RollMs - active.JitterMs;
     }

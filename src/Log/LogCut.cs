@@ -21,6 +21,12 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
     /// <summary>The later segments, whose files the receiver may take.</summary>
     public IReadOnlyList<LogSegment> Segments { get; init; } = [];
 
+    /// <summary>False for files that were never a part of the log.</summary>
+    public bool IsOfLog { get; init; } = true;
+
+    /// <summary>The high watermark, and the digest of the batch before it, if the cut takes that batch.</summary>
+    public (long EndOffset, long Digest)? Committed { get; init; }
+
     /// <summary>Returns the bytes from the first intact batch at or after an invalid one on, or null.</summary>
     /// <param name="wasFlushed">False if a crash can explain the damage. Only the next batch then counts.</param>
     public static SegmentTail? TailAfterDamage(IStorageFile file, long damagedAt, bool wasFlushed)
@@ -48,7 +54,7 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
         return TailAt(file, damagedAt + start.Length + length);
     }
 
-    private static SegmentTail? TailAt(IStorageFile file, long next)
+    public static SegmentTail? TailAt(IStorageFile file, long next)
     {
         using var scanner = new BatchScanner(file, next, file.Length, checksCrc: true);
         return scanner.MoveNext() ? new SegmentTail(file, next, file.Length, scanner.BaseOffset) : null;

@@ -18,13 +18,17 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
     /// <summary>Null while the log is loaded.</summary>
     public LogState? Log { get; set; }
 
-    /// <summary>True if this start has found that flushed records are gone.</summary>
-    public bool HasNewLoss { get; private set; }
+    /// <summary>True if this start has found that flushed data is gone.</summary>
+    public bool HasNewLoss { get; set; }
 
     /// <summary>The ranges that have not been deleted, in offset order.</summary>
     public DamagedRange[] Ranges => _ranges.Length == 0
         ? []
-        : Array.FindAll(_ranges, range => range.EndOffset > (Log?.LocalStartOffset ?? openOptions.LogStartOffset));
+        : Array.FindAll(_ranges, range => range.Kind != DamageKind.Unproven
+            && range.EndOffset > (Log?.LocalStartOffset ?? openOptions.LogStartOffset));
+
+    /// <summary>The first offsets at which the replica is <see cref="DamageKind.Unproven"/>, or null.</summary>
+    public DamagedRange? Doubt => Array.Find(_ranges, static range => range.Kind == DamageKind.Unproven);
 
     private string Path => SegmentFiles.Path(openOptions.Directory, FileName);
 
@@ -63,9 +67,26 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
         {
             HasNewLoss = true;
             bool IsReplaced(DamagedRange known) =>
-                lost.Kind == DamageKind.Hole && known.Overlaps(lost.FirstOffset, lost.EndOffset);
-            Store([.. _ranges.Where(known => !IsReplaced(known)), lost]);
-            Report(lost);
+                lost.Kind == DamageKind.Hole && known.IsOfSegment && known.Overlaps(lost.FirstOffset, lost.EndOffset);
+            if (!_ranges.Contains(lost))
+            {
+                Store([.. _ranges.Where(known => !IsReplaced(known)), lost]);
+                Report(lost);
+            }
+        }
+    }
+
+    /// <summary>Notes offsets about which only the other replicas can decide, unless that kind is noted.</summary>
+    public void NoteDoubt(DamageKind kind, long firstOffset, long endOffset)
+    {
+        lock (_gate)
+        {
+            DamagedRange doubt = new(kind, firstOffset, firstOffset, endOffset);
+            if (kind == DamageKind.Unproven ? Doubt is null : Find(kind, 0, long.MaxValue) is null)
+            {
+                Store([.. _ranges.Where(known => known.Kind != kind), doubt]);
+                Report(doubt);
+            }
         }
     }
 
@@ -83,8 +104,8 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
     /// <summary>Forgets and returns the ranges whose files were replaced while the log is closed.</summary>
     public DamagedRange[] OnRepaired(Predicate<DamagedRange> isRepaired)
     {
-        DamagedRange[] repaired = Array.FindAll(Ranges, range => IsLasting(range) && isRepaired(range));
-        Write([.. Ranges.Where(IsLasting).Except(repaired)], isDurable: true);
+        DamagedRange[] repaired = Array.FindAll(Ranges, range => range.IsOfSegment && isRepaired(range));
+        Write([.. Ranges.Except(repaired).Append(Doubt).OfType<DamagedRange>()], isDurable: true);
         return repaired;
     }
 
@@ -102,11 +123,14 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
     /// <summary>Takes over the ranges of earlier processes that still apply, and reports them again.</summary>
     public void Load(Predicate<DamagedRange> isOver)
     {
-        List<string[]> lines = CheckpointText.TryRead(openOptions.Storage, Path, DamagedRange.FieldCount) ?? [];
-        _ranges = [.. lines.Select(DamagedRange.TryParse).OfType<DamagedRange>()];
+        _ranges = [.. ReadStored()];
         Forget(isOver);
         Array.ForEach(Ranges, Report);
     }
+
+    public IEnumerable<DamagedRange> ReadStored() =>
+        (CheckpointText.TryRead(openOptions.Storage, Path, DamagedRange.FieldCount) ?? [])
+            .Select(DamagedRange.TryParse).OfType<DamagedRange>();
 
     private bool Note(LogSegment segment, int version, DamagedRange range)
     {
@@ -128,30 +152,32 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
         }
     }
 
-    private void Report(DamagedRange range) => openOptions.Damaged?.Invoke(range.Describe(openOptions.Directory));
+    private void Report(DamagedRange range)
+    {
+        if (range.Kind != DamageKind.Unproven)
+        {
+            openOptions.Damaged?.Invoke(range.Describe(openOptions.Directory));
+        }
+    }
 
     private void Store(DamagedRange[] ranges, bool isDurable = true)
     {
-        DamagedRange[] before = Array.FindAll(_ranges, IsLasting);
         _ranges = [.. ranges.OrderBy(static range => range.FirstOffset)];
-        DamagedRange[] lasting = Array.FindAll(_ranges, IsLasting);
-        if (openOptions.Damaged is null || Log?.IsClosed == true || lasting.SequenceEqual(before))
+        if (!openOptions.IsReplica || Log?.IsClosed == true)
         {
             return;
         }
 
         try
         {
-            Write(lasting, isDurable);
+            Write(_ranges, isDurable);
         }
-        catch (StorageException) when (!isDurable)
+        catch (StorageException error) when (!isDurable || error.Kind == StorageErrorKind.NotFound)
         {
-            // A read must not take the directory offline. After a restart, the next read finds the damage again.
+            // Neither a read nor a removed folder may take the directory offline. A restart finds the damage again.
         }
     }
 
     private void Write(DamagedRange[] ranges, bool isDurable) => openOptions.Storage.WriteAtomically(
         Path, CheckpointText.Format(ranges, static (text, range) => text.Append(range.Format())), isDurable);
-
-    private static bool IsLasting(DamagedRange range) => range.Kind != DamageKind.LostEnd;
 }

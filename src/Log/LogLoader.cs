@@ -24,6 +24,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private readonly LogDamage _damage = new(openOptions);
     private readonly HashSet<LogSegment> _reindexedWithMarkers = [];
     private List<LogSegment> _segments = [];
+    private (long Offset, int Epoch)? _lastFlushed;
 
     private LossCheck Losses => field ??= new LossCheck(openOptions, _damage);
 
@@ -45,6 +46,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         _epochs.Load(_storage, epochPath);
         bool hasEpochs = _epochs.LatestEpoch >= 0;
         OpenSegments(names);
+        names = SetForeignAside(names);
         Losses.RestoreListed(_segments, offset => LogSegment.Create(_storage, _directory, offset, 0, _nowMs, 0));
         if (names.Contains(LogDamage.FileName))
         {
@@ -188,6 +190,23 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         }
     }
 
+    /// <summary>Moves the files that contradict the manifest to a stray log, and returns the remaining names.</summary>
+    private IReadOnlyList<string> SetForeignAside(IReadOnlyList<string> names)
+    {
+        if (Losses.FindForeign(_segments) is not [_, ..] foreign || openOptions.Cutting is null)
+        {
+            return names;
+        }
+
+        openOptions.Cutting(NewCut($"they contradict {SegmentManifest.FileName}") with
+        {
+            Segments = foreign,
+            IsOfLog = false,
+        });
+        Discard(foreign);
+        return _storage.ListFiles(_directory);
+    }
+
     /// <summary>Returns the index of the segment with the recovery point. Earlier segments are fully flushed.</summary>
     private int FirstToRecover()
     {
@@ -201,15 +220,20 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         {
             bool isLast = i == _segments.Count - 1;
             long limit = isLast ? long.MaxValue : _segments[i + 1].BaseOffset;
-            LogSegment segment = _segments[i];
             if (i < firstToRecover)
             {
-                CheckFlushed(segment, limit, isLast);
+                CheckFlushed(_segments[i], limit, isLast);
             }
-            else if (Recover(segment, limit, isUnflushed: true) && !isLast)
+            else if (Recover(_segments[i], limit, isUnflushed: true) && !isLast)
             {
-                DiscardFrom(i + 1);
+                Discard(_segments[(i + 1)..]);
                 isLast = true;
+            }
+
+            LogSegment segment = _segments[i];
+            if (i < firstToRecover && segment.SizeBytes > 0)
+            {
+                _lastFlushed = (segment.NextOffset - 1, segment.LastEpoch);
             }
 
             if (!isLast)
@@ -226,12 +250,11 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     {
         if (!TryAccept(segment, limitOffset, isLast) || Losses.IsShortened(segment))
         {
-            if (isLast)
-            {
-                Losses.RestoreLastOffset(segment);
-            }
-
             Recover(segment, limitOffset, isUnflushed: false);
+        }
+        else if (segment is { SizeBytes: > 0, FirstTimestampMs: null })
+        {
+            _damage.NoteUnreadable(segment, segment.Version, new BatchLocation(0, segment.BaseOffset));
         }
     }
 
@@ -275,10 +298,12 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         segment.Reset();
         using var scanner = new BatchScanner(segment.File, 0, Math.Min(length, int.MaxValue), checksCrc: true);
         long expected = segment.BaseOffset;
+        BatchLocation? afterGap = null;
         while (scanner.MoveNext())
         {
             BatchInfo batch = scanner.Info;
-            if (!scanner.IsInOrder(expected, Math.Min(limitOffset, Losses.CleanEnd(scanner, expected, length)), length)
+            afterGap = batch.BaseOffset == expected ? null : new BatchLocation((int)scanner.BatchPosition, expected);
+            if (!scanner.IsInOrder(expected, limitOffset, length)
                 || batch.LastOffset - segment.BaseOffset > int.MaxValue)
             {
                 scanner.RejectCurrent();
@@ -298,6 +323,13 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             expected = batch.LastOffset + 1;
         }
 
+        bool isTorn = scanner.Position < length;
+        BatchLocation? odd = afterGap ?? (isTorn ? new BatchLocation((int)scanner.Position, expected) : null);
+        if (limitOffset == long.MaxValue && odd is { } place && Losses.JudgeLastBatch(segment.File, place))
+        {
+            return Recover(segment, limitOffset, isUnflushed);
+        }
+
         segment.Publish((int)scanner.Position, expected);
         segment.IsDirty = true;
         if (!isUnflushed && limitOffset != long.MaxValue)
@@ -305,16 +337,23 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             Losses.CheckScanned(segment, limitOffset, indexedOffset);
         }
 
-        _damage.Forget(range =>
-            range.Segment == segment.BaseOffset && range.FirstOffset < expected && range.Kind != DamageKind.Moved);
-        bool isTorn = scanner.Position < length;
+        _damage.Forget(range => range.Kind is DamageKind.Unreadable or DamageKind.Hole
+            && range.Segment == segment.BaseOffset && range.FirstOffset < expected);
         if (!isTorn && !EndsEarly(segment, limitOffset))
         {
             return false;
         }
 
-        KeepIntactRest(segment, dropsLater: isUnflushed);
-        if (isTorn)
+        LogCut cut = NewCut($"the log is damaged or incomplete at offset {segment.NextOffset}") with
+        {
+            LogStartOffset = openOptions.LogStartOffset,
+            Segments = isUnflushed ? _segments[(_segments.IndexOf(segment) + 1)..] : [],
+        };
+        if (!TryKeepIntactRest(segment, cut))
+        {
+            Recover(KeepWhole(segment, cut), limitOffset, isUnflushed);
+        }
+        else if (isTorn)
         {
             segment.File.Truncate(scanner.Position);
         }
@@ -329,16 +368,49 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         && limitOffset > Math.Max(openOptions.CleanedTo, openOptions.RecoveryPoint)
         && (!openOptions.Options.IsCompacted || IsLastWithBatches(segment) || Losses.IsShortened(segment));
 
-    private void KeepIntactRest(LogSegment segment, bool dropsLater) => openOptions.Cutting?.Invoke(
-        new LogCut(
-            openOptions.TopicPartition, openOptions.TopicId, _directory,
-            $"the log is damaged or incomplete at offset {segment.NextOffset}")
+    private LogCut NewCut(string reason) => new(openOptions.TopicPartition, openOptions.TopicId, _directory, reason);
+
+    /// <summary>Returns false if the rest cannot be copied, because the disk cannot read it or has no room.</summary>
+    private bool TryKeepIntactRest(LogSegment segment, LogCut cut)
+    {
+        bool wasFlushed = segment.NextOffset < openOptions.RecoveryPoint;
+        try
         {
-            LogStartOffset = openOptions.LogStartOffset,
-            Tail = LogCut.TailAfterDamage(
-                segment.File, segment.SizeBytes, wasFlushed: segment.NextOffset < openOptions.RecoveryPoint),
-            Segments = dropsLater ? _segments[(_segments.IndexOf(segment) + 1)..] : [],
-        });
+            if (segment.File is not WornFile { HasBadBlock: true })
+            {
+                openOptions.Cutting?.Invoke(
+                    cut with { Tail = LogCut.TailAfterDamage(segment.File, segment.SizeBytes, wasFlushed) });
+                return true;
+            }
+        }
+        catch (StorageException error) when (error.Kind == StorageErrorKind.Postponed)
+        {
+            // The whole file can leave without a copy.
+        }
+
+        return false;
+    }
+
+    /// <summary>Moves a segment's file to the stray log, and returns a copy of its intact part. Without room, that copy
+    /// is empty.</summary>
+    private LogSegment KeepWhole(LogSegment old, LogCut cut)
+    {
+        SegmentTail intact = new(old.File, 0, old.SizeBytes, old.BaseOffset);
+        old.SetLoadedSize((int)Math.Min(old.File.Length, int.MaxValue));
+        openOptions.Cutting!(cut with { Segments = [old, .. cut.Segments] });
+        using (old)
+        {
+            var copy = LogSegment.Create(_storage, _directory, old.BaseOffset, 0, _nowMs, 0);
+            _segments[_segments.IndexOf(old)] = copy;
+            if (openOptions.Space?.HasRoomToTidy(intact.End) != false)
+            {
+                intact.CopyTo(copy.File);
+            }
+
+            Losses.ExpectSize(old);
+            return copy;
+        }
+    }
 
     private bool IsLastWithBatches(LogSegment segment) =>
         _segments.Skip(_segments.IndexOf(segment) + 1).All(static later => later.File.Length == 0);
@@ -381,9 +453,9 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         _segments[..^1].ForEach(static segment => segment.Seal());
     }
 
-    private void DiscardFrom(int index)
+    private void Discard(List<LogSegment> segments)
     {
-        foreach (LogSegment segment in _segments.Skip(index))
+        foreach (LogSegment segment in segments)
         {
             segment.Dispose();
             foreach (string path in SegmentFiles.PathsOf(_directory, segment.BaseOffset))
@@ -392,7 +464,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             }
         }
 
-        _segments = _segments.GetRange(0, index);
+        _segments = [.. _segments.Except(segments)];
     }
 
     /// <summary>Ensures that a segment exists and that the log start offset is not beyond the log. Returns the
@@ -407,7 +479,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
                 return logStart;
             }
 
-            DiscardFrom(0);
+            Discard(_segments);
         }
 
         long start = Math.Max(openOptions.LogStartOffset, 0);
@@ -421,7 +493,9 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private void RestoreEpochs(long logStart, long logEnd, bool areComplete)
     {
         _epochs.TruncateFromEnd(logEnd);
-        if (!areComplete || _epochs.LatestEpoch < 0)
+        EpochEntry[] stored = [.. _epochs.Entries];
+        bool isRefuted = areComplete && stored.Length > 0 && IsRefuted(logStart);
+        if (!areComplete || stored.Length == 0 || isRefuted)
         {
             _epochs.Load(_storage, SegmentFiles.Path(_directory, EpochFiles.CopyName));
             _epochs.TruncateFromEnd(_segments[0].BaseOffset);
@@ -436,7 +510,20 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         }
 
         _epochs.TruncateFromStart(logStart);
+        if (isRefuted && !_epochs.Entries.SequenceEqual(LeaderEpochCache.From(stored, logStart)))
+        {
+            // The batch could be the damaged one. Outside the ISR, the leader then has it cut and sends it again.
+            _damage.HasNewLoss = true;
+            openOptions.Warn?.Invoke($"{_directory}/{SegmentFiles.LeaderEpochCheckpoint} contradicts the records, and "
+                + "is rebuilt from them. No record is lost.");
+        }
     }
+
+    /// <summary>True if the last flushed batch has another epoch than the file gives it, as an older copy of the file
+    /// does. A vast difference is damage in that batch.</summary>
+    private bool IsRefuted(long logStart) => openOptions.IsReplica
+        && _lastFlushed is (long offset, >= 0 and int epoch) && offset >= logStart
+        && Math.Abs((long)epoch - _epochs.EpochOf(offset)) is > 0 and < ushort.MaxValue;
 
     private ProducerTable LoadProducers(ProducerSnapshots snapshots, long logStart, long logEnd)
     {

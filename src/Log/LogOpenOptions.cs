@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
@@ -79,9 +80,15 @@ public sealed record LogOpenOptions
     /// thread.</summary>
     internal Action<string>? Damaged { get; init; }
 
+    /// <summary>False for the metadata log, which has its own checks and its own repair.</summary>
+    internal bool IsReplica => Damaged is not null;
+
+    /// <summary>The room of its disk. Null outside a node, and on a node without a reserve.</summary>
+    internal DirectorySpace? Space { get; init; }
+
     /// <summary>Called before batches are cut that may have been acknowledged. Any thread.</summary>
     internal Action<LogCut>? Cutting { get; init; }
 
-    /// <summary>Called when a truncation has moved the recovery point back, before anything is appended.</summary>
+    /// <summary>Called when a truncation has moved the recovery point back.</summary>
     internal Action<PartitionLog>? RecoveryPointLowered { get; init; }
 }

@@ -157,8 +157,8 @@ internal sealed class LogReader(LogState log)
 
     private bool MaySendFromFile(in LogSlice slice)
     {
-        if (slice is not { File: IOsFile file, Lease: { } segment }
-            || slice.File.Length < slice.Position + slice.Length)
+        if (slice.Lease is not { } segment || FileWrapper.OsFileOf(segment.File) is not { } file
+            || segment.File.Length < slice.Position + slice.Length)
         {
             return false;
         }

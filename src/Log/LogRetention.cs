@@ -1,10 +1,21 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Segments;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log;
 
 /// <summary>Removes records from the start of a log. On the owner's strand.</summary>
 internal sealed class LogRetention(LogState log, LogAppender appender, LogFlusher flusher)
 {
+    private const long MaxAheadMs = 86_400_000;
+
+    private static readonly ConditionKind Blocked = new(
+        "retention-blocked", "A record with a time in the future stops the retention of a log",
+        "Check the clocks of its producer and of the brokers. 'kraftsharp topics delete-records' removes the record.")
+    {
+        PatienceMs = 0,
+    };
+
     public bool AdvanceLogStartOffset(long offset)
     {
         log.ThrowIfOffline();
@@ -14,6 +25,11 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         }
 
         MoveStart(offset);
+        if (log.OpenOptions.Space?.IsLow == true)
+        {
+            DeleteSegmentsBelowLogStart();
+        }
+
         return true;
     }
 
@@ -46,6 +62,10 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
             count += Report(DeleteOldest(old), "retention.ms=", options.RetentionMs);
             int excess = CountExcess(options.RetentionBytes);
             count += Report(DeleteOldest(excess), "retention.bytes=", options.RetentionBytes);
+            if (nowMs != TimeExtensions.NothingExpiresMs)
+            {
+                ReportFutureTime(nowMs);
+            }
         }
 
         return count;
@@ -73,7 +93,29 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
             count++;
         }
 
-        return DeleteOldest(count);
+        // Kafka keeps the active segment until a write closes it. On a full disk, none does.
+        bool isEmptied = log.OpenOptions.IsReplica && log.StartOffset >= log.EndOffset
+            && log.Segments.All is [.., { SizeBytes: > 0 }];
+        return DeleteOldest(isEmptied ? log.Segments.All.Length : count);
+    }
+
+    /// <summary>Reports an oldest segment that stays because of a wrong time, with all later ones behind it.</summary>
+    private void ReportFutureTime(long nowMs)
+    {
+        string name = $"{log.OpenOptions.TopicPartition}";
+        if (log.Options.RetentionMs < 0 || log.Segments.All is not [var oldest, var next, ..]
+            || oldest.MaxTimestampMs - nowMs < MaxAheadMs)
+        {
+            log.OpenOptions.Conditions?.Clear(Blocked, name);
+            return;
+        }
+
+        log.OpenOptions.Conditions?.Raise(Blocked, name, new(
+            $"{name}: a record below offset {next.BaseOffset} has a time that is "
+            + $"{(oldest.MaxTimestampMs - nowMs) / MaxAheadMs} day(s) ahead")
+        {
+            IsGone = () => log.IsClosed || log.StartOffset >= next.BaseOffset || !log.Options.IsDeleted,
+        });
     }
 
     /// <summary>Applies local retention to the segments that have a recorded copy.</summary>
@@ -181,7 +223,7 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
 
     private void DropFiles(int count)
     {
-        log.Segments.Drop(log.Segments.All[..count], log.Options.FileDeleteDelayMs);
+        log.Segments.Drop(log.Segments.All[..count], log.DeleteDelayMs);
         log.Snapshots.DeleteBefore(log.Segments.All[0].BaseOffset);
     }
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
@@ -23,7 +24,7 @@ internal sealed class LogState
         Segments = new SegmentList(
             openOptions.Storage, openOptions.Time, openOptions.Conditions, openOptions.Directory, [.. loaded.Segments])
         {
-            Manifest = openOptions.Damaged is null
+            Manifest = !openOptions.IsReplica
                 ? null
                 : new SegmentManifest(openOptions.Storage, openOptions.Directory, () => CleanedTo),
         };
@@ -37,6 +38,7 @@ internal sealed class LogState
         FirstLocalOffset = loaded.Segments[0].BaseOffset;
         SetHighWatermark(openOptions.HighWatermark);
         UnconfirmedEnd = Math.Min(openOptions.UnconfirmedEnd, EndOffset);
+        Compaction = CleanedTo >= 0 ? (Math.Min(CleanedTo, EndOffset), EndOffset) : default;
         Damage = loaded.Damage;
         Damage.Log = this;
     }
@@ -78,6 +80,16 @@ internal sealed class LogState
 
     public long CleanedTo { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>The offset below which a cleaner may have removed records, here or on a leader that sent them, and the
+    /// high watermark up to which that cleaner knew the ends of transactions. On the owner's strand.</summary>
+    public (long End, long HighWatermark) Compaction { get; set; }
+
+    /// <summary>True from the moment that a cut keeps records until the log no longer has them.</summary>
+    public bool IsCutting { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>The time for which the files of dropped segments stay. A full disk cannot wait.</summary>
+    public long DeleteDelayMs => OpenOptions.Space?.IsLow == true ? 0 : Options.FileDeleteDelayMs;
+
     public long LastStableOffset => Math.Min(HighWatermark, Volatile.Read(ref _firstUnstableOffset));
 
     public Uuid TopicId => _owner.TopicId;
@@ -90,9 +102,40 @@ internal sealed class LogState
 
     public bool IsOffline => Failure is not null;
 
-    public LogSegment CreateSegment(long baseOffset) => LogSegment.Create(
-        OpenOptions.Storage, Directory, baseOffset, Options.PreallocatedBytes, NowMs(),
-        LogLoader.Jitter(Options, OpenOptions.Random));
+    public LogSegment CreateSegment(long baseOffset)
+    {
+        RestoreFolder();
+        return LogSegment.Create(
+            OpenOptions.Storage, Directory, baseOffset, Options.PreallocatedBytes, NowMs(),
+            LogLoader.Jitter(Options, OpenOptions.Random));
+    }
+
+    /// <summary>Creates the folder again if someone has removed it from a log directory that is still there. All
+    /// segments are then damaged, and their repair can read the files that are still open.</summary>
+    /// <returns>True if the folder was gone.</returns>
+    public bool RestoreFolder()
+    {
+        IStorage storage = OpenOptions.Storage;
+        if (!OpenOptions.IsReplica || IsClosed || storage.DirectoryExists(Directory)
+            || !storage.FileExists($"{Directory[..Directory.LastIndexOf('/')]}/{OffsetCheckpoint.HighWatermarks}"))
+        {
+            return false;
+        }
+
+        storage.CreateDirectory(Directory);
+        PartitionMetadata.Write(storage, Directory, TopicId, isDurable: true);
+        Epochs.Replace([.. Epochs.Entries]);
+        Segments.IsDirectoryDirty = true;
+        foreach (LogSegment segment in Segments.All)
+        {
+            Damage.NoteUnreadable(segment, segment.Version, new BatchLocation(segment.SizeBytes, segment.BaseOffset));
+        }
+
+        return true;
+    }
+
+    public void NoteCompaction(long end, long highWatermark) =>
+        Compaction = (Math.Max(Compaction.End, end), Math.Max(Compaction.HighWatermark, highWatermark));
 
     public void OnRecoveryPointLowered() => OpenOptions.RecoveryPointLowered?.Invoke(_owner);
 
@@ -137,7 +180,8 @@ internal sealed class LogState
         {
             return change();
         }
-        catch (StorageException error) when (error.Kind != StorageErrorKind.Damaged)
+        catch (StorageException error)
+            when (error.Kind is not (StorageErrorKind.Damaged or StorageErrorKind.Postponed))
         {
             Fail(error);
             throw;

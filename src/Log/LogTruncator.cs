@@ -7,7 +7,7 @@ namespace KRaftSharp.Log;
 /// <summary>Removes records from the end of a log. On the owner's strand.</summary>
 internal sealed class LogTruncator(LogState log, LogFlusher flusher)
 {
-    public bool TruncateTo(long offset) => log.Guard(() =>
+    public bool TruncateTo(long offset, OwnCut? own = null) => log.Guard(() =>
     {
         if (offset >= log.EndOffset)
         {
@@ -19,7 +19,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         if (offset < log.Segments.All[0].BaseOffset)
         {
             // A tiered log must not raise its start: as leader it would delete the store's records below it.
-            TruncateFully(Math.Min(offset, log.StartOffset), null);
+            TruncateFully(Math.Min(offset, log.StartOffset), null, own);
             return true;
         }
 
@@ -47,24 +47,27 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
             if (scanner.MoveNext())
             {
                 end = Math.Min(offset, scanner.BaseOffset);
-                end = end < log.UnconfirmedEnd ? WithoutGap(segment, position, end) : end;
+                end = own is not null || end < log.UnconfirmedEnd ? WithoutGap(segment, position, end) : end;
                 tail = new SegmentTail(segment.File, position, segment.SizeBytes, scanner.BaseOffset);
             }
         }
 
-        if (MayBeCommitted(end))
+        bool keeps = own?.Keeps ?? MayBeCommitted(end);
+        if (keeps && last == 0 && position == 0 && !log.HasRemoteRecords)
         {
-            if (last == 0 && position == 0 && !log.HasRemoteRecords)
-            {
-                TruncateFully(end, null); // keeps the files without a copy
-                return true;
-            }
+            TruncateFully(end, null, own); // keeps the files without a copy
+            return true;
+        }
 
-            Keep(end, tail, log.Segments.All[(last + 1)..]);
+        LogSegment[] later = log.Segments.All[(last + 1)..];
+        LowerRecoveryPoint(end);
+        if (keeps)
+        {
+            Keep(end, tail, later, own);
         }
 
         EndAt(end);
-        log.Segments.Drop(log.Segments.All[(last + 1)..], log.Options.FileDeleteDelayMs);
+        log.Segments.Drop(later, own is null ? log.DeleteDelayMs : 0);
         segment.TruncateTo(position, end, log.Options.IndexIntervalBytes);
         // Without this flush, a power loss could mix truncated bytes with the new ones.
         segment.File.Flush();
@@ -73,9 +76,32 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         return true;
     });
 
+    /// <summary>Removes the records from an offset on, or all of them, to fetch them again.</summary>
+    public void GiveUp(long offset, OwnCut cut) => log.Guard(() =>
+    {
+        long committed = log.HighWatermark;
+        log.RestoreFolder();
+        if (offset > log.LocalStartOffset)
+        {
+            TruncateTo(Math.Min(offset, log.EndOffset - 1), cut);
+        }
+        else
+        {
+            TruncateFully(log.StartOffset, null, cut);
+        }
+
+        log.Damage.Forget(static range => range.Kind is DamageKind.Differs or DamageKind.Unproven);
+        if (log.EndOffset < committed)
+        {
+            log.Damage.NoteLoss(new(DamageKind.LostEnd, log.Segments.Active.BaseOffset, log.EndOffset, committed));
+        }
+
+        return 0;
+    });
+
     public void TruncateFullyAndStartAt(long offset, long? highWatermark = null) => log.Guard(() =>
     {
-        TruncateFully(offset, highWatermark);
+        TruncateFully(offset, highWatermark, own: null);
         return 0;
     });
 
@@ -93,7 +119,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         EpochFiles.Write(log.OpenOptions.Storage, log.Directory, log.Epochs.TakeChanges()!, isTiered: true);
 
         (log.FirstLocalOffset, log.Tiered) = (offset, null);
-        log.Segments.Reset(() => log.CreateSegment(offset), log.Options.FileDeleteDelayMs);
+        log.Segments.Reset(() => log.CreateSegment(offset), log.DeleteDelayMs);
         flusher.SyncNamesIfDirty();
         log.Snapshots.DeleteBefore(offset);
         log.Snapshots.DeleteBeyond(offset);
@@ -108,10 +134,12 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
     });
 
     /// <summary>Replaces all files by an empty segment. The log's start and end offsets stay.</summary>
-    public void RestartFilesAt(long offset)
+    public void RestartFilesAt(long offset, long? deleteDelayMs = null)
     {
-        log.Segments.Reset(() => log.CreateSegment(offset), log.Options.FileDeleteDelayMs);
-        (log.FirstLocalOffset, log.Tiered) = (0, null);
+        LowerRecoveryPoint(offset);
+        log.Segments.Reset(() => log.CreateSegment(offset), deleteDelayMs ?? log.DeleteDelayMs);
+        (log.FirstLocalOffset, log.Tiered, log.Compaction) = (0, null, default);
+        log.IsCutting = false;
         log.Damage.OnTruncated(0);
         log.Epochs.Clear();
         log.CleanedTo = Math.Min(log.CleanedTo, offset);
@@ -146,16 +174,27 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         return Math.Min(end, Math.Max(kept, log.StartOffset));
     }
 
-    private void TruncateFully(long offset, long? highWatermark)
+    /// <summary>Comes before any bytes are removed. After a crash, they would otherwise count as flushed and lost.
+    /// </summary>
+    private void LowerRecoveryPoint(long end)
+    {
+        if (log.Recovery.Lower(end))
+        {
+            log.OnRecoveryPointLowered();
+        }
+    }
+
+    private void TruncateFully(long offset, long? highWatermark, OwnCut? own)
     {
         // A reset to a later offset follows the leader's log start: retention or a user has deleted these records.
-        if (offset < log.EndOffset && MayBeCommitted(log.StartOffset))
+        if (own?.Keeps ?? (offset < log.EndOffset && MayBeCommitted(log.StartOffset)))
         {
-            Keep(log.StartOffset, null, log.Segments.All);
+            LowerRecoveryPoint(offset);
+            Keep(log.StartOffset, null, log.Segments.All, own);
         }
 
         EndAt(Math.Min(offset, log.EndOffset));
-        RestartFilesAt(offset);
+        RestartFilesAt(offset, own is null ? null : 0);
         log.EndOffset = offset;
         log.StartOffset = offset;
         log.HighWatermark = Math.Clamp(highWatermark ?? offset, offset, offset);
@@ -166,17 +205,24 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
     private bool MayBeCommitted(long offset) => log.OpenOptions.Cutting is not null
         && Math.Max(offset, log.LocalStartOffset) < Math.Max(log.HighWatermark, log.UnconfirmedEnd);
 
-    private void Keep(long offset, SegmentTail? tail, LogSegment[] segments)
+    private void Keep(long offset, SegmentTail? tail, LogSegment[] segments, OwnCut? own)
     {
-        string reason = $"the leader lacks the records up to offset {log.EndOffset - 1}, and "
-            + (Math.Max(offset, log.LocalStartOffset) < log.HighWatermark
-                ? $"those below the high watermark {log.HighWatermark} were committed"
+        long committed = log.HighWatermark;
+        bool isCommitted = own is null && Math.Max(offset, log.LocalStartOffset) < committed;
+        string reason = own?.Reason ?? $"the leader lacks the records up to offset {log.EndOffset - 1}, and "
+            + (isCommitted
+                ? $"those below the high watermark {committed} were committed"
                 : "this node cannot tell after an unclean stop whether they were committed");
+        log.IsCutting = true;
+        log.Segments.WriteManifest(segments);
         log.OpenOptions.Cutting!(new LogCut(log.OpenOptions.TopicPartition, log.TopicId, log.Directory, reason)
         {
             LogStartOffset = log.StartOffset,
             Tail = tail,
             Segments = segments,
+            Committed = isCommitted && SegmentReader.DigestAt(log.Segments.All, committed - 1) is { } digest
+                ? (committed, digest)
+                : null,
         });
     }
 
@@ -198,16 +244,14 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
 
     private void FinishTruncation(long end)
     {
+        log.IsCutting = false;
         log.Segments.UpdateSize();
         log.Damage.OnTruncated(end);
         log.Tiered = log.Tiered?.CopiedEnd <= end && log.Tiered.HighestOffset < end ? log.Tiered : null;
         log.Epochs.TruncateFromEnd(end);
         log.CleanedTo = Math.Min(log.CleanedTo, end);
-        if (log.Recovery.Lower(end))
-        {
-            log.OnRecoveryPointLowered();
-        }
-
+        log.Compaction = (Math.Min(log.Compaction.End, end), Math.Min(log.Compaction.HighWatermark, end));
+        log.OnRecoveryPointLowered(); // for the other checkpoints
         if (log.Producers.WasUpdatedSince(end))
         {
             IReadOnlyList<EndedTransaction> ended = log.Producers.Unreplicated();

@@ -12,13 +12,31 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     // The default limit of a request. A log does not know its own limit before the metadata is read.
     private const int MaxBatchBytes = 100 * 1024 * 1024;
 
-    private SortedDictionary<long, (long Size, long? OffsetSum)> _listed = [];
+    private ListedSegments _listed = new();
+
+    /// <summary>Reads the manifest, and returns the files that contradict it, as a copy in two passes leaves them.
+    /// </summary>
+    public List<LogSegment> FindForeign(List<LogSegment> segments)
+    {
+        _listed = new SegmentManifest(openOptions.Storage, openOptions.Directory, () => openOptions.CleanedTo).Read();
+
+        // The manifest could be the old file itself. Then it would not fit the segments that it lists.
+        bool isCurrent = segments.Count(segment => ListedSize(segment) == segment.SizeBytes) == _listed.Closed.Count
+            && segments is [.., var last] && last.BaseOffset >= _listed.ActiveOffset;
+        List<LogSegment> foreign = [.. segments.SkipLast(1).Where((segment, i) => isCurrent
+            ? _listed.Excludes(segment.BaseOffset)
+            : segments[i + 1].BaseOffset <= openOptions.RecoveryPoint && HasMoreBatches(segment))];
+
+        // An operator may put back the file of a known hole.
+        foreign.RemoveAll(segment =>
+            damage.ReadStored().Any(range => range.Kind == DamageKind.Hole && range.Segment == segment.BaseOffset));
+        return foreign;
+    }
 
     /// <summary>Puts an empty segment in the place of each one that only the manifest still has.</summary>
     public void RestoreListed(List<LogSegment> segments, Func<long, LogSegment> create)
     {
-        _listed = new SegmentManifest(openOptions.Storage, openOptions.Directory, () => openOptions.CleanedTo).Read();
-        foreach (long offset in _listed.Keys.Except(segments.ConvertAll(static one => one.BaseOffset)).Reverse())
+        foreach (long offset in _listed.Closed.Keys.Except(segments.ConvertAll(static one => one.BaseOffset)).Reverse())
         {
             if (segments.FindIndex(segment => segment.BaseOffset > offset) is >= 0 and int next
                 && segments[next].BaseOffset > openOptions.LogStartOffset && !HasBatchFrom(segments, offset))
@@ -28,52 +46,59 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         }
     }
 
-    /// <summary>Returns the end that the log had at its clean shutdown, if the current batch is the last of its file
-    /// and would end there without a gap. Otherwise that checkpoint may be old, and limits nothing.</summary>
-    public long CleanEnd(BatchScanner batch, long expected, long fileBytes) =>
-        openOptions.HadCleanShutdown && batch.Position == fileBytes
-        && expected + batch.LastOffset - batch.BaseOffset + 1 == openOptions.RecoveryPoint
-            ? openOptions.RecoveryPoint
-            : long.MaxValue;
-
-    /// <summary>Writes the offset of the last batch again, if the batch before it and the end of the clean shutdown
-    /// agree on another one. No checksum covers it, so its records are intact, and may have no other copy.</summary>
-    public void RestoreLastOffset(LogSegment last)
+    /// <summary>Judges the last batch of a log, if it does not continue the one before it. No checksum covers its
+    /// offset, and no later batch can tell a gap from damage. So a checkpoint decides, or else the other replicas.
+    /// </summary>
+    /// <returns>True if the batch has got the expected offset again.</returns>
+    public bool JudgeLastBatch(IStorageFile file, BatchLocation at)
     {
-        (long at, long expected, long length) = (0, last.BaseOffset, last.File.Length);
-        using BatchScanner before = new(last.File, 0, length, checksCrc: true);
-        while (before.MoveNext() && before.Position < length)
+        // The scanner would refuse a negative offset.
+        byte[] bytes = new byte[RecordBatchLayout.LogOverhead];
+        long size = file.Read(bytes, at.Position) == bytes.Length
+            ? bytes.Length + (long)BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(RecordBatchLayout.LengthAt))
+            : 0;
+        bytes = new byte[size > 0 && size <= Math.Min(MaxBatchBytes, file.Length - at.Position) ? size : 0];
+        if (file.Read(bytes, at.Position) < bytes.Length || !RecordBatchView.TryParse(bytes, out RecordBatchView batch)
+            || !batch.IsCrcValid() || batch.BaseOffset == at.Offset || batch.NextOffset == openOptions.RecoveryPoint)
         {
-            (at, expected) = (before.Position, before.LastOffset + 1);
+            return false;
         }
 
-        // The scanner would refuse a negative offset.
-        byte[] bytes = new byte[length - at <= MaxBatchBytes ? length - at : 0];
-        if (openOptions.HadCleanShutdown && last.File.Read(bytes, at) == bytes.Length
-            && RecordBatchView.TryParse(bytes, out RecordBatchView batch) && batch.SizeInBytes == bytes.Length
-            && batch.IsCrcValid() && batch.BaseOffset != expected
-            && expected + batch.LastOffsetDelta + 1 == openOptions.RecoveryPoint)
+        long end = at.Offset + batch.LastOffsetDelta + 1;
+        bool isUnclean = openOptions is { IsReplica: true, HadCleanShutdown: false };
+        if (isUnclean)
         {
-            openOptions.Warn?.Invoke($"{last.File.Path}: the last batch has the damaged offset {batch.BaseOffset}, "
-                + $"and gets its offset {expected} again. No record is lost. Check the disk.");
-            BinaryPrimitives.WriteInt64BigEndian(bytes, expected);
-            last.File.Write(bytes.AsSpan(0, sizeof(long)), at);
-            last.File.Flush();
+            damage.NoteDoubt(DamageKind.Unproven, at.Offset, end);
         }
+
+        if (at.Position + size < file.Length || !(openOptions.HadCleanShutdown || isUnclean)
+            || (end != openOptions.RecoveryPoint && !(isUnclean && end == openOptions.HighWatermark)))
+        {
+            return false;
+        }
+
+        openOptions.Warn?.Invoke($"{file.Path}: the last batch has the damaged offset {batch.BaseOffset}, "
+            + $"and gets its offset {at.Offset} again. No record is lost. Check the disk.");
+        BinaryPrimitives.WriteInt64BigEndian(bytes, at.Offset);
+        file.Write(bytes.AsSpan(0, sizeof(long)), at.Position);
+        file.Flush();
+        return true;
     }
 
     /// <summary>True if the last segment ends elsewhere than at the clean shutdown. Only a scan shows whether that
-    /// checkpoint is old or an offset has changed; see <see cref="CleanEnd"/>.</summary>
+    /// checkpoint is old or an offset has changed.</summary>
     public bool MissesCleanEnd(LogSegment last) => openOptions.HadCleanShutdown
         && openOptions.RecoveryPoint > last.BaseOffset && last.NextOffset != openOptions.RecoveryPoint;
 
-    public bool IsShortened(LogSegment segment) =>
-        segment.SizeBytes < _listed.GetValueOrDefault(segment.BaseOffset).Size;
+    public bool IsShortened(LogSegment segment) => segment.SizeBytes < ListedSize(segment);
+
+    /// <summary>Notes the size of a file that a shorter copy replaces, also if no manifest has it.</summary>
+    public void ExpectSize(LogSegment old) => _listed.Closed[old.BaseOffset] = (old.SizeBytes, null);
 
     /// <summary>Gives a closed segment the sum that it had when it was written.</summary>
     public void RestoreOffsetSum(LogSegment segment)
     {
-        if (_listed.GetValueOrDefault(segment.BaseOffset) is (long size, long sum) && size == segment.SizeBytes)
+        if (_listed.Closed.GetValueOrDefault(segment.BaseOffset) is (long size, long sum) && size == segment.SizeBytes)
         {
             segment.OffsetSum = sum;
         }
@@ -96,6 +121,12 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         {
             damage.NoteLoss(new DamagedRange(DamageKind.Hole, segment.BaseOffset, segment.NextOffset, limitOffset));
         }
+        else if (openOptions.IsReplica && LogCut.TailAt(segment.File, segment.SizeBytes) is { } rest)
+        {
+            // Two files claim these offsets, and either may be the old one.
+            damage.HasNewLoss = true;
+            damage.NoteDoubt(DamageKind.Differs, limitOffset, Math.Max(limitOffset, rest.BaseOffset) + 1);
+        }
     }
 
     /// <summary>Finds segments of which only the index is left. A crash during a deletion leaves such files too.
@@ -114,12 +145,13 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         }
     }
 
-    /// <summary>Finds an end that was removed after a clean shutdown, or cut at known damage.</summary>
+    /// <summary>Finds a flushed end that is gone, or an end that was cut at known damage.</summary>
     public void CheckEnd(LogSegment last)
     {
         long end = last.NextOffset;
-        DamagedRange? cut = Array.FindLast(damage.Ranges, range => range.FirstOffset >= end);
-        if (cut is not null || (openOptions.HadCleanShutdown && end < openOptions.RecoveryPoint))
+        DamagedRange? cut = Array.FindLast(damage.Ranges, range => range.IsOfSegment && range.FirstOffset >= end);
+        if (cut is not null || ((openOptions.HadCleanShutdown || openOptions.IsReplica)
+            && end < openOptions.RecoveryPoint))
         {
             damage.NoteLoss(new DamagedRange(
                 DamageKind.LostEnd, last.BaseOffset, end, Math.Max(cut?.EndOffset ?? 0, openOptions.RecoveryPoint)));
@@ -137,6 +169,29 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         }
 
         return isWhole;
+    }
+
+    private long? ListedSize(LogSegment segment) =>
+        _listed.Closed.TryGetValue(segment.BaseOffset, out var listed) ? listed.Size : null;
+
+    /// <summary>True if intact batches reach beyond the listed size. Other bytes there are only cut off.</summary>
+    private bool HasMoreBatches(LogSegment segment)
+    {
+        if (ListedSize(segment) is not { } size || segment.SizeBytes <= size)
+        {
+            return false;
+        }
+
+        using BatchScanner scanner = new(segment.File, 0, segment.SizeBytes, checksCrc: true);
+        while (scanner.MoveNext())
+        {
+            if (scanner.Position > size)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private static bool HasBatchFrom(List<LogSegment> segments, long offset)

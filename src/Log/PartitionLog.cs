@@ -101,6 +101,13 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The known damage, in offset order. The rest of the log stays in service. Any thread.</summary>
     public IReadOnlyList<DamagedRange> Damage => _state.Damage.Ranges;
 
+    /// <summary>The offsets from which a comparison must clear this replica before it joins the ISR, or null. Any
+    /// thread.</summary>
+    public DamagedRange? Doubt => _state.Damage.Doubt;
+
+    /// <summary>Null unless a repair has failed. Any thread.</summary>
+    public RepairObstacle? Obstacle { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public LeaderEpochCache Epochs => _state.Epochs;
 
     public FlushMarker FlushMarker { get; }
@@ -241,8 +248,14 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Removes everything from <paramref name="offset"/> on. Returns false when there is nothing.</summary>
     /// <remarks>A batch that spans the offset is removed entirely, and the log then ends at its base offset. A log
     /// of a log manager first keeps the removed part as a stray log if it may have been committed.</remarks>
-    /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
-    public bool TruncateTo(long offset) => _truncator.TruncateTo(offset);
+    /// <exception cref="StorageException">The disk failed, and the log is offline. Or the cut is
+    /// <see cref="StorageErrorKind.Postponed"/>.</exception>
+    public bool TruncateTo(long offset, OwnCut? own = null) => _truncator.TruncateTo(offset, own);
+
+    /// <summary>Removes the records from an offset on, so that the replica fetches them again. It must not be in the
+    /// ISR. Until they are back, they count as a lost end.</summary>
+    /// <inheritdoc cref="TruncateTo" path="/exception"/>
+    public void GiveUp(long offset, OwnCut cut) => _truncator.GiveUp(offset, cut);
 
     /// <summary>Removes everything and starts at <paramref name="offset"/>.</summary>
     /// <remarks>An offset at or beyond the log end declares all records deleted. A lower one is a cut, as in

@@ -24,7 +24,7 @@ public sealed class SecondWriterCheck(PartitionLog log)
         LogSegment active = log.Segments[^1];
         IStorage storage = log.State.OpenOptions.Storage;
         string path = SegmentFiles.Path(log.Directory, active.BaseOffset, SegmentFiles.OffsetIndex);
-        if (active.File is not IOsFile || !storage.FileExists(path))
+        if (FileWrapper.OsFileOf(active.File) is null || !storage.FileExists(path))
         {
             return false;
         }

@@ -56,7 +56,8 @@ public static class TieredLog
             ProducerSnapshot = snapshot,
             EpochFile = LeaderEpochCache.Format(epochs),
             HasUnseenDamage = log.Damage.Any(range =>
-                range.Kind is DamageKind.Hole or DamageKind.Moved && range.Overlaps(segment.BaseOffset, next)),
+                range.Kind is DamageKind.Hole or DamageKind.Moved or DamageKind.Differs
+                && range.Overlaps(segment.BaseOffset, next)),
             Indexer = new(log.State.OpenOptions.Storage, segment, log.Options.IndexIntervalBytes),
             Damaged = place => log.State.Damage.NoteUnreadable(segment, version, place),
         };

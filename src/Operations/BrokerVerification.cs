@@ -13,6 +13,9 @@ internal sealed class BrokerVerification(int broker, IReadOnlyList<TopicPartitio
 
     public int Broker => broker;
 
+    /// <summary>Those of the partitions that have other replicas.</summary>
+    public IReadOnlyList<TopicPartition> Replicated { get; init; } = [];
+
     public int ReplicaCount => partitions.Count;
 
     /// <summary>The broker's last response. Any thread.</summary>
@@ -43,8 +46,10 @@ internal sealed class BrokerVerification(int broker, IReadOnlyList<TopicPartitio
         }
     }
 
-    private void Skip(string cause) => Findings =
-        [.. partitions.Select(one => new Finding(new(one.Topic, one.Partition), FindingKind.Unverified, cause))];
+    private static IEnumerable<Finding> Each(IEnumerable<TopicPartition> all, FindingKind kind, string cause) =>
+        all.Select(one => new Finding(new(one.Topic, one.Partition), kind, cause));
+
+    private void Skip(string cause) => Findings = [.. Each(partitions, FindingKind.Unverified, cause)];
 
     /// <summary>Returns true for the last response.</summary>
     private bool Take(VerifyResultData? response)
@@ -60,7 +65,14 @@ internal sealed class BrokerVerification(int broker, IReadOnlyList<TopicPartitio
         _progress = response;
         Findings = response.Findings.ConvertAll(one => new Finding(
             new(one.Topic, one.PartitionIndex),
-            Enum.IsDefined((FindingKind)one.Kind) ? (FindingKind)one.Kind : FindingKind.Unverified, one.Description));
+            Enum.IsDefined((FindingKind)one.Kind) ? (FindingKind)one.Kind : FindingKind.Unverified, one.Description,
+            one.BrokerId < 0 ? null : one.BrokerId));
+        if (response is { IsDone: true, Compares: false })
+        {
+            string cause = $"broker {broker} was not compared, because it runs Apache Kafka or an older release";
+            Findings = [.. Findings, .. Each(Replicated, FindingKind.Uncompared, cause)];
+        }
+
         return response.IsDone;
     }
 }

@@ -12,6 +12,9 @@ internal static partial class RepairLogMessages
     [LoggerMessage(4362, LogLevel.Warning, "{Partition}: the repair waits, because {Obstacle}")]
     public static partial void Waits(ILogger logger, TopicPartition partition, string obstacle);
 
+    [LoggerMessage(4364, LogLevel.Warning, "{Partition}: fetches the records from offset {First} on again: {Reason}")]
+    public static partial void Renews(ILogger logger, TopicPartition partition, long first, string reason);
+
     [LoggerMessage(4363, LogLevel.Warning, "{Partition}: gave up offsets {First} to {Last} at an operator's request")]
     public static partial void GaveUp(ILogger logger, TopicPartition partition, long first, long last);
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Integrity.Comparing;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
@@ -10,4 +11,4 @@ namespace KRaftSharp.Broker.Integrity;
 /// <param name="OnStorageError">Takes a failed log directory offline. Any other error ends the node.</param>
 internal sealed record RepairServices(
     ReplicaManager Replicas, LogManager Logs, BrokerRequests Brokers, Func<Partition, Task<bool>> WithdrawAsync,
-    Action<Exception> OnStorageError);
+    Action<Exception> OnStorageError, DigestClient Digests);

@@ -1,71 +1,143 @@
-using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Integrity;
+using KRaftSharp.Log.Integrity.Comparing;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>Takes one damaged replica out of the ISR, repairs its log from the other replicas, and serves it again.
-/// </summary>
-/// <remarks>It fetches as a consumer does, which followers serve too (KIP-392). So the copy needs neither a new leader
-/// nor one replica that is whole.</remarks>
+/// <summary>Takes one damaged replica out of the ISR, repairs its log from the other copies, and serves it again. It
+/// rewrites the damaged segments if it can, and leaves the rest to a <see cref="ReplicaRenewal"/>.</summary>
 internal sealed class ReplicaRepair(Partition partition, RepairServices services, SlicePacer pacer)
 {
+    /// <summary>The repaired log gets its role from the metadata, which should have the new leader by then.</summary>
+    public static readonly TimeSpan MetadataDelay = TimeSpan.FromMilliseconds(100);
+
     private const int FirstPauseMs = 500;
     private const int MaxPauseMs = 10_000;
-    private static readonly TimeSpan MetadataDelay = TimeSpan.FromMilliseconds(100);
+
+    // An attempt can read whole logs on several brokers.
+    private const int PausePerWork = 10;
 
     private readonly ReplicaManager _replicas = services.Replicas;
+    private readonly PartitionLog _log = partition.Log;
     private readonly LogRepair _repair = new(partition.Log, services.Logs);
+    private readonly RepairSources _sources = new(partition, services, pacer);
+    private readonly ReplicaRenewal _renewal = new(partition, services, pacer);
+    private volatile DamagedRange[] _tried = [];
     private int _pauseMs = FirstPauseMs;
     private long _nextAttemptMs = long.MinValue;
-    private string? _obstacle;
 
-    public bool IsDue => _replicas.Time.MonotonicMs() >= _nextAttemptMs;
+    public bool IsDue => _replicas.Time.MonotonicMs() >= _nextAttemptMs || HasNewDamage || HasJoinedTooEarly;
+
+    /// <summary>True if no attempt has ended since the damage has changed. Any thread.</summary>
+    public bool HasNewDamage => !_tried.SequenceEqual(_log.Damage);
+
+    /// <summary>The offsets that an accepted loss would give up, if no copy of them exists. Any thread.</summary>
+    public IReadOnlyList<(long First, long End)>? Unavailable { get; private set; }
+
+    /// <summary>The offsets that the last attempt has given up.</summary>
+    public List<(long First, long End)> GivenUp { get; private set; } = [];
 
     private int BrokerId => _replicas.Options.BrokerId;
 
-    /// <summary>Makes one attempt. Returns the reason why damage is left, if that is known.</summary>
-    public async Task<string?> AttemptAsync(bool acceptsLoss)
+    // A fetch that was delayed in the network can show the leader the end of the copy that was given up.
+    private bool HasJoinedTooEarly =>
+        _log.LogEndOffset < _renewal.CommittedEnd && partition.View.Isr.Contains(BrokerId) && Has(DamageKind.LostEnd);
+
+    /// <summary>Makes one attempt, and leaves its obstacle in the log.</summary>
+    public async Task AttemptAsync(bool acceptsLoss)
     {
-        string? obstacle;
+        (long readBeforeMs, DamagedRange[] damage) = (_renewal.ReadingMs, [.. _log.Damage]);
+        RepairObstacle? obstacle;
+        GivenUp = [];
         try
         {
-            await RepairAsync(acceptsLoss);
-            obstacle = _repair.Obstacle;
+            obstacle = await RepairAsync(acceptsLoss);
         }
         catch (StorageException error)
         {
             // The log is unchanged, or has reported its failure. The folder may just have been deleted.
-            obstacle = $"the copy cannot be written: {error.Message}";
+            obstacle = new($"the copy cannot be written: {error.Message}");
         }
 
-        if (obstacle is not null && obstacle != _obstacle && !pacer.IsStopped)
+        if (obstacle is not null && obstacle.Reason != _log.Obstacle?.Reason && !pacer.IsStopped)
         {
-            RepairLogMessages.Waits(_replicas.Logger, partition.TopicPartition, obstacle);
+            RepairLogMessages.Waits(_replicas.Logger, partition.TopicPartition, obstacle.Reason);
         }
 
-        _nextAttemptMs = _replicas.Time.MonotonicMs() + _pauseMs;
-        _pauseMs = Math.Min(2 * _pauseMs, MaxPauseMs);
-        return _obstacle = obstacle;
+        long workMs = _renewal.ReadingMs - readBeforeMs;
+        _nextAttemptMs = _replicas.Time.MonotonicMs()
+            + (obstacle is null ? workMs : Math.Max(_pauseMs, PausePerWork * workMs));
+        _pauseMs = obstacle is null ? FirstPauseMs : Math.Min(2 * _pauseMs, MaxPauseMs);
+        (_log.Obstacle, _tried) = (obstacle, damage);
     }
 
-    private async Task RepairAsync(bool acceptsLoss)
+    private bool Has(DamageKind kind) => _log.Damage.Any(range => range.Kind == kind);
+
+    private async Task<RepairObstacle?> RepairAsync(bool acceptsLoss)
+    {
+        if (acceptsLoss)
+        {
+            Report(_log.Damage.Where(IsLostEnd).Select(static range => (range.FirstOffset, range.EndOffset)));
+            _log.Forget(DamageKind.LostEnd);
+        }
+
+        if (_log.Damage.Any(static range => range.IsOfSegment))
+        {
+            return await RewriteOrRenewAsync(acceptsLoss);
+        }
+
+        Unavailable = null;
+        if (Has(DamageKind.Differs) || partition.Fitness.AwaitsProof)
+        {
+            return await _renewal.DecideAsync(acceptsLoss) is { } reason ? new(reason) : null;
+        }
+
+        if (HasJoinedTooEarly)
+        {
+            await StepBackAsync(StepBackCause.UnreadableEnd, holder: null);
+        }
+
+        partition.Fitness.SetDamage(null);
+        return partition.View.IsLeader && Has(DamageKind.LostEnd)
+            ? new("no replica can send the end of the leader's log again", IsLoss: true)
+            : null;
+    }
+
+    private async Task<RepairObstacle?> RewriteOrRenewAsync(bool acceptsLoss)
+    {
+        await RewriteAsync(acceptsLoss);
+
+        // One failure can be chance, and a renewal copies far more.
+        bool isStuck = _log.Obstacle is not null && !_repair.AwaitsSource && !acceptsLoss;
+        if (_repair.Obstacle is not { } reason || _log.IsClosed || (isStuck && await _renewal.ReplaceDamagedAsync()))
+        {
+            return null;
+        }
+
+        ReplicaView view = partition.View;
+        if (!_repair.LacksCopy || _repair.AwaitsSource)
+        {
+            Unavailable = null;
+        }
+        else if (Unavailable is null || HasNewDamage || reason != _log.Obstacle?.Reason)
+        {
+            Unavailable = await new LogRepair(_log, services.Logs)
+                .RehearseLossAsync(_sources.In(view), view.Isr.Contains(BrokerId), pacer);
+        }
+
+        return new RepairObstacle(reason, IsLoss: _repair.LacksCopy && view.IsLeader);
+    }
+
+    private async Task RewriteAsync(bool acceptsLoss)
     {
         ReplicaView view = partition.View;
-        bool isPossible = await _repair.PlanAsync(
-            view.Replicas.Where(id => id != BrokerId)
-                .Select(id => new RepairSource(id, view.Isr.Contains(id), offset => FetchAsync(id, offset))),
-            view.Isr.Contains(BrokerId),
-            acceptsLoss);
+        bool isPossible = await _repair.PlanAsync(_sources.In(view), view.Isr.Contains(BrokerId), acceptsLoss);
 
         // Only records that another replica has really sent are a reason to step back.
         if (isPossible && _repair.Source is { IsInSync: true } source)
@@ -74,7 +146,7 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
         }
         else
         {
-            if (!isPossible && view.IsLeader && partition.Log.Damage.Any(BlocksFollowers))
+            if (!isPossible && view.IsLeader && _log.Damage.Any(BlocksFollowers))
             {
                 await StepBackAsync(StepBackCause.UnreadableEnd, holder: null);
             }
@@ -82,7 +154,7 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
             partition.Fitness.SetDamage(null);
         }
 
-        if (!isPossible || !await new CleanerTarget(partition.Log, partition.Post).RunAsync(
+        if (!isPossible || !await new CleanerTarget(_log, partition.Post).RunAsync(
             () => _repair.Prepare(bytes => partition.Space.HasRoom(SpaceUse.NewData, bytes))))
         {
             return;
@@ -106,26 +178,10 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
         }
     }
 
+    private static bool IsLostEnd(DamagedRange range) => range.Kind == DamageKind.LostEnd;
+
     /// <summary>True for records that can never be committed. Under another leader they are truncated.</summary>
-    private bool BlocksFollowers(DamagedRange range) =>
-        range.Kind != DamageKind.LostEnd && range.EndOffset > partition.HighWatermark;
-
-    private async Task<(ErrorCode, ReadOnlyMemory<byte>)> FetchAsync(int broker, long offset)
-    {
-        if (pacer.IsStopped || _replicas.Image.Cluster.Broker(broker) is not { IsFenced: false }
-            || !_replicas.Image.Topics.TryGet(partition.TopicId, out var topic))
-        {
-            return (ErrorCode.BrokerNotAvailable, default);
-        }
-
-        FetchRequest request = PeerMessages.Fetch(
-            topic, partition.TopicPartition.Partition, offset, _replicas.Options.ReplicaFetchMaxBytes);
-        request.ReplicaState.ReplicaId = FetchParameters.DebuggingConsumer;
-        return await services.Brokers.FetchAsync(broker, request) is { } response
-            && PeerMessages.DataOf(response) is var data
-                ? (data.ErrorCode, data.Records ?? default)
-                : (ErrorCode.NetworkException, default);
-    }
+    private bool BlocksFollowers(DamagedRange range) => range.IsOfSegment && range.EndOffset > partition.HighWatermark;
 
     /// <summary>Asks to leave the ISR. If the controller refuses, the repair goes on all the same.</summary>
     private async Task StepBackAsync(StepBackCause cause, int? holder)
@@ -133,7 +189,6 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
         partition.Fitness.SetDamage(cause, holder);
         if (await services.WithdrawAsync(partition))
         {
-            // The repaired log gets its role from the metadata, which should have the new leader by then.
             await pacer.WaitAsync(MetadataDelay);
         }
     }
@@ -145,10 +200,11 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
             await pacer.NextSliceAsync(0);
             if (await _repair.SwapAsync() is { } gone)
             {
+                Report(_repair.Lost);
                 Report(gone);
             }
         }
-        catch (StorageException error) when (partition.Log.IsClosed)
+        catch (StorageException error) when (_log.IsClosed)
         {
             services.OnStorageError(error);
         }
@@ -158,11 +214,20 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
         }
     }
 
+    private void Report(IEnumerable<(long First, long End)> lost)
+    {
+        foreach ((long first, long end) in lost)
+        {
+            GivenUp.Add((first, end));
+            RepairLogMessages.GaveUp(_replicas.Logger, partition.TopicPartition, first, end - 1);
+        }
+    }
+
     private void Report(IReadOnlyList<DamagedRange> gone)
     {
-        foreach ((long first, long end) in _repair.Lost)
+        if (!_repair.Lost.Any())
         {
-            RepairLogMessages.GaveUp(_replicas.Logger, partition.TopicPartition, first, end - 1);
+            services.Logs.CountRepair();
         }
 
         foreach ((_, _, long first, long end) in gone)

@@ -13,11 +13,12 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
     private readonly SlicePacer _pacer = new(services.Replicas.Time);
-    private readonly Dictionary<Partition, ReplicaRepair> _repairs = [];
+    private readonly ConcurrentDictionary<Partition, ReplicaRepair> _repairs = new();
 
     // An operator's consent holds for one attempt, so that it never covers later damage.
     private readonly ConcurrentDictionary<PartitionLog, bool> _accepting = new();
-    private readonly ConcurrentDictionary<TopicPartition, string?> _obstacles = new();
+    private readonly ConcurrentDictionary<TopicPartition, List<(long First, long End)>> _givenUp = new();
+    private volatile Partition? _current;
     private Task _loop = Task.CompletedTask;
 
     public void Start() => _loop = RunAsync();
@@ -28,19 +29,24 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
         AcceptLossResultData result = new();
         foreach (TopicPartition name in request.Partitions.Select(index => new TopicPartition(request.Topic, index)))
         {
-            if (services.Logs.Get(name) is { Damage: [_, ..] damage } log)
+            if (request.Executes)
+            {
+                _givenUp.TryRemove(name, out _);
+            }
+
+            result.IsBusy |= _current is { } busy && busy.TopicPartition == name && _accepting.ContainsKey(busy.Log);
+            if (services.Logs.Get(name) is { Damage: [_, ..] } log)
             {
                 result.IsBusy |= (request.Executes && _accepting.TryAdd(log, true)) || _accepting.ContainsKey(log);
-                result.Ranges.AddRange(damage.Select(range => new AcceptLossResultData.Damage
-                {
-                    PartitionIndex = name.Partition,
-                    FirstOffset = range.FirstOffset,
-                    EndOffset = range.EndOffset,
-                    Obstacle = range.Kind == DamageKind.LostEnd
-                        ? "no leader has sent the end of the log again"
-                        : _obstacles.GetValueOrDefault(name) ?? "",
-                }));
+                Describe(log, result);
             }
+
+            result.GivenUp.AddRange(_givenUp.GetValueOrDefault(name, []).Select(lost => new AcceptLossResultData.Loss
+            {
+                PartitionIndex = name.Partition,
+                FirstOffset = lost.First,
+                EndOffset = lost.End,
+            }));
         }
 
         return result;
@@ -51,6 +57,40 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     {
         _pacer.Dispose();
         await _loop;
+    }
+
+    private static bool IsReady(Partition partition) =>
+        partition is { Fitness.IsHanging: false, View.Replicas.Count: > 0 };
+
+    /// <summary>Lists the offsets that would be lost where they are known, and else those that are suspected.</summary>
+    private void Describe(PartitionLog log, AcceptLossResultData result)
+    {
+        Partition? partition = services.Replicas.Get(log.TopicPartition);
+        ReplicaRepair? repair = partition is null ? null : _repairs.GetValueOrDefault(partition);
+
+        // The next attempt is worth waiting for, unless the repair of another log holds it up.
+        result.IsBusy |= partition is not null && IsReady(partition) && repair?.HasNewDamage != false
+            && (_current ?? partition) == partition;
+        IReadOnlyList<(long First, long End)> lost = repair?.Unavailable ?? [];
+        foreach ((long first, long end) in lost)
+        {
+            Add(first, end, $"no replica has an intact copy of offset {first}");
+        }
+
+        foreach (DamagedRange range in log.Damage.Where(range => lost.Count == 0 || !range.IsOfSegment))
+        {
+            Add(range.FirstOffset, range.EndOffset, range.Kind == DamageKind.LostEnd
+                ? "no leader has sent the end of the log again"
+                : log.Obstacle?.Reason ?? "");
+        }
+
+        void Add(long first, long end, string obstacle) => result.Ranges.Add(new AcceptLossResultData.Damage
+        {
+            PartitionIndex = log.TopicPartition.Partition,
+            FirstOffset = first,
+            EndOffset = end,
+            Obstacle = obstacle,
+        });
     }
 
     private async Task RunAsync()
@@ -74,35 +114,36 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     }
 
     private bool NeedsRepair(Partition partition) =>
-        partition.Log.Damage.Count > 0 && !_pacer.IsStopped
+        (partition.Log.Damage.Count > 0 || partition.Log.Doubt is not null) && !_pacer.IsStopped
         && services.Replicas.Get(partition.TopicPartition) == partition;
 
     private async Task AttemptAsync(Partition partition)
     {
-        if (!_repairs.TryGetValue(partition, out ReplicaRepair? repair))
-        {
-            _repairs[partition] = repair = new ReplicaRepair(partition, services, _pacer);
-        }
-
+        ReplicaRepair repair = _repairs.GetOrAdd(partition, one => new ReplicaRepair(one, services, _pacer));
         bool acceptsLoss = _accepting.ContainsKey(partition.Log);
-        if ((acceptsLoss || repair.IsDue) && partition is { Fitness.IsHanging: false, View.Replicas.Count: > 0 })
+        if ((acceptsLoss || repair.IsDue) && IsReady(partition))
         {
-            _obstacles[partition.TopicPartition] = await repair.AttemptAsync(acceptsLoss);
+            _current = partition;
+            await repair.AttemptAsync(acceptsLoss);
         }
 
         if (acceptsLoss)
         {
+            _givenUp[partition.TopicPartition] = repair.GivenUp;
             _accepting.TryRemove(partition.Log, out _);
         }
+
+        _current = null;
     }
 
     private void ForgetEnded()
     {
-        foreach (Partition partition in _repairs.Keys.Where(partition => !NeedsRepair(partition)))
+        foreach (Partition partition in _repairs.Keys.Where(partition => !NeedsRepair(partition))
+            .OrderBy(static partition => partition.TopicPartition))
         {
             partition.Fitness.SetDamage(null);
-            _repairs.Remove(partition);
-            _obstacles.TryRemove(partition.TopicPartition, out _);
+            partition.Log.Obstacle = null;
+            _repairs.TryRemove(partition, out _);
         }
 
         foreach (PartitionLog log in _accepting.Keys.Where(static log => log.IsClosed || log.Damage.Count == 0))

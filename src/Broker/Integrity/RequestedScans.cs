@@ -81,6 +81,7 @@ internal sealed class RequestedScans(ScanServices services, ScanLedger ledger)
 
         return new VerifyResultData
         {
+            Compares = true,
             IsDone = run.IsDone,
             DoneBytes = run.DoneBytes,
             TotalBytes = run.TotalBytes,
@@ -90,6 +91,7 @@ internal sealed class RequestedScans(ScanServices services, ScanLedger ledger)
                 PartitionIndex = one.Partition.Partition,
                 Kind = (sbyte)one.Kind,
                 Description = one.Description,
+                BrokerId = one.Broker ?? -1,
             }),
         };
     }

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Integrity.Comparing;
 using KRaftSharp.Log.Integrity;
 using KRaftSharp.Protocol.Topics;
 
@@ -13,6 +14,7 @@ internal sealed class ScanRun(
 
     private int _index;
     private LogVerification? _log;
+    private ReplicaAudit? _audit;
 
     public bool IsDone => _index == partitions.Length;
 
@@ -35,6 +37,11 @@ internal sealed class ScanRun(
     {
         await services.OtherThread;
         TopicPartition partition = partitions[_index];
+        if (_audit is not null)
+        {
+            return await CompareAsync(_audit);
+        }
+
         if ((_log ??= Open(partition)) is not { } check)
         {
             Findings.Add(new Finding(
@@ -51,11 +58,37 @@ internal sealed class ScanRun(
         if (check.IsDone || check.Log.IsClosed || check.Log.IsOffline)
         {
             // A log that has moved to another disk is checked there. A repair needs no second check.
-            _index += check.IsDone || check.HasFoundDamage ? 1 : 0;
+            _audit = check is { IsDone: true, HasFoundDamage: false } ? services.Audit(partition, Note) : null;
+            _index += _audit is null && (check.IsDone || check.HasFoundDamage) ? 1 : 0;
             (_log, Offset) = (null, 0);
         }
 
         return Math.Max(bytes, MinStepBytes);
+    }
+
+    private async Task<int> CompareAsync(ReplicaAudit audit)
+    {
+        int bytes = await audit.StepAsync();
+        await services.OtherThread;
+        DoneBytes += bytes;
+        if (audit.IsDone)
+        {
+            (_index, _audit) = (_index + 1, null);
+        }
+
+        return Math.Max(bytes, 1);
+    }
+
+    private void Note(Finding finding)
+    {
+        HasSkipped |= finding.Kind == FindingKind.Unverified;
+        Findings.Add(finding);
+
+        // A replica that differs notes that itself when it is told.
+        if (finding.Broker is null)
+        {
+            ledger.Add(finding);
+        }
     }
 
     private LogVerification? Open(TopicPartition partition)
@@ -70,11 +103,6 @@ internal sealed class ScanRun(
             ledger.ForgetDamage(partition);
         }
 
-        return new LogVerification(target, Offset, finding =>
-        {
-            HasSkipped |= finding.Kind == FindingKind.Unverified;
-            Findings.Add(finding);
-            ledger.Add(finding);
-        });
+        return new LogVerification(target, Offset, Note);
     }
 }

@@ -1,6 +1,8 @@
+using KRaftSharp.Broker.Integrity.Comparing;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Directories;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Topics;
 using Microsoft.Extensions.Logging;
@@ -13,6 +15,10 @@ internal sealed record ScanServices(
     LogManager Logs, Func<TopicPartition, CleanerTarget?> Find, IStorage Storage, TimeProvider Time, ILogger Logger,
     ThreadSwitch OtherThread = default)
 {
+    /// <summary>Begins the comparison of a partition's replicas. Returns null if that is not up to this broker.
+    /// </summary>
+    public Func<TopicPartition, Action<Finding>, ReplicaAudit?> Audit { get; init; } = static (_, _) => null;
+
     /// <summary>The partitions that have a log here, in order.</summary>
     public IEnumerable<TopicPartition> Partitions => Logs.Logs.Select(static log => log.TopicPartition);
 }

@@ -100,7 +100,7 @@ internal sealed class BrokerRole
         _stalls = new StallPart(core, _replicas, () => Processor!.Pipelines);
         _repairs = new ReplicaRepairs(new RepairServices(
             _replicas, _logs, new BrokerRequests(core.Peers, "repair", RepairTimeout), _stalls.Monitor.WithdrawAsync,
-            _directories.HandleError));
+            _directories.HandleError, Scans.Digests));
         Processor = new RequestProcessor(NewTable(forwarder), environment.Time, core.RequestLogger)
         {
             OnFatalError = environment.OnFatalError,

@@ -1,7 +1,6 @@
 using System.Globalization;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Log.Cleaning;
-using KRaftSharp.Log.Space;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Metadata.Loading;
@@ -23,10 +22,7 @@ internal sealed class CleanerPart : IBrokerPart, IMetadataSubscriber
         {
             Time = core.Environment.Time,
             Targets = () => replicas.Partitions.Select(
-                static partition => new CleanerTarget(partition.Log, partition.Post)
-                {
-                    HasRoom = () => partition.Space.HasRoom(SpaceUse.Upkeep),
-                }),
+                static partition => new CleanerTarget(partition.Log, partition.Post)),
             WriteCheckpoint = directories.Logs.WriteCleanerCheckpoint,
             Options = OptionsOf(ConfigsImage.Empty),
             HashSecret = core.Environment.HashSecret,

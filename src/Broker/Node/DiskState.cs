@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
@@ -15,8 +16,14 @@ internal sealed record DiskState(
     string Path, bool IsOnline, long TotalBytes, long FreeBytes, bool IsFull = false,
     IReadOnlyList<DamagedLog>? Damaged = null)
 {
+    public const string InodeAdvice = "Delete files, such as a topic with many partitions. 'df -i' counts the inodes.";
+
     /// <summary>True while the directory is online, but refuses new records for lack of space.</summary>
     public bool IsBelowReserve { get; init; }
+
+    /// <summary>True if that space is inodes, and not bytes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksInodes { get; init; }
 
     public static DiskState Of(LogDirectory directory, LogManager logs, IStorage storage) =>
         directory.IsOnline && Of(directory.Path, storage) is { } state
@@ -29,9 +36,11 @@ internal sealed record DiskState(
         try
         {
             (long total, long free) = storage.SpaceOf(path);
+            DirectorySpace? space = (storage as GuardedStorage)?.Find(path);
             return new DiskState(path, true, total, free)
             {
-                IsBelowReserve = (storage as GuardedStorage)?.Find(path)?.IsLow == true,
+                IsBelowReserve = space?.IsLow == true,
+                LacksInodes = space?.LacksInodes == true,
             };
         }
         catch (StorageException)
@@ -47,7 +56,9 @@ internal sealed record DiskState(
         {
             if (log.Damage is [var first, ..] && logs.DirectoryOf(log.Directory) == directory)
             {
-                (damaged ??= []).Add(new DamagedLog(log.TopicPartition.ToString(), first.Describe(log.Directory)));
+                (damaged ??= []).Add(new DamagedLog(
+                    log.TopicPartition.ToString(), first.Describe(log.Directory), log.Obstacle?.Reason,
+                    log.Obstacle?.IsLoss == true));
             }
         }
 

@@ -1,5 +1,7 @@
 using KRaftSharp.Broker.Integrity;
+using KRaftSharp.Broker.Integrity.Comparing;
 using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Directories;
@@ -9,9 +11,14 @@ using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>Runs the broker's scans for damage: in the background, and on request.</summary>
+/// <summary>Runs the broker's scans for damage, in the background and on request, and serves comparisons.
+/// </summary>
 internal sealed class ScanPart : IBrokerPart
 {
+    // A digest reads for a quarter of a second, and waits behind those of other runs.
+    private static readonly TimeSpan CompareTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly DigestServer _digests;
     private readonly ScanLedger _ledger;
     private readonly RequestedScans _requested;
     private readonly BackgroundScan? _background;
@@ -24,9 +31,19 @@ internal sealed class ScanPart : IBrokerPart
     {
         _unfenced = unfenced;
         NodeEnvironment environment = core.Environment;
+        _digests = new DigestServer(replicas, environment.OtherThread);
+        Digests = new DigestClient(
+            core.Config.NodeId, _digests, new BrokerRequests(core.Peers, "compare", CompareTimeout), environment.Time);
         ScanServices services = new(
             logs, name => replicas.Get(name) is { } partition ? new CleanerTarget(partition.Log, partition.Post) : null,
-            environment.Storage, environment.Time, core.Logger, environment.OtherThread);
+            environment.Storage, environment.Time, core.Logger, environment.OtherThread)
+        {
+            Audit = (name, report) =>
+                replicas.Get(name) is { View: { IsLeader: true, Replicas.Count: > 1 } } led
+                && led.Log.LogEndOffset > led.Log.LocalStartOffset
+                    ? new ReplicaAudit(Digests, led, report)
+                    : null,
+        };
         _onFatalError = environment.OnFatalError;
         _ledger = new ScanLedger(services);
         _requested = new RequestedScans(services, _ledger);
@@ -34,7 +51,10 @@ internal sealed class ScanPart : IBrokerPart
             ? new BackgroundScan(services, _ledger, intervalMs, core.Config.GetLong(OwnConfigs.ScanRate))
             : null;
         core.OwnHandlers.Serve(ListenerKind.Broker, OwnMessages.Verify, (step, _) => _requested.RespondAsync(step));
+        core.OwnHandlers.Serve(ListenerKind.Broker, OwnMessages.Compare, (step, _) => _digests.RespondAsync(step));
     }
+
+    public DigestClient Digests { get; }
 
     public ScanStatus Status => _ledger.Status;
 
@@ -44,6 +64,7 @@ internal sealed class ScanPart : IBrokerPart
     public Task StopAsync()
     {
         _background?.Dispose();
+        _digests.Dispose();
         return Task.WhenAll(_loop, _requested.StopAsync());
     }
 

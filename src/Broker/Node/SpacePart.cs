@@ -80,8 +80,12 @@ internal sealed class SpacePart : IDisposable
             }
         }
 
-        private ConditionCause Cause() => new(
-            $"The disk of {space.Path} is full: it has less room than the reserve of {space.ReserveBytes} bytes "
-            + $"({OwnConfigs.DiskReserve})");
+        private ConditionCause Cause() => space.LacksInodes
+            ? new($"The disk of {space.Path} is full: it has too few free inodes to create files")
+            {
+                Remedy = DiskState.InodeAdvice,
+            }
+            : new($"The disk of {space.Path} is full: it has less room than the reserve of {space.ReserveBytes} bytes "
+                + $"({OwnConfigs.DiskReserve})");
     }
 }

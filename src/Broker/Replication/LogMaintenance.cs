@@ -14,13 +14,14 @@ internal sealed class LogMaintenance : IDisposable
     private readonly Strand _strand;
     private bool _isWriting;
 
-    public LogMaintenance(ReplicaManagerServices settings, Func<IEnumerable<Partition>> partitions)
+    /// <param name="retry">Runs with each checkpoint.</param>
+    public LogMaintenance(ReplicaManagerServices settings, Func<IEnumerable<Partition>> partitions, Action retry)
     {
         _services = settings;
         _partitions = partitions;
         _strand = new Strand { OnFatalError = settings.OnStorageError };
         ReplicationOptions options = settings.Options;
-        Every(options.CheckpointIntervalMs, Checkpoint);
+        Every(options.CheckpointIntervalMs, Checkpoint + retry);
         Every(options.RetentionCheckIntervalMs, ApplyRetention);
         Every(options.ProducerIdCheckIntervalMs, ExpireProducers);
         Every(options.FlushCheckIntervalMs, Flush);

@@ -16,7 +16,7 @@ internal sealed partial class ReplicaDirectories(
     private readonly ConcurrentDictionary<TopicPartition, Uuid> _lost = new();
     private readonly ConcurrentDictionary<TopicPartition, Uuid> _refused = new();
 
-    /// <summary>The replicas whose folder belongs to another log, in order. Thread-safe.</summary>
+    /// <summary>The replicas that cannot have their folder, in order. Thread-safe.</summary>
     public IEnumerable<TopicPartition> Refused => _refused.IsEmpty ? [] : _refused.Keys.Order();
 
     /// <summary>True when the replica's directory has failed, or its folder is taken. Thread-safe.</summary>

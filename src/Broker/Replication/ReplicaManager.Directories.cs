@@ -66,7 +66,8 @@ public sealed partial class ReplicaManager
         }
     });
 
-    /// <summary>Tries the replicas again whose folder was taken, because a log has given up its name.</summary>
+    /// <summary>Tries the replicas again that could not have their folder. A name or inodes may be free now.
+    /// </summary>
     private void RetryRefused() => _strand.Post(() =>
     {
         foreach (TopicPartition name in _isClosed ? [] : _directories.Refused)

@@ -86,7 +86,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         Deadlines = new DeadlineWheel(settings.Time);
         Sessions = new FetchSessionCache(
             options.FetchSessionCacheSlots, options.FetchSessionEvictionMs, settings.Random.NextBits());
-        _maintenance = new LogMaintenance(settings, () => _partitions.InOrder);
+        _maintenance = new LogMaintenance(settings, () => _partitions.InOrder, RetryRefused);
     }
 
     public ReplicationOptions Options => _managerServices.Options;

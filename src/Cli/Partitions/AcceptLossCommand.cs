@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Cli.Partitions;
@@ -36,14 +37,14 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
             where named.Contains(new TopicPartition(topic.Name, partition.Index))
             from broker in partition.Replicas
             select (Key: (topic.Name, broker), partition.Index)).ToLookup(one => one.Key, one => one.Index);
-        List<Finding> found = await AskAsync(admin, replicas, executes: false, cancellation);
+        (List<Finding> found, _) = await AskAsync(admin, replicas, executes: false, cancellation);
         if (found.Count > 0 || context.Screen.IsJson || context.Screen.IsTsv)
         {
-            context.Screen.Show(new Report("topic", "partition", "node", "first", "last", "reason").AddRange(
+            context.Screen.Show(new Report("topic", "partition", "node", "first", "last", "reason", "offsets").AddRange(
                 found.Select(Cell[] (one) =>
                 [
                     one.Topic, one.Range.PartitionIndex, one.Broker, one.Range.FirstOffset, one.Range.EndOffset - 1,
-                    one.Reason,
+                    one.Reason, one.Range.EndOffset - one.Range.FirstOffset,
                 ])));
         }
 
@@ -55,23 +56,28 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
             return 0;
         }
 
-        if (await AskAsync(admin, replicas, executes: true, cancellation) is [var left, ..])
+        (List<Finding> remaining, List<string> losses) = await AskAsync(admin, replicas, executes: true, cancellation);
+        losses.ForEach(context.Warn);
+        if (remaining is [var left, ..])
         {
             throw new ToolException(
                 $"{left.Topic}-{left.Range.PartitionIndex} is still damaged on node {left.Broker}: {left.Reason}",
                 "all replicas must respond, and further damage needs a further run; run the command again");
         }
 
-        context.Warn("readers now skip the records that no replica had; their old segments are kept as stray logs");
+        context.Warn(losses.Count > 0
+            ? "readers now skip the records that no replica had; what was left of them is kept in stray logs"
+            : "the damage is gone; a copy that has given way is kept as a stray log");
         return 0;
     }
 
-    /// <summary>Returns the damage that is left when the brokers have finished, one after the other.</summary>
-    private static async Task<List<Finding>> AskAsync(
+    /// <summary>Returns the damage that is left when the brokers have finished, one after the other, and a line for
+    /// each range that one has given up.</summary>
+    private static async Task<(List<Finding> Left, List<string> Losses)> AskAsync(
         KafkaAdmin admin, ILookup<(string Topic, int Broker), int> replicas, bool executes,
         CancellationToken cancellation)
     {
-        List<Finding> found = [];
+        (List<Finding> found, List<string> losses) = ([], []);
         foreach (IGrouping<(string Topic, int Broker), int> partitions in replicas.OrderBy(one => one.Key.Broker))
         {
             (string topic, int broker) = partitions.Key;
@@ -86,9 +92,12 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
             found.AddRange(result?.Ranges.Select(range => new Finding(topic, broker, range))
                 ?? throw new ToolException(
                     $"node {broker} cannot list its damage", "it runs Apache Kafka or an older release; upgrade it"));
+            losses.AddRange(result.GivenUp.Select(lost =>
+                $"node {broker} gave up offsets {lost.FirstOffset} to {lost.EndOffset - 1} of {topic}-"
+                + $"{lost.PartitionIndex} ({Amounts.Of(lost.EndOffset - lost.FirstOffset, "offset")})"));
         }
 
-        return found;
+        return (found, losses);
     }
 
     private sealed record Finding(string Topic, int Broker, AcceptLossResultData.Damage Range)

@@ -11,7 +11,8 @@ using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Partitions;
 
-/// <summary><c>partitions verify</c>: lets the brokers check the files of all replicas now.</summary>
+/// <summary><c>partitions verify</c>: lets the brokers check the files of all replicas now, and compare them.
+/// </summary>
 internal sealed class VerifyCommand(ClusterOptions options)
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(100);
@@ -27,7 +28,7 @@ internal sealed class VerifyCommand(ClusterOptions options)
     public static Command Create(ClusterOptions options)
     {
         VerifyCommand verify = new(options);
-        Command command = new("verify", "Check the files of all replicas. Exits with 1 if one is damaged or left out")
+        Command command = new("verify", "Check and compare all replicas. Exits with 1 if one is damaged or left out")
         {
             verify._partitions, verify._throttle,
         };
@@ -51,8 +52,9 @@ internal sealed class VerifyCommand(ClusterOptions options)
         }
 
         await all;
-        Show(context.Screen, brokers);
-        return Conclude(context, brokers);
+        Finding[] findings = Merge(brokers);
+        Show(context.Screen, findings);
+        return Conclude(context, brokers, findings);
     }
 
     private async Task<BrokerVerification[]> PlanAsync(
@@ -69,8 +71,11 @@ internal sealed class VerifyCommand(ClusterOptions options)
                let name = new TopicPartition(topic.Name, partition.Index)
                where named.Count == 0 || named.Contains(name)
                from broker in partition.Replicas
-               group name by broker into replicas
-               select new BrokerVerification(replicas.Key, [.. replicas]),
+               group (Name: name, IsReplicated: partition.Replicas.Count > 1) by broker into replicas
+               select new BrokerVerification(replicas.Key, [.. replicas.Select(one => one.Name)])
+               {
+                   Replicated = [.. replicas.Where(one => one.IsReplicated).Select(one => one.Name)],
+               },
         ];
     }
 
@@ -91,15 +96,27 @@ internal sealed class VerifyCommand(ClusterOptions options)
         });
     }
 
-    private static void Show(Screen screen, BrokerVerification[] brokers)
+    /// <summary>Gives each finding its broker. A replica with another finding needs none for its comparison.</summary>
+    private static Finding[] Merge(BrokerVerification[] brokers) =>
+    [
+        .. from broker in brokers
+           from finding in broker.Findings
+           group finding with { Broker = finding.Broker ?? broker.Broker }
+               by (finding.Partition, Broker: finding.Broker ?? broker.Broker) into replica
+           let hasOther = replica.Any(one => one.Kind is FindingKind.Damaged or FindingKind.Unverified)
+           orderby replica.Key
+           from finding in replica.Distinct()
+           where !hasOther || finding.Kind != FindingKind.Uncompared
+           select finding,
+    ];
+
+    private static void Show(Screen screen, Finding[] findings)
     {
         Report report = new Report("topic", "partition", "node", "state", "description").AddRange(
-            from broker in brokers
-            from finding in broker.Findings
-            orderby finding.Partition, broker.Broker
+            from finding in findings
             select new Cell[]
             {
-                finding.Partition.Topic, finding.Partition.Partition, broker.Broker, StateOf(finding.Kind),
+                finding.Partition.Topic, finding.Partition.Partition, finding.Broker!.Value, StateOf(finding.Kind),
                 finding.Description,
             });
         if (report.Rows.Count > 0 || screen.IsJson || screen.IsTsv)
@@ -112,27 +129,32 @@ internal sealed class VerifyCommand(ClusterOptions options)
     {
         FindingKind.Damaged => ((Cell)"damaged").As(Tone.Bad),
         FindingKind.Rebuilt => ((Cell)"rebuilt").As(Tone.Warning),
+        FindingKind.Uncompared => ((Cell)"uncompared").As(Tone.Warning),
         _ => ((Cell)"unverified").As(Tone.Bad),
     };
 
-    private static int Conclude(ToolContext context, BrokerVerification[] brokers)
+    private static int Conclude(ToolContext context, BrokerVerification[] brokers, Finding[] findings)
     {
         string replicas = Amounts.Of(brokers.Sum(one => one.ReplicaCount), "replica");
         (int damaged, int unverified) = (Count(FindingKind.Damaged), Count(FindingKind.Unverified));
-        if (damaged + unverified > 0)
+        int uncompared = Count(FindingKind.Uncompared);
+        if (damaged + unverified + uncompared > 0)
         {
             throw new ToolException(
-                $"of {replicas}: {damaged} damaged, {unverified} not verified",
+                $"of {replicas}: {damaged} damaged, {unverified} not verified"
+                + (uncompared > 0 ? $", {uncompared} not compared" : ""),
                 damaged > 0
                     ? "a replica is repaired if an intact one exists; follow it with 'kraftsharp cluster health'"
                     : "remove the cause that the list names, and run the command again");
         }
 
-        context.Warn($"verified {replicas} ({Amounts.Bytes(brokers.Sum(one => one.Progress.DoneBytes))}): "
+        // A comparison reads some records again.
+        long bytes = brokers.Sum(one => Math.Min(one.Progress.DoneBytes, one.Progress.TotalBytes));
+        context.Warn($"verified {replicas} ({Amounts.Bytes(bytes)}): "
             + (brokers.Length > 0 ? "all records are intact" : "there is no topic that you may describe"));
         return 0;
 
-        int Count(FindingKind kind) => brokers.Sum(
-            broker => broker.Findings.Where(one => one.Kind == kind).DistinctBy(one => one.Partition).Count());
+        int Count(FindingKind kind) =>
+            findings.Where(one => one.Kind == kind).DistinctBy(one => (one.Partition, one.Broker)).Count();
     }
 }

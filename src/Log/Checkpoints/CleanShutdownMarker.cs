@@ -2,29 +2,38 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Checkpoints;
 
 /// <summary>The file that marks a clean shutdown of a log directory and stores the broker epoch (KIP-966).</summary>
+/// <remarks>It is hidden, so it survives when other files are put back from a copy. A further field, which Kafka
+/// ignores, ties it to the recovery points. These vouch for the end of each log.</remarks>
 internal static class CleanShutdownMarker
 {
     public const string FileName = ".kafka_cleanshutdown";
 
     public const long NoBrokerEpoch = -1;
 
+    private const string ChecksumField = "recoveryPointsCrc";
+
     public static bool Exists(IStorage storage, string directory) => storage.FileExists(PathOf(directory));
 
-    /// <summary>Returns the broker epoch, or -1 if the file has none.</summary>
-    public static long ReadBrokerEpoch(IStorage storage, string directory)
+    /// <summary>Returns the broker epoch, or -1 if the file has none. Returns null if there is no file, or if it was
+    /// written with other recovery points.</summary>
+    public static long? ReadBrokerEpoch(IStorage storage, string directory)
     {
+        if (!Exists(storage, directory))
+        {
+            return null;
+        }
+
         try
         {
             using var document = JsonDocument.Parse(storage.ReadAllBytes(PathOf(directory)));
-            return document.RootElement.ValueKind == JsonValueKind.Object
-                && document.RootElement.TryGetProperty("brokerEpoch", out JsonElement epoch)
-                && epoch.TryGetInt64(out long value)
-                    ? value
-                    : NoBrokerEpoch;
+            return NumberOf(document, ChecksumField) is { } checksum && checksum != ChecksumOf(storage, directory)
+                ? null
+                : NumberOf(document, "brokerEpoch") ?? NoBrokerEpoch;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -35,9 +44,21 @@ internal static class CleanShutdownMarker
     public static void Write(IStorage storage, string directory, long brokerEpoch) => storage.WriteAtomically(
         PathOf(directory),
         Encoding.UTF8.GetBytes(string.Create(
-            CultureInfo.InvariantCulture, $"{{\"version\":0,\"brokerEpoch\":{brokerEpoch}}}")));
+            CultureInfo.InvariantCulture,
+            $"{{\"version\":0,\"brokerEpoch\":{brokerEpoch},\"{ChecksumField}\":{ChecksumOf(storage, directory)}}}")));
 
     public static void Delete(IStorage storage, string directory) => storage.Delete(PathOf(directory));
+
+    private static long? NumberOf(JsonDocument document, string name) =>
+        document.RootElement.TryGetProperty(name, out JsonElement field) && field.TryGetInt64(out long value)
+            ? value
+            : null;
+
+    private static uint ChecksumOf(IStorage storage, string directory)
+    {
+        string path = $"{directory}/{OffsetCheckpoint.RecoveryPoints}";
+        return Crc32C.Compute(storage.FileExists(path) ? storage.ReadAllBytes(path) : []);
+    }
 
     private static string PathOf(string directory) => $"{directory}/{FileName}";
 }

@@ -51,6 +51,9 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
             : WithKept(batch, needsHorizon ? round.NowMs + round.DeleteRetentionMs : batch.DeleteHorizonMs);
     }
 
+    /// <summary>Notes that obsolete records stay. Later tombstones must then stay too.</summary>
+    public void KeepTombstones() => _hasKeptObsoleteRecords = true;
+
     public void Dispose() => _builder.Dispose();
 
     private bool HasPassed(long? horizonMs) => horizonMs is { } horizon && horizon <= round.NowMs;

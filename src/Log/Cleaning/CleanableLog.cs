@@ -49,6 +49,10 @@ internal static class CleanableLog
             earliestMs < nowMs - Math.Max(options.MaxCompactionLagMs, 0));
     }
 
+    /// <inheritdoc cref="Space.DirectorySpace.HasRoomToTidy"/>
+    public static bool HasRoom(this PartitionLog log, long bytes, long? totalBytes = null) =>
+        log.State.OpenOptions.Space?.HasRoomToTidy(bytes, totalBytes) != false;
+
     /// <summary>Records the end of a cleaning. On the owner's strand.</summary>
     public static void MarkCleaned(this PartitionLog log, long offset)
     {
@@ -97,7 +101,7 @@ internal static class CleanableLog
         log.State.Guard(() =>
         {
             if (truncations != log.Truncations
-                || !log.State.Segments.TryReplace(old, cleaned, log.Options.FileDeleteDelayMs))
+                || !log.State.Segments.TryReplace(old, cleaned, log.State.DeleteDelayMs))
             {
                 return false;
             }

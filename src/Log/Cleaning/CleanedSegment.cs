@@ -18,6 +18,8 @@ internal sealed class CleanedSegment : IDisposable
     private int _buffered;
     private int _position;
     private long _nextOffset;
+    private int _copied;
+    private int _skipped;
     private bool _isTakenOver;
 
     public CleanedSegment(
@@ -38,6 +40,10 @@ internal sealed class CleanedSegment : IDisposable
     /// <summary>Bytes of all batches so far.</summary>
     public int SizeBytes => _position;
 
+    /// <summary>The size of the leading batches that <see cref="Skip"/> has left to <see cref="CopySkipped"/>.
+    /// </summary>
+    public int OwedBytes => _skipped - _copied;
+
     public void Append(ReadOnlySpan<byte> batch)
     {
         if (batch.Length > _buffer.Length - _buffered)
@@ -55,6 +61,33 @@ internal sealed class CleanedSegment : IDisposable
             _buffered += batch.Length;
         }
 
+        Index(batch);
+    }
+
+    /// <summary>Adds a batch without writing it. All batches so far must be as in the old file.</summary>
+    public void Skip(ReadOnlySpan<byte> batch)
+    {
+        Index(batch);
+        _skipped = _position;
+    }
+
+    /// <summary>Copies the next slice of the skipped batches. Returns false if the old file lacks it.</summary>
+    public bool CopySkipped(IStorageFile old)
+    {
+        WriteBuffered();
+        Span<byte> slice = _buffer.AsSpan(0, Math.Min(_buffer.Length, OwedBytes));
+        if (old.Read(slice, _copied) < slice.Length)
+        {
+            return false;
+        }
+
+        Segment.File.Write(slice, _copied);
+        _copied += slice.Length;
+        return true;
+    }
+
+    private void Index(ReadOnlySpan<byte> batch)
+    {
         Invariant.Require(
             RecordBatchView.TryParseStored(batch, out RecordBatchView view), "a filtered batch is well-formed");
         Segment.IndexBatch(BatchInfo.Of(view), _position, _indexIntervalBytes);

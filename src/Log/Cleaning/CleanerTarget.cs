@@ -3,9 +3,6 @@ namespace KRaftSharp.Log.Cleaning;
 /// <summary>A log to clean and a delegate that posts to its owner's strand.</summary>
 public sealed record CleanerTarget(PartitionLog Log, Action<Action> Post)
 {
-    /// <summary>Returns false while the log's disk has no room for cleaned copies of segments.</summary>
-    public Func<bool> HasRoom { get; init; } = static () => true;
-
     /// <summary>Runs a function on the owner's strand; the task completes there.</summary>
     public Task<T> RunAsync<T>(Func<T> function)
     {

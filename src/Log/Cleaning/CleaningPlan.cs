@@ -7,6 +7,7 @@ namespace KRaftSharp.Log.Cleaning;
 internal sealed class CleaningPlan : IDisposable
 {
     private readonly LogSegment[] _all;
+    private int _released;
 
     private CleaningPlan(
         PartitionLog log, LogSegment[] all, List<LogSegment> segments, CleanableRange range, CleaningStart start)
@@ -52,6 +53,7 @@ internal sealed class CleaningPlan : IDisposable
             }
         }
 
+        log.State.NoteCompaction(range.FirstUncleanableOffset, log.HighWatermark);
         return held.Count > 0 ? new CleaningPlan(log, all, held, range, start) : null;
     }
 
@@ -61,11 +63,14 @@ internal sealed class CleaningPlan : IDisposable
     public List<AbortedTransaction> AbortedBetween(long start, long end) =>
         CleanableLog.AbortedBetween(_all, start, end);
 
-    public void Dispose()
+    /// <summary>Lets go of the next segments. A deleted file takes its space as long as it is open.</summary>
+    public void Release(int count)
     {
-        foreach (LogSegment segment in Segments)
+        for (; count > 0; count--)
         {
-            segment.Dispose();
+            Segments[_released++].Dispose();
         }
     }
+
+    public void Dispose() => Release(Segments.Count - _released);
 }

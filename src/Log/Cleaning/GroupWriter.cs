@@ -4,6 +4,8 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Log.Cleaning;
 
 /// <summary>Rewrites a group of segments as one segment.</summary>
+/// <remarks>It writes nothing up to the first change, so a segment without one costs no space. Without room it only
+/// reads on, because the transactions of later segments begin here.</remarks>
 internal sealed class GroupWriter : IDisposable
 {
     private readonly CleaningPlan _plan;
@@ -15,6 +17,7 @@ internal sealed class GroupWriter : IDisposable
     private SegmentBatches? _batches;
     private long _finishedBytes;
     private int _next;
+    private bool _isRead;
 
     public GroupWriter(
         CleaningPlan plan, LogSegment[] group, CleaningRound round, BatchFilter filter, int bufferBytes)
@@ -30,11 +33,32 @@ internal sealed class GroupWriter : IDisposable
 
     public long BytesRead => _finishedBytes + (_batches?.BytesRead ?? 0);
 
-    public long BytesWritten => _cleaned.SizeBytes;
+    public long BytesWritten => _cleaned.SizeBytes - _cleaned.OwedBytes;
+
+    /// <summary>False as long as the new segment is the same as the first old one.</summary>
+    public bool IsChanged { get; private set; }
+
+    /// <summary>The size of the new segment if the disk has no room for it, otherwise null.</summary>
+    public long? MissingBytes { get; private set; }
 
     /// <summary>Runs one slice of work. Returns false after the last one.</summary>
     /// <exception cref="UncleanableLogException">A segment has invalid records.</exception>
     public bool Step()
+    {
+        if (!_isRead)
+        {
+            _isRead = !FilterSlice();
+        }
+        else if (!_cleaned.CopySkipped(_group[0].File))
+        {
+            throw new UncleanableLogException($"The segment at offset {_group[0].BaseOffset} cannot be read");
+        }
+
+        CheckRoom(0);
+        return !_isRead || (IsChanged && MissingBytes is null && _cleaned.OwedBytes > 0);
+    }
+
+    private bool FilterSlice()
     {
         _batches ??= OpenNext();
         long until = _batches.BytesRead + _bufferBytes;
@@ -43,11 +67,8 @@ internal sealed class GroupWriter : IDisposable
             ReadOnlySpan<byte> bytes = LegacyMessage.MayStart(_batches.Stored)
                 ? FilterLegacy(_batches.Stored)
                 : _filter.Filter(_batches.Current);
-            if (!bytes.IsEmpty)
-            {
-                _cleaned.Append(bytes);
-            }
-
+            IsChanged |= bytes != _batches.Stored;
+            Add(bytes);
             if (_batches.BytesRead >= until)
             {
                 return true;
@@ -101,8 +122,35 @@ internal sealed class GroupWriter : IDisposable
         return filtered == batch.Bytes ? message : filtered;
     }
 
+    private void Add(ReadOnlySpan<byte> batch)
+    {
+        CheckRoom(batch.Length);
+        if (MissingBytes is not null)
+        {
+            MissingBytes += batch.Length;
+        }
+        else if (!IsChanged)
+        {
+            _cleaned.Skip(batch);
+        }
+        else if (!batch.IsEmpty)
+        {
+            _cleaned.Append(batch);
+        }
+    }
+
+    private void CheckRoom(int bytes)
+    {
+        long needed = _cleaned.OwedBytes + (long)bytes;
+        if (IsChanged && MissingBytes is null && !_plan.Log.HasRoom(needed, _cleaned.SizeBytes + (long)bytes))
+        {
+            MissingBytes = _cleaned.SizeBytes;
+        }
+    }
+
     private SegmentBatches OpenNext()
     {
+        IsChanged |= _next > 0;
         LogSegment segment = _group[_next++];
         _round.Transactions.Add(_plan.AbortedBetween(segment.BaseOffset, _plan.EndOf(segment)));
         return new SegmentBatches(segment, _plan.Log.State.Damage, segment.BaseOffset, _bufferBytes);

@@ -24,7 +24,7 @@ public sealed class LogCleaner
     private readonly Lock _lock = new();
     private readonly List<Worker> _workers = [];
     private readonly HashSet<PartitionLog> _inProgress = [];
-    private readonly Dictionary<PartitionLog, (long PauseMs, long RetryAtMs)> _uncleanable = [];
+    private readonly Dictionary<PartitionLog, Failure> _uncleanable = [];
     private CleanerOptions _options;
     private bool _isStopped;
 
@@ -155,19 +155,21 @@ public sealed class LogCleaner
     }
 
     /// <summary>Each attempt reads the log up to the bad batch, so the pauses grow.</summary>
-    private void Postpone(PartitionLog log, string reason, Exception? bug = null)
+    /// <param name="missingBytes">The room that ends the pause early.</param>
+    private void Postpone(PartitionLog log, string reason, Exception? bug = null, long? missingBytes = null)
     {
         lock (_lock)
         {
             long pauseMs = Math.Clamp(2 * _uncleanable.GetValueOrDefault(log).PauseMs, 1000, MaxPauseMs);
-            _uncleanable[log] = (pauseMs, _services.Time.MonotonicMs() + pauseMs);
+            _uncleanable[log] = new(pauseMs, _services.Time.MonotonicMs() + pauseMs, missingBytes);
         }
 
         string name = $"{log.TopicPartition}";
         _services.Conditions.Raise(Uncleanable, name, new($"{name}: compaction failed: {reason}")
         {
             IsGone = () => IsGone(log),
-            IsError = true,
+            IsError = missingBytes is null,
+            Remedy = missingBytes is null ? null : "Delete other data, or enlarge the disk. Compaction then resumes.",
             Error = bug,
         });
     }
@@ -183,7 +185,7 @@ public sealed class LogCleaner
             foreach (CleanerTarget target in _services.Targets())
             {
                 PartitionLog log = target.Log;
-                if (IsGone(log) || _inProgress.Contains(log) || !target.HasRoom())
+                if (IsGone(log) || _inProgress.Contains(log))
                 {
                     continue;
                 }
@@ -193,13 +195,15 @@ public sealed class LogCleaner
                 {
                     if (_uncleanable.ContainsKey(log))
                     {
-                        _uncleanable[log] = (0, long.MinValue); // The repair may remove the cause.
+                        _uncleanable[log] = new(0, long.MinValue, null); // The repair may remove the cause.
                     }
 
                     continue;
                 }
 
-                if (_uncleanable.TryGetValue(log, out var failed) && _services.Time.MonotonicMs() < failed.RetryAtMs)
+                if (_uncleanable.TryGetValue(log, out Failure failed)
+                    && _services.Time.MonotonicMs() < failed.RetryAtMs
+                    && !(failed.MissingBytes is { } missing && log.HasRoom(missing)))
                 {
                     continue;
                 }
@@ -234,6 +238,11 @@ public sealed class LogCleaner
                 Forget(log);
                 Finish(log, cleaning.Stats);
                 return true;
+            }
+
+            if (cleaning.MissingBytes is { } bytes)
+            {
+                Postpone(log, $"the disk lacks room for a cleaned segment of {bytes} bytes", missingBytes: bytes);
             }
         }
         catch (UncleanableLogException error)
@@ -281,6 +290,8 @@ public sealed class LogCleaner
 
         _services.Cleaned?.Invoke(stats);
     }
+
+    private readonly record struct Failure(long PauseMs, long RetryAtMs, long? MissingBytes);
 
     private sealed class Worker(int index, SlicePacer pacer)
     {

@@ -21,6 +21,9 @@ internal sealed class LogCleaning(
 
     public CleaningStats Stats { get; } = new(target.Log.TopicPartition);
 
+    /// <summary>The size of the smallest segment for which the disk had no room, or null.</summary>
+    public long? MissingBytes { get; private set; }
+
     /// <summary>Returns true if the cleaning completed. After an abort, only finished groups have changed.</summary>
     /// <exception cref="UncleanableLogException">The log has bad records.</exception>
     /// <exception cref="Storage.StorageException">The disk failed.</exception>
@@ -106,30 +109,55 @@ internal sealed class LogCleaning(
         foreach (LogSegment[] group in SegmentGroups.Of(
             segments, Plan.Range.FirstUncleanableOffset, Plan.Options.SegmentBytes, Plan.Options.SegmentIndexBytes))
         {
-            using var writer = new GroupWriter(Plan, group, round, filter, buffers.IoBytes);
-            for (bool hasMore = true; hasMore;)
+            // Merging frees nothing, and would make one large segment of several that fit one by one.
+            bool merges = _log.HasRoom(group.Sum(static segment => (long)segment.SizeBytes));
+            foreach (LogSegment[] part in merges ? [group] : group.Chunk(1))
             {
-                if (IsAborted || !target.HasRoom())
+                if (!await CleanAsync(part, round, filter))
                 {
                     return false;
                 }
 
-                long before = writer.BytesRead + writer.BytesWritten;
-                hasMore = writer.Step();
-                await pacer.NextSliceAsync(writer.BytesRead + writer.BytesWritten - before);
-            }
-
-            await writer.FinishAsync();
-            Stats.BytesRead += writer.BytesRead;
-            Stats.BytesWritten += writer.BytesWritten;
-            bool isReplaced = await target.RunAsync(() => writer.Replace(Plan.Truncations));
-            await pacer.NextSliceAsync(0);
-            if (!isReplaced)
-            {
-                return false;
+                Plan.Release(part.Length);
             }
         }
 
-        return true;
+        // A skipped segment still has obsolete records, so the next round must collect the same keys.
+        return MissingBytes is null;
+    }
+
+    /// <summary>Returns false if the round is aborted.</summary>
+    private async Task<bool> CleanAsync(LogSegment[] group, CleaningRound round, BatchFilter filter)
+    {
+        using var writer = new GroupWriter(Plan, group, round, filter, buffers.IoBytes);
+        for (bool hasMore = true; hasMore;)
+        {
+            if (IsAborted)
+            {
+                return false;
+            }
+
+            long before = writer.BytesRead + writer.BytesWritten;
+            hasMore = writer.Step();
+            await pacer.NextSliceAsync(writer.BytesRead + writer.BytesWritten - before);
+        }
+
+        Stats.BytesRead += writer.BytesRead;
+        Stats.BytesWritten += writer.BytesWritten;
+        if (writer.MissingBytes is { } missing)
+        {
+            MissingBytes = Math.Min(missing, MissingBytes ?? missing);
+            filter.KeepTombstones();
+        }
+
+        if (!writer.IsChanged || writer.MissingBytes is not null)
+        {
+            return true;
+        }
+
+        await writer.FinishAsync();
+        bool isReplaced = await target.RunAsync(() => writer.Replace(Plan.Truncations));
+        await pacer.NextSliceAsync(0);
+        return isReplaced;
     }
 }

@@ -15,12 +15,16 @@ internal sealed class CheckpointFile(string directory, string name, Func<Partiti
     private bool _isWritten;
 
     /// <summary>Tests if the file may hold an offset above 0 for a partition.</summary>
-    public bool MayHold(TopicPartition partition)
+    public bool MayHold(TopicPartition partition) => OffsetOf(partition) > 0;
+
+    /// <summary>Returns the highest offset that the file may hold for a partition.</summary>
+    public long OffsetOf(TopicPartition partition)
     {
         lock (_gate)
         {
-            return !_isWritten
-                || (_logs.AsSpan().BinarySearch(new ByName(partition)) is >= 0 and int at && _offsets[at] > 0);
+            int at = _logs.AsSpan().BinarySearch(new ByName(partition));
+            long written = at >= 0 ? _offsets[at] : 0;
+            return _isWritten ? written : long.MaxValue;
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
@@ -9,11 +8,9 @@ namespace KRaftSharp.Log.Directories;
 /// <remarks>After a crash at any step, each batch is in the log or in the stray log.</remarks>
 internal static class CutKeeper
 {
-    private const int ChunkBytes = 1024 * 1024;
-
     /// <param name="path">The directory to create, beside that of the log.</param>
     /// <returns>The first offset that was kept, or null if the cut has no batches.</returns>
-    /// <exception cref="StorageException">The disk failed. The log must not be cut.</exception>
+    /// <exception cref="StorageException">The disk failed or lacks room. The log must not be cut.</exception>
     public static long? Keep(IStorage storage, LogCut cut, string path)
     {
         List<LogSegment> segments =
@@ -34,7 +31,7 @@ internal static class CutKeeper
         catch (StorageException error) when (error.Kind == StorageErrorKind.NoSpace)
         {
             storage.DeleteDirectory(path); // the log still has everything
-            throw;
+            throw NoRoom(cut);
         }
 
         // The newest first, so that a crash leaves no gap in the log. A rename needs neither time nor space.
@@ -56,6 +53,9 @@ internal static class CutKeeper
         return start;
     }
 
+    public static StorageException NoRoom(LogCut cut) => new(StorageErrorKind.Postponed, cut.Directory,
+        new IOException("the disk has no room to keep the records that must be cut; delete stray logs or other data"));
+
     private static void Create(IStorage storage, LogCut cut, string path, long start)
     {
         storage.CreateDirectory(path);
@@ -68,24 +68,15 @@ internal static class CutKeeper
         if (cut.Tail is { } tail)
         {
             string name = SegmentFiles.Path(path, tail.BaseOffset, SegmentFiles.Log);
-            Copy(storage, tail, name + SegmentFiles.Temporary);
+            using (IStorageFile copy = storage.Open(name + SegmentFiles.Temporary, StorageOpenMode.CreateOrTruncate))
+            {
+                tail.CopyTo(copy);
+            }
+
             storage.Rename(name + SegmentFiles.Temporary, name);
             storage.SyncDirectory(path);
         }
 
         storage.SyncDirectory(path[..path.LastIndexOf('/')]);
-    }
-
-    private static void Copy(IStorage storage, SegmentTail tail, string name)
-    {
-        using IStorageFile copy = storage.Open(name, StorageOpenMode.CreateOrTruncate);
-        using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(ChunkBytes);
-        for (long at = tail.Position; at < tail.End; at += ChunkBytes)
-        {
-            Span<byte> chunk = buffer.Memory.Span[..(int)Math.Min(ChunkBytes, tail.End - at)];
-            copy.Write(chunk[..tail.File.Read(chunk, at)], at - tail.Position);
-        }
-
-        copy.Flush();
     }
 }

@@ -10,7 +10,7 @@ namespace KRaftSharp.Log.Directories;
 internal sealed class DirectoryLoader(
     LogManager manager, LogManagerOptions openOptions, IDictionary<TopicPartition, LogDirectory> interruptedMoves)
 {
-    private readonly IStorage _storage = openOptions.Storage;
+    private readonly IStorage _storage = manager.Storage;
     private readonly List<DirectoryScan> _scans = [];
     private StorageException? _failure;
     private bool _isDamaged;
@@ -31,12 +31,12 @@ internal sealed class DirectoryLoader(
             throw _failure;
         }
 
-        if (_scans is not [{ CleanEpoch: long epoch }, ..] || _scans.Exists(scan => scan.CleanEpoch != epoch))
-        {
-            return null;
-        }
-
-        foreach ((TopicPartition partition, long end) in _scans.SelectMany(scan => scan.MissingIn(manager)))
+        // After a crash, a checkpoint may still have a log that has moved to a directory which is offline now.
+        long? epoch = _scans is [var first, ..] && _scans.TrueForAll(scan => scan.CleanEpoch == first.CleanEpoch)
+            ? first.CleanEpoch
+            : null;
+        foreach ((TopicPartition partition, long end) in
+            epoch is null && _failure is not null ? [] : _scans.SelectMany(scan => scan.MissingIn(manager)))
         {
             manager.RemovedEnds[partition] = end;
             openOptions.Warn?.Invoke($"{partition}: the log was removed while the node was stopped. Only another "
@@ -74,8 +74,14 @@ internal sealed class DirectoryLoader(
 
     private void OpenLogs(DirectoryScan scan)
     {
-        if (scan.CleanEpoch is not null)
+        if (CleanShutdownMarker.Exists(_storage, scan.Directory.Path))
         {
+            if (scan.CleanEpoch is null)
+            {
+                openOptions.Warn?.Invoke($"{scan.Directory.Path} has other files than at its clean shutdown, so the "
+                    + "shutdown counts as unclean.");
+            }
+
             CleanShutdownMarker.Delete(_storage, scan.Directory.Path);
             _storage.SyncDirectory(scan.Directory.Path);
         }
@@ -165,8 +171,9 @@ internal sealed class DirectoryLoader(
                 _storage.Rename(path, manager.NewPath(scan.Directory.Path, moving, DirectoryNames.Stray));
                 strays++;
             }
-            else if (DirectoryNames.TryParse(name, DirectoryNames.Stray, out _))
+            else if (DirectoryNames.TryParse(name, DirectoryNames.Stray, out TopicPartition strayed))
             {
+                manager.Cuts.Load(path, strayed);
                 strays++;
             }
             else if (_failure is null && _scans.Count > 1 && ReplacementMarker.Exists(_storage, path))

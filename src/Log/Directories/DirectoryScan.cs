@@ -29,10 +29,8 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
 
     public IReadOnlyList<string> Names { get; } = storage.ListDirectories(directory.Path);
 
-    /// <summary>The broker epoch in the clean-shutdown marker; null without a marker.</summary>
-    public long? CleanEpoch { get; } = CleanShutdownMarker.Exists(storage, directory.Path)
-        ? CleanShutdownMarker.ReadBrokerEpoch(storage, directory.Path)
-        : null;
+    /// <summary>The broker epoch in the clean-shutdown marker; null without a marker that holds.</summary>
+    public long? CleanEpoch { get; } = CleanShutdownMarker.ReadBrokerEpoch(storage, directory.Path);
 
     /// <summary>Tests if Apache Kafka or an older release was the last to use the directory.</summary>
     public bool WasUsedByOtherSoftware() => _recoveryPoints.Count > 0
@@ -41,9 +39,15 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
     /// <summary>Names the partitions without a log that had flushed records here at the last checkpoint.</summary>
     public IEnumerable<(TopicPartition Partition, long End)> MissingIn(LogManager manager)
     {
+        // After a crash, the checkpoint may still have a log that was deleted.
+        HashSet<TopicPartition> deleted =
+        [
+            .. from name in CleanEpoch is null ? Names : []
+               select DirectoryNames.TryParse(name, DirectoryNames.Deleted, out var partition) ? partition : default,
+        ];
         foreach ((TopicPartition partition, long recoveryPoint) in _recoveryPoints)
         {
-            if (recoveryPoint > 0 && manager.Get(partition) is null)
+            if (recoveryPoint > 0 && manager.Get(partition) is null && !deleted.Contains(partition))
             {
                 yield return (partition, recoveryPoint);
             }

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Log.Directories;
 
-/// <summary>The folder that a log needs belongs to another log. The disk has not failed.</summary>
+/// <summary>The folder that a log needs belongs to another log, or must wait for inodes. The disk has not
+/// failed.</summary>
 public sealed class FolderTakenException : InvalidOperationException
 {
     public FolderTakenException()

@@ -21,6 +21,12 @@ internal sealed class LogCheckpoints(IStorage storage, Func<string, IReadOnlyLis
             WriteRecoveryPoints(directory, logsIn(directory.Path));
         }
 
+        // A start takes a high watermark for evidence of the last batch's offset.
+        if (directory.HighWatermarks.OffsetOf(log.TopicPartition) > log.HighWatermark)
+        {
+            directory.HighWatermarks.Write(storage, logsIn(directory.Path));
+        }
+
         if (log.CheckpointedStartOffset > log.LogStartOffset)
         {
             WriteLogStarts(directory);

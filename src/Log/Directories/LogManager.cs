@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
@@ -25,7 +26,8 @@ public sealed partial class LogManager : IDisposable
     private LogManager(LogManagerOptions openOptions)
     {
         _options = openOptions;
-        _storage = openOptions.Storage;
+        _storage = new WornStorage(openOptions.Storage, openOptions.Time, path => DirectoryOf(path)?.Path ?? "");
+        Cuts = new CommittedCuts(_storage, openOptions.Conditions);
         _deletion = new DelayedDeletion(openOptions.Storage, openOptions.Time, openOptions.Conditions);
         _checkpoints = new LogCheckpoints(openOptions.Storage, LogsIn);
         Owners = new FolderOwners(openOptions.Storage, openOptions.Directories);
@@ -47,6 +49,10 @@ public sealed partial class LogManager : IDisposable
     public long RepairedCount => Interlocked.Read(ref _repairedCount);
 
     internal FolderOwners Owners { get; }
+
+    internal CommittedCuts Cuts { get; }
+
+    internal IStorage Storage => _storage;
 
     /// <summary>The end offsets of the logs that were removed while the node was stopped.</summary>
     internal Dictionary<TopicPartition, long> RemovedEnds { get; } = [];
@@ -77,7 +83,7 @@ public sealed partial class LogManager : IDisposable
     /// <summary>The log of a partition. One with another topic id is deleted first if this process has served
     /// it, and set aside otherwise.</summary>
     /// <exception cref="StorageException">The disk failed.</exception>
-    /// <exception cref="FolderTakenException">The folder of this name is not the partition's own.</exception>
+    /// <exception cref="FolderTakenException">The partition cannot have the folder of this name.</exception>
     public PartitionLog GetOrCreate(
         TopicPartition partition, Uuid topicId, LogOptions options, string? directory = null)
     {
@@ -114,6 +120,11 @@ public sealed partial class LogManager : IDisposable
         }
 
         bool isNew = !_storage.DirectoryExists(path);
+        if (isNew && SpaceOf(parent.Path)?.HasInodesForALog() == false)
+        {
+            throw new FolderTakenException($"the disk of {parent.Path} has too few free inodes for its files");
+        }
+
         DropStaleCheckpoints(partition, parent);
         _storage.CreateDirectory(path);
         if (_inOrder.Exists(static other => !other.IsOnline))
@@ -158,7 +169,7 @@ public sealed partial class LogManager : IDisposable
         }
 
         string path = Retire(log, DirectoryNames.Deleted);
-        _deletion.Schedule(path, storage => storage.DeleteDirectory(path), log.Options.FileDeleteDelayMs);
+        _deletion.Schedule(path, storage => storage.DeleteDirectory(path), log.State.DeleteDelayMs);
         return true;
     }
 
@@ -180,11 +191,10 @@ public sealed partial class LogManager : IDisposable
     }
 
     /// <summary>Replaces a log in one step, so that no checkpoint lacks its partition.</summary>
-    internal void AddRepaired(PartitionLog log)
-    {
-        _logs.Set(log.TopicPartition, log);
-        Interlocked.Increment(ref _repairedCount);
-    }
+    internal void Replace(PartitionLog log) => _logs.Set(log.TopicPartition, log);
+
+    /// <summary>Counts a repair that has lost nothing. Any thread.</summary>
+    public void CountRepair() => Interlocked.Increment(ref _repairedCount);
 
     internal void DeleteNow(string path) => _deletion.Schedule(path, storage => storage.DeleteDirectory(path), 0);
 
@@ -194,12 +204,28 @@ public sealed partial class LogManager : IDisposable
     private void KeepAside(LogCut cut)
     {
         string path = NewPath(cut.Directory[..cut.Directory.LastIndexOf('/')], cut.Partition, DirectoryNames.Stray);
-        if (CutKeeper.Keep(_storage, cut, path) is { } start)
+        if (cut.Tail is { } tail && SpaceOf(path)?.HasRoomToTidy(tail.End - tail.Position) == false)
         {
-            _options.Warn?.Invoke($"{cut.Partition}: the records from offset {start} on are cut from the log and kept "
-                + $"in {path}, because {cut.Reason}. 'kraftsharp dump --deep DIR' prints them. {StrayLog.Advice}");
+            throw CutKeeper.NoRoom(cut);
+        }
+
+        if (CutKeeper.Keep(_storage, cut, path) is not { } start)
+        {
+            return;
+        }
+
+        string what = cut.IsOfLog
+            ? $"the records from offset {start} on are cut from the log"
+            : $"{cut.Segments.Count} segment(s) from offset {start} on are not loaded,";
+        _options.Warn?.Invoke($"{cut.Partition}: {what} and kept in {path}, because {cut.Reason}. "
+            + $"'kraftsharp dump --deep DIR' prints them. {StrayLog.Advice}");
+        if (cut.Committed is { } committed)
+        {
+            Cuts.Add(path, cut.Partition, start, committed);
         }
     }
+
+    private DirectorySpace? SpaceOf(string path) => (_options.Storage as GuardedStorage)?.Find(path);
 
     private string Retire(PartitionLog log, string suffix)
     {
@@ -252,6 +278,7 @@ public sealed partial class LogManager : IDisposable
             _checkpoints.WriteAll(directory);
         }
 
+        Cuts.Review(Get);
         return default;
     }
 
@@ -325,6 +352,7 @@ public sealed partial class LogManager : IDisposable
             Failed = _options.LogFailed,
             Flushed = _options.Flushed,
             Conditions = _options.Conditions,
+            Space = SpaceOf(path),
             Cutting = KeepAside,
             Warn = _options.Warn,
             Damaged = description => _options.Warn?.Invoke($"{description} {DamagedRange.Advice}"),

@@ -75,10 +75,7 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
         }
 
         long start = keepsHistory ? copy.LogStartOffset : Math.Min(stray.LogStartOffset, copy.LogEndOffset);
-        SetCheckpoint(directory, OffsetCheckpoint.RecoveryPoints, target, copy.LogEndOffset);
-        SetCheckpoint(directory, OffsetCheckpoint.LogStarts, target, start);
-        SetCheckpoint(directory, OffsetCheckpoint.HighWatermarks, target, start);
-        SetCheckpoint(directory, OffsetCheckpoint.CleanedTo, target, 0);
+        SetCheckpoints(directory, target, start, copy.LogEndOffset);
         storage.Rename(temporary, path);
         storage.SyncDirectory(directory);
         return new RestoreResult(path, start, copy.LogEndOffset, current is not null, skipped);
@@ -129,6 +126,19 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
         bool isAppended = copy.AppendAsFollower(batch).IsSuccess;
         copy.SetHighWatermark(copy.LogEndOffset); // releases the state of ended transactions
         return copy.Failure is { } failure ? throw failure : isAppended;
+    }
+
+    private void SetCheckpoints(string directory, TopicPartition partition, long start, long end)
+    {
+        long? cleanEpoch = CleanShutdownMarker.ReadBrokerEpoch(storage, directory);
+        SetCheckpoint(directory, OffsetCheckpoint.RecoveryPoints, partition, end);
+        SetCheckpoint(directory, OffsetCheckpoint.LogStarts, partition, start);
+        SetCheckpoint(directory, OffsetCheckpoint.HighWatermarks, partition, start);
+        SetCheckpoint(directory, OffsetCheckpoint.CleanedTo, partition, 0);
+        if (cleanEpoch is { } epoch)
+        {
+            CleanShutdownMarker.Write(storage, directory, epoch); // it holds only for the recovery points of now
+        }
     }
 
     private void SetCheckpoint(string directory, string name, TopicPartition partition, long offset)

@@ -52,12 +52,21 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         int count = (int)(length / entrySize);
         if (isSealed && length > MaxResidentBytes)
         {
-            byte[] tail = SealedIndex.Read(file, (int)length - TailBytes, TailBytes);
+            if (SealedIndex.TryRead(file, (int)length - TailBytes, TailBytes) is not { } tail)
+            {
+                return false;
+            }
+
             _sealed = new SealedIndex(storage.Open(path, StorageOpenMode.Read), (int)length, tail, null);
         }
         else if (count > 0)
         {
-            _memory = SealedIndex.Read(file, 0, (int)length);
+            if (SealedIndex.TryRead(file, 0, (int)length) is not { } entries)
+            {
+                return false;
+            }
+
+            _memory = entries;
         }
 
         _isWritten = true;

@@ -28,12 +28,10 @@ internal sealed class SealedIndex(IStorageFile file, int length, byte[] tail, by
         return bytes;
     }
 
-    public static byte[] Read(IStorageFile file, int position, int length)
+    public static byte[]? TryRead(IStorageFile file, int position, int length)
     {
         byte[] bytes = GC.AllocateUninitializedArray<byte>(length);
-        return file.Read(bytes, position) == length
-            ? bytes
-            : throw new StorageException(StorageErrorKind.Io, file.Path, new EndOfStreamException("truncated index"));
+        return file.Read(bytes, position) == length ? bytes : null;
     }
 
     public void Dispose() => file.Dispose();

@@ -13,7 +13,11 @@ public enum FindingKind
 
     /// <summary>An index file was damaged or missing, and is correct again.</summary>
     Rebuilt = 2,
+
+    /// <summary>A replica could not be compared with the others.</summary>
+    Uncompared = 3,
 }
 
 /// <summary>One thing that was wrong with a replica.</summary>
-public sealed record Finding(TopicPartition Partition, FindingKind Kind, string Description);
+/// <param name="Broker">The broker of that replica, if it is not the one that has checked.</param>
+public sealed record Finding(TopicPartition Partition, FindingKind Kind, string Description, int? Broker = null);

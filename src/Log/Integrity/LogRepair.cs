@@ -26,6 +26,12 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
     /// <summary>The reason why the last attempt has left damage, or null.</summary>
     public string? Obstacle { get; private set; }
 
+    /// <summary>True if the obstacle is a source that has not responded, and so may pass by itself.</summary>
+    public bool AwaitsSource => Obstacle is not null && _others.Silent is not null;
+
+    /// <summary>True if the obstacle is that a record has no intact copy.</summary>
+    public bool LacksCopy { get; private set; }
+
     /// <summary>The offsets that the last attempt has given up.</summary>
     public IEnumerable<(long First, long End)> Lost => _rewrites.SelectMany(static rewrite => rewrite.Lost);
 
@@ -40,10 +46,9 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
     {
         _planned.Clear();
         _rewrites.Clear();
-        log.State.Damage.Forget(range => acceptsLoss && range.Kind == DamageKind.LostEnd);
-        DamagedRange[] ranges = [.. log.Damage.Where(static range => range.Kind != DamageKind.LostEnd)];
+        DamagedRange[] ranges = [.. log.Damage.Where(static range => range.IsOfSegment)];
         (_others, _accepted) = (new OtherReplicas(log, sources, isInSync), acceptsLoss ? ranges : []);
-        (Source, Obstacle) = (null, null);
+        (Source, Obstacle, LacksCopy) = (null, null, false);
         LogSegment[] segments = log.Segments;
         foreach (IGrouping<int, long> offsets in ranges.Select(static range => range.FirstOffset).Concat(_stuckAt)
             .Select(offset => Math.Max(offset, log.LocalStartOffset))
@@ -63,6 +68,11 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
     /// <returns>False if the disk lacks the space.</returns>
     public bool Prepare(Predicate<long> keepsReserve)
     {
+        if (log.State.RestoreFolder())
+        {
+            _planned.UnionWith(log.Segments);
+        }
+
         long needed = (CopiesAll ? log.SizeBytes : _planned.Sum(static segment => (long)segment.SizeBytes)) + 1;
         if (log.IsClosed || !keepsReserve(needed)
             || (Storage.SpaceOf(log.Directory) is (not 0, long usable) && usable < needed))
@@ -76,18 +86,24 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
             log.Roll();
         }
 
-        // The damaged ones are swapped last, so that a crash leaves a reason to start again.
-        LogSegment[] segments = log.Segments;
-        _rewrites.AddRange(
-            from pair in segments.Zip(segments.Skip(1).Select(static next => next.BaseOffset).Append(log.LogEndOffset))
-            where _planned.Contains(pair.First) || (CopiesAll && pair.First != segments[^1])
-            orderby _planned.Contains(pair.First)
-            select new SegmentRewrite(log, pair.First, pair.Second, _others)
-            {
-                PrefersOthers = CopiesAll || HasMovedBatch(pair.Second - 1),
-                Accepted = _accepted,
-            });
+        _rewrites.AddRange(Rewrites());
         return true;
+    }
+
+    /// <summary>Returns the offsets that an accepted loss would give up now, or null if it would fail. Changes nothing,
+    /// and reads the damaged segments once.</summary>
+    public async Task<List<(long First, long End)>?> RehearseLossAsync(
+        IEnumerable<RepairSource> sources, bool isInSync, SlicePacer pacer)
+    {
+        List<(long First, long End)> lost = [];
+        bool isPossible = await PlanAsync(sources, isInSync, acceptsLoss: true);
+        foreach (SegmentRewrite rewrite in Rewrites().Where(one => _planned.Contains(one.Old)))
+        {
+            isPossible = isPossible && await rewrite.RehearseAsync(pacer);
+            lost.AddRange(rewrite.Lost);
+        }
+
+        return isPossible ? lost : null;
     }
 
     /// <summary>Writes the new segments. Returns false if they are incomplete.</summary>
@@ -125,6 +141,21 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
         }
     }
 
+    // The damaged ones are swapped last, so that a crash leaves a reason to start again.
+    private IEnumerable<SegmentRewrite> Rewrites()
+    {
+        LogSegment[] segments = log.Segments;
+        return
+            from pair in segments.Zip(segments.Skip(1).Select(static next => next.BaseOffset).Append(log.LogEndOffset))
+            where _planned.Contains(pair.First) || (CopiesAll && pair.First != segments[^1])
+            orderby _planned.Contains(pair.First)
+            select new SegmentRewrite(log, pair.First, pair.Second, _others)
+            {
+                PrefersOthers = CopiesAll || HasMovedBatch(pair.Second - 1),
+                Accepted = _accepted,
+            };
+    }
+
     private async Task<bool> AreAvailableAsync(IEnumerable<long> offsets)
     {
         RepairSource? source = null;
@@ -153,7 +184,11 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
 
     private bool HasMovedBatch(long offset) => log.State.Damage.Find(DamageKind.Moved, offset, offset + 1) is not null;
 
-    private void NoteUnavailable(long offset) => Obstacle = _others.Silent is { } silent
-        ? $"broker {silent.Source.Broker} may have offset {offset}, but the fetch fails with {silent.Failure}"
-        : $"no replica has an intact copy of offset {offset}";
+    private void NoteUnavailable(long offset)
+    {
+        LacksCopy = true;
+        Obstacle = _others.Silent is { } silent
+            ? $"{silent.Source.Name} may have offset {offset}, but the fetch fails with {silent.Failure}"
+            : $"no replica has an intact copy of offset {offset}";
+    }
 }

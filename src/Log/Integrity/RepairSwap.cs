@@ -30,12 +30,12 @@ internal sealed class RepairSwap(PartitionLog log, LogManager logs, List<Segment
             ForgetDerivedState(segments, first);
         }
 
-        log.State.Segments.Manifest?.Update([.. segments[..^1].Except(rewrites.Select(static one => one.Old))]);
+        log.State.Segments.Manifest?.Update(segments, [.. rewrites.Select(static one => one.Old)]);
         rewrites.ForEach(Replace);
         _storage.SyncDirectory(log.Directory);
         DamagedRange[] gone = log.State.Damage.OnRepaired(range => rewrites.Exists(one =>
             range.Segment == one.Old.BaseOffset || range.Overlaps(one.Old.BaseOffset, one.End)));
-        logs.AddRepaired(PartitionLog.Open(log.State.OpenOptions with
+        logs.Replace(PartitionLog.Open(log.State.OpenOptions with
         {
             TopicId = log.TopicId,
             Options = log.Options,

@@ -53,6 +53,16 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
     public async Task<bool> WriteAsync(SlicePacer pacer)
     {
         using IStorageFile file = log.State.OpenOptions.Storage.Open(Path, StorageOpenMode.CreateOrTruncate);
+        bool isWhole = await CopyAsync(file, pacer);
+        await (isWhole ? file.FlushAsync() : default);
+        return isWhole;
+    }
+
+    /// <summary>Like <see cref="WriteAsync"/>, but only finds the offsets that would be <see cref="Lost"/>.</summary>
+    public Task<bool> RehearseAsync(SlicePacer pacer) => CopyAsync(file: null, pacer);
+
+    private async Task<bool> CopyAsync(IStorageFile? file, SlicePacer pacer)
+    {
         (ArrayBufferWriter<byte> read, ArrayBufferWriter<byte> slice) = (new(), new());
         ReplicaCursor own = new(new(OwnReplica, false, offset => Task.FromResult(ReadOwn(offset, read))), 0);
         for (long size = 0; Offset < end;)
@@ -64,14 +74,13 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
 
             if (slice.WrittenCount >= SliceBytes || Offset >= end)
             {
-                file.Write(slice.WrittenSpan, size);
+                file?.Write(slice.WrittenSpan, size);
                 size += slice.WrittenCount;
                 await pacer.NextSliceAsync(slice.WrittenCount);
                 slice.ResetWrittenCount();
             }
         }
 
-        await file.FlushAsync();
         return true;
     }
 

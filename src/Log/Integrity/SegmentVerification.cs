@@ -59,6 +59,7 @@ internal sealed class SegmentVerification
             await IfUnchangedAsync(CompareOffsets);
         }
 
+        Segment.Scanned = _isDamaged ? null : new ScannedPrefix(_version, _walk.Next, _walk.Digest);
         int bytes = _walk.Position - start;
         IsDone = !IsUnchanged || (_walk.IsAtEnd && (_isDamaged || await FinishIndexesAsync()));
         return bytes;

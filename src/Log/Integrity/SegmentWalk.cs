@@ -28,6 +28,11 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
 
     public long OffsetSum { get; private set; }
 
+    /// <summary>The sum of the digests of the batches so far.</summary>
+    public long Digest { get; private set; }
+
+    public BatchLocation Next => _next;
+
     public bool IsAtEnd => _next.Position >= _end;
 
     /// <summary>Returns the place of the damage at which the slice has ended, or null.</summary>
@@ -50,6 +55,7 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
             }
 
             OffsetSum += batch.LastOffset;
+            Digest += scanner.Digest;
             visit?.Invoke(batch, _next.Position);
             _previous = new(_next, batch.BaseOffset, batch.LeaderEpoch, _previous?.Epoch ?? -1);
             _next = new BatchLocation((int)scanner.Position, batch.LastOffset + 1);

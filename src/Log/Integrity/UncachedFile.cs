@@ -2,14 +2,10 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Integrity;
 
-/// <summary>A read-only file that leaves the page cache as it is. Bytes that the disk cannot read count as missing.
-/// </summary>
-/// <remarks>A scan meets every bad sector. If that failed the log directory, it would do so after each start.</remarks>
-internal sealed class UncachedFile(IStorageFile file) : IStorageFile
+/// <summary>A file whose reads leave the page cache as it is.</summary>
+internal sealed class UncachedFile(IStorageFile inner) : FileWrapper(inner)
 {
-    public string Path => file.Path;
-
-    public long Length => file.Length;
+    private readonly IStorageFile _file = inner;
 
     /// <summary>Returns null if the file does not exist.</summary>
     public static UncachedFile? TryOpen(IStorage storage, string path)
@@ -32,27 +28,5 @@ internal sealed class UncachedFile(IStorageFile file) : IStorageFile
         return bytes is not null && opened!.Read(bytes, 0) == length ? bytes : null;
     }
 
-    public int Read(Span<byte> target, long position)
-    {
-        try
-        {
-            return UncachedReads.Read(file, target, position);
-        }
-        catch (StorageException error) when (error.Kind == StorageErrorKind.Io)
-        {
-            return 0;
-        }
-    }
-
-    public void Write(ReadOnlySpan<byte> bytes, long position) => throw new NotSupportedException();
-
-    public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position) => throw new NotSupportedException();
-
-    public void Truncate(long length) => throw new NotSupportedException();
-
-    public void Flush() => throw new NotSupportedException();
-
-    public ValueTask FlushAsync() => throw new NotSupportedException();
-
-    public void Dispose() => file.Dispose();
+    public override int Read(Span<byte> target, long position) => UncachedReads.Read(_file, target, position);
 }

@@ -67,6 +67,12 @@ internal sealed class BatchScanner : IDisposable
 
     public long ProducerId => BinaryPrimitives.ReadInt64BigEndian(Header[ProducerIdAt..]);
 
+    /// <summary>The hash of its offset and checksum. It is 0 without records, because no reader sees such a batch.
+    /// </summary>
+    public long Digest => !IsLegacy && BinaryPrimitives.ReadInt32BigEndian(Header[RecordCountAt..]) == 0
+        ? 0
+        : Digests.Of(LastOffset, BinaryPrimitives.ReadUInt32BigEndian(Header[CrcAt..]));
+
     public BatchInfo Info => new(BaseOffset, LastOffset, SizeBytes, MaxTimestampMs, LeaderEpoch);
 
     /// <summary>Returns the base offset of the batch at a position of a file, or null if none begins there.</summary>
@@ -139,7 +145,10 @@ internal sealed class BatchScanner : IDisposable
     }
 
     /// <summary>The whole current batch, valid until the next call.</summary>
-    public ReadOnlySpan<byte> ReadBatch() => Read(BatchPosition, SizeBytes);
+    public ReadOnlySpan<byte> ReadBatch() =>
+        BatchPosition >= _chunkAt && BatchPosition + SizeBytes <= _chunkAt + _chunkLength
+            ? _chunk.AsSpan((int)(BatchPosition - _chunkAt), SizeBytes)
+            : Read(BatchPosition, SizeBytes);
 
     public void Dispose()
     {

@@ -42,6 +42,12 @@ internal sealed class LogSegment : IDisposable
     /// <summary>The max timestamp of the first batch; null when it is empty.</summary>
     public long? FirstTimestampMs { get; set; }
 
+    /// <summary>The leader epoch of the last batch, or -1.</summary>
+    public int LastEpoch { get; private set; } = -1;
+
+    /// <summary>The result of the last scan that has found it intact, or null. Any thread.</summary>
+    public ScannedPrefix? Scanned { get; set; }
+
     /// <summary>The random amount subtracted from segment.ms.</summary>
     public long JitterMs { get; init; }
 
@@ -139,6 +145,7 @@ internal sealed class LogSegment : IDisposable
     public void IndexBatch(in BatchInfo batch, int position, int indexIntervalBytes)
     {
         FirstTimestampMs ??= batch.MaxTimestampMs;
+        LastEpoch = batch.LeaderEpoch;
         if (batch.MaxTimestampMs > _maxTimestampMs)
         {
             Volatile.Write(ref _offsetOfMaxTimestamp, batch.LastOffset);
@@ -242,7 +249,7 @@ internal sealed class LogSegment : IDisposable
         while (scanner.MoveNext())
         {
             isOrdered &= BatchOrder.Judge(nextOffset, scanner.BaseOffset, scanner.LastOffset) != OrderVerdict.Damaged;
-            nextOffset = scanner.LastOffset + 1;
+            (nextOffset, LastEpoch) = (scanner.LastOffset + 1, scanner.LeaderEpoch);
             if (scanner.MaxTimestampMs > _maxTimestampMs)
             {
                 ResetMaxTimestamp(scanner.MaxTimestampMs, scanner.LastOffset);

@@ -72,7 +72,7 @@ internal sealed class SegmentList(
         _segments = [.. _segments, segment];
     }
 
-    /// <summary>Lists the closed segments, without those that are about to change. Any thread.</summary>
+    /// <summary>Lists the segments, and those among them that are about to change. Any thread.</summary>
     public void WriteManifest(params LogSegment[] leaving)
     {
         lock (_fileNames)
@@ -80,7 +80,7 @@ internal sealed class SegmentList(
             LogSegment[] segments = _segments;
             if (!_isClosed)
             {
-                Manifest?.Update([.. segments.Except(leaving).SkipLast(1)]);
+                Manifest?.Update(segments, leaving);
             }
         }
     }

@@ -4,15 +4,17 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Segments;
 
-/// <summary>The file that lists the closed segments of a log with their sizes. Without it, a lost segment looks like
-/// the work of compaction or retention.</summary>
-/// <remarks>A missing file or line is always safe. So a line is removed before its segment is.</remarks>
+/// <summary>The file that says which segments a log consists of. Without it, a lost segment looks like the work of
+/// compaction or retention, and one that a copy has brought back looks like a part of the log.</summary>
+/// <remarks>A missing file is always safe. A segment is listed as leaving before it changes.</remarks>
 /// <param name="cleanedTo">Returns the end of the compacted range.</param>
 internal sealed class SegmentManifest(IStorage storage, string directory, Func<long> cleanedTo)
 {
     public const string FileName = "kraftsharp-segments";
 
     private const int FieldCount = 4;
+    private const string Leaving = "leaving";
+    private const string Active = "active";
 
     public bool Exists => storage.FileExists(Path);
 
@@ -29,32 +31,44 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
         }
     }
 
-    /// <summary>Returns the lines by base offset. There are none if Apache Kafka or an older release, which do not
-    /// know this file, have compacted the log since.</summary>
-    public SortedDictionary<long, (long Size, long? OffsetSum)> Read()
+    /// <summary>Reads the file. It has no lines if Apache Kafka or an older release, which do not know it, have
+    /// compacted the log since.</summary>
+    public ListedSegments Read()
     {
-        SortedDictionary<long, (long, long?)> lines = [];
+        ListedSegments listed = new();
         foreach (string[] fields in CheckpointText.TryRead(storage, Path, FieldCount) ?? [])
         {
-            if (long.TryParse(fields[0], NumberStyles.None, CultureInfo.InvariantCulture, out long baseOffset)
-                && long.TryParse(fields[1], NumberStyles.None, CultureInfo.InvariantCulture, out long size)
-                && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long cleaned) && cleaned >= cleanedTo())
+            if (NumberOf(fields[1]) is not (>= 0 and long second) || !(NumberOf(fields[2]) >= cleanedTo()))
             {
-                lines[baseOffset] =
-                    (size, long.TryParse(fields[3], CultureInfo.InvariantCulture, out long sum) ? sum : null);
+                continue;
+            }
+
+            if (NumberOf(fields[0]) is >= 0 and long baseOffset)
+            {
+                listed.Closed[baseOffset] = (second, NumberOf(fields[3]));
+            }
+            else if (fields[0] == Leaving)
+            {
+                listed.Leaving.Add(second);
+            }
+            else if (fields[0] == Active)
+            {
+                listed.ActiveOffset = second;
             }
         }
 
-        return lines;
+        return listed;
     }
 
-    /// <summary>Replaces the file durably, unless it lists exactly these segments.</summary>
-    public void Update(LogSegment[] closed)
+    /// <summary>Replaces the file durably, unless it says exactly this.</summary>
+    /// <param name="leaving">Those of the segments that are about to be deleted or replaced.</param>
+    public void Update(LogSegment[] segments, LogSegment[] leaving)
     {
-        byte[] bytes = Format(closed);
+        LogSegment[] staying = [.. segments.Except(leaving)];
+        byte[] bytes = Format(staying, leaving);
         try
         {
-            if (Exists ? !storage.ReadAllBytes(Path).AsSpan().SequenceEqual(bytes) : closed.Length > 0)
+            if (Exists ? !storage.ReadAllBytes(Path).AsSpan().SequenceEqual(bytes) : staying.Length > 1)
             {
                 storage.WriteAtomically(Path, bytes);
             }
@@ -66,7 +80,20 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
         }
     }
 
-    private byte[] Format(LogSegment[] closed) => CheckpointSeal.Add(CheckpointText.Format(closed, (text, segment) =>
-        text.Append(CultureInfo.InvariantCulture, $"{segment.BaseOffset} {segment.SizeBytes} {cleanedTo()} ")
-            .Append(segment.OffsetSum?.ToString(CultureInfo.InvariantCulture) ?? "?")));
+    private static long? NumberOf(string field) =>
+        long.TryParse(field, CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    // Older releases skip the lines that begin with a word.
+    private byte[] Format(LogSegment[] staying, LogSegment[] leaving)
+    {
+        (object First, long Second, object? Sum)[] lines =
+        [
+            .. staying.SkipLast(1).Select(static (object, long, object?) (one) =>
+                (one.BaseOffset, one.SizeBytes, one.OffsetSum)),
+            .. leaving.Select(static (object, long, object?) (one) => (Leaving, one.BaseOffset, null)),
+            .. staying.TakeLast(1).Select(static (object, long, object?) (one) => (Active, one.BaseOffset, null)),
+        ];
+        return CheckpointSeal.Add(CheckpointText.Format(lines, (text, line) =>
+            text.Append(CultureInfo.InvariantCulture, $"{line.First} {line.Second} {cleanedTo()} {line.Sum ?? "?"}")));
+    }
 }

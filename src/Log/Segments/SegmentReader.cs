@@ -86,6 +86,21 @@ internal static class SegmentReader
         return false;
     }
 
+    /// <summary>Returns the digest of the batch that holds an offset, or null if none can be read. Any thread.
+    /// </summary>
+    public static long? DigestAt(LogSegment[] segments, long offset)
+    {
+        int floor = SegmentList.FindFloor(segments, offset);
+        using LogSegment? segment = floor >= 0 && segments[floor].TryAcquire() ? segments[floor] : null;
+        if (segment is null || !TryFindBatch(segment, offset, segment.SizeBytes, out int position, out _))
+        {
+            return null;
+        }
+
+        using BatchScanner scanner = new(segment.File, position, segment.SizeBytes, checksCrc: true);
+        return scanner.MoveNext() && scanner.BaseOffset <= offset ? scanner.Digest : null;
+    }
+
     /// <summary>Returns a scanner from the last index entry up to an offset. It skips entries that do not match the
     /// batch at their position, because either of the two may be damaged.</summary>
     public static BatchScanner OpenBefore(LogSegment segment, long offset, int end, out BatchLocation start)

@@ -11,11 +11,14 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
     private const long MaxDefaultReserve = 1L << 30;
     private const long Unknown = long.MaxValue / 2;
     private const int MeasurementsPerRoom = 16;
+    private const long MaxInodeReserve = 1000;
+    private const long SmallCopyBytes = 1 << 20;
 
     private readonly Lock _lock = new();
     private readonly Ballast _ballast = new(storage, path);
     private volatile Reading _reading = new(Unknown, 0, 0, IsLow: false);
     private volatile int _releases;
+    private volatile float _inodeShare = float.PositiveInfinity;
     private long _bytesUntilMeasuring;
 
     // A quota or a thin volume refuses writes while the file system reports free space.
@@ -27,6 +30,9 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
     public bool IsLow => _reading.IsLow;
 
     public long ReserveBytes => _reading.Reserve;
+
+    /// <summary>True if the disk is low because it lacks inodes, so that it can create no files.</summary>
+    public bool LacksInodes => IsLow && _inodeShare < 1.25;
 
     /// <summary>The number of ballast files that were deleted to let a write pass.</summary>
     internal int Releases => _releases;
@@ -45,6 +51,16 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
             _ => now.Free - bytes >= now.Reserve / 2,
         };
     }
+
+    /// <summary>Tests the room for a copy that frees space or lets a replica go on. A small one may use the reserve,
+    /// or a full disk could never be freed.</summary>
+    /// <param name="totalBytes">The size of the whole copy, if a part of it is already written.</param>
+    public bool HasRoomToTidy(long bytes, long? totalBytes = null) => HasRoom(SpaceUse.Upkeep, bytes)
+        || ((totalBytes ?? bytes) <= SmallCopyBytes && HasRoom(SpaceUse.Coordination, bytes));
+
+    /// <summary>Tests that the files of a new log leave the reserve of inodes. Asks the file system, because a topic
+    /// can take thousands at once.</summary>
+    public bool HasInodesForALog() => InodeShare() >= 1;
 
     /// <summary>Measures the space, and restores the ballast if there is room for it.</summary>
     public void Refresh()
@@ -109,7 +125,10 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
             (long total, long free) = storage.SpaceOf(path);
             if (total > 0 && free >= 0 && free <= total)
             {
-                return (Math.Min(free, Unknown), ReserveOf(total));
+                // The inodes count as the bytes that have the same ratio to their reserve.
+                _inodeShare = InodeShare();
+                double limit = _inodeShare < 2 ? _inodeShare * (double)ReserveOf(total) : Unknown;
+                return (Math.Min(free, (long)limit), ReserveOf(total));
             }
         }
         catch (StorageException)
@@ -119,6 +138,11 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
 
         return (Unknown, ReserveOf(Unknown));
     }
+
+    /// <summary>Returns the usable inodes as a multiple of their reserve.</summary>
+    private float InodeShare() => storage.InodesOf(path) is (long total, long usable)
+        ? (float)usable / Math.Clamp(total / 20, 1, MaxInodeReserve)
+        : float.PositiveInfinity;
 
     private long ReserveOf(long total) => reserveBytes < 0 ? DefaultReserve(total) : Math.Min(reserveBytes, total / 2);
 

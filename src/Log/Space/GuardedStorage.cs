@@ -4,70 +4,37 @@ namespace KRaftSharp.Log.Space;
 
 /// <summary>A file system that reports its writes to the <see cref="DirectorySpace"/> of their directory, and repeats
 /// a call that found no space after freeing ballast. So no writer needs its own handling of a full disk.</summary>
-public sealed class GuardedStorage(IStorage inner, IEnumerable<DirectorySpace> spaces) : IStorage
+public sealed class GuardedStorage(IStorage inner, IEnumerable<DirectorySpace> spaces) : StorageWrapper(inner)
 {
     // The longest first, because one directory can lie in another.
     private readonly DirectorySpace[] _spaces = [.. spaces.OrderByDescending(static one => one.Path.Length)];
-
-    public bool IsRealDisk => inner.IsRealDisk;
 
     /// <summary>Returns the space of the directory that holds a path, or null.</summary>
     public DirectorySpace? Find(string path) => Array.Find(
         _spaces, one => path.StartsWith(one.Path, StringComparison.Ordinal)
             && (path.Length == one.Path.Length || path[one.Path.Length] == '/'));
 
-    public IStorageFile Open(string path, StorageOpenMode mode) =>
+    public override IStorageFile Open(string path, StorageOpenMode mode) =>
         mode != StorageOpenMode.Read && Find(path) is { } space
-            ? GuardedFile.Of(Retry(path, () => inner.Open(path, mode)), space)
-            : inner.Open(path, mode);
+            ? new GuardedFile(Retry(path, () => base.Open(path, mode)), space)
+            : base.Open(path, mode);
 
-    public void CreateDirectory(string path) =>
-        Retry(Find(path), path, inner, static (path, storage) => storage.CreateDirectory(path));
+    public override void CreateDirectory(string path) =>
+        Retry(Find(path), path, 0, (path, _) => base.CreateDirectory(path));
 
-    public void Rename(string from, string to) => Retry(Find(to), from, to, inner.Rename);
+    public override void Rename(string from, string to) => Retry(Find(to), from, to, base.Rename);
 
-    public bool TryRename(string from, string to) => Retry(to, () => inner.TryRename(from, to));
+    public override bool TryRename(string from, string to) => Retry(to, () => base.TryRename(from, to));
 
-    public void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true)
+    public override void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true)
     {
         DirectorySpace? space = Find(path);
-        Retry(space, bytes, path, (bytes, path) => inner.WriteAtomically(path, bytes, isDurable));
+        Retry(space, bytes, path, (bytes, path) => base.WriteAtomically(path, bytes, isDurable));
         space?.Wrote(bytes.Length);
     }
 
-    public IDisposable LockDirectory(string directory) => Retry(directory, () => inner.LockDirectory(directory));
-
-    public bool TryAllocate(string path, long bytes) => inner.TryAllocate(path, bytes);
-
-    public bool FileExists(string path) => inner.FileExists(path);
-
-    public bool DirectoryExists(string path) => inner.DirectoryExists(path);
-
-    public string? LinkTarget(string path) => inner.LinkTarget(path);
-
-    public void CreatePrivateDirectory(string path) => inner.CreatePrivateDirectory(path);
-
-    public IStorageFile CreatePrivate(string path) => inner.CreatePrivate(path);
-
-    public (long Size, DateTimeOffset WrittenAt) InfoOf(string path) => inner.InfoOf(path);
-
-    public IReadOnlyList<string> ListFiles(string directory) => inner.ListFiles(directory);
-
-    public IReadOnlyList<string> ListDirectories(string directory) => inner.ListDirectories(directory);
-
-    public bool TryDeleteEmpty(string directory) => inner.TryDeleteEmpty(directory);
-
-    public void Delete(string path) => inner.Delete(path);
-
-    public void DeleteDirectory(string path) => inner.DeleteDirectory(path);
-
-    public void SyncDirectory(string directory) => inner.SyncDirectory(directory);
-
-    public (long TotalBytes, long UsableBytes) SpaceOf(string directory) => inner.SpaceOf(directory);
-
-    public byte[] ReadAllBytes(string path) => inner.ReadAllBytes(path);
-
-    public Task RunFlushesAsync(Action flushes) => inner.RunFlushesAsync(flushes);
+    public override IDisposable LockDirectory(string directory) =>
+        Retry(directory, () => base.LockDirectory(directory));
 
     internal static void Retry<TData, TTarget>(
         DirectorySpace? space, TData data, TTarget target, Action<TData, TTarget> write)

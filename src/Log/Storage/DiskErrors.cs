@@ -13,6 +13,8 @@ internal static class DiskErrors
     public static bool IsStorageError(Exception error) =>
         error is IOException and not StorageException or UnauthorizedAccessException;
 
+    public static bool IsNoSpace(int code) => NoSpace.Contains(code);
+
     public static StorageException Translate(Exception error, string path) => new(KindOf(error), path, error);
 
     private static StorageErrorKind KindOf(Exception error) => error switch
@@ -20,7 +22,7 @@ internal static class DiskErrors
         FileNotFoundException or DirectoryNotFoundException => StorageErrorKind.NotFound,
         UnauthorizedAccessException => StorageErrorKind.AccessDenied,
         _ when (error.HResult & 0xFFFF) == ReadOnly => StorageErrorKind.AccessDenied,
-        _ when NoSpace.Contains(error.HResult & 0xFFFF) => StorageErrorKind.NoSpace,
+        _ when IsNoSpace(error.HResult & 0xFFFF) => StorageErrorKind.NoSpace,
         _ => StorageErrorKind.Io,
     };
 }

@@ -162,13 +162,15 @@ public sealed class DiskStorage : IStorage
     public (long TotalBytes, long UsableBytes) SpaceOf(string directory) =>
         Guard(directory, () => DiskSpace.Of(directory));
 
+    public (long Total, long Usable)? InodesOf(string directory) => DiskSpace.InodesOf(directory);
+
     public bool TryAllocate(string path, long bytes)
     {
         try
         {
             using SafeFileHandle handle =
                 File.OpenHandle(path, FileMode.Create, FileAccess.Write, preallocationSize: bytes);
-            RandomAccess.SetLength(handle, bytes);
+            DiskSpace.Occupy(handle, bytes);
             return true;
         }
         catch (Exception error) when (DiskErrors.IsStorageError(error))

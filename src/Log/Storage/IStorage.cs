@@ -70,6 +70,9 @@ public interface IStorage
     /// <summary>Returns the total and usable space of a directory's file system.</summary>
     (long TotalBytes, long UsableBytes) SpaceOf(string directory);
 
+    /// <summary>Returns the same for its inodes, or null if their number is unknown or has no limit.</summary>
+    (long Total, long Usable)? InodesOf(string directory) => null;
+
     /// <summary>Creates a file that occupies space. Returns false, and leaves no file, if that is not possible.
     /// </summary>
     bool TryAllocate(string path, long bytes) => false;

@@ -9,7 +9,8 @@ public interface IStorageFile : IDisposable
     long Length { get; }
 
     /// <summary>Fills <paramref name="target"/> from <paramref name="position"/> on.</summary>
-    /// <returns>The number of bytes read. A short read means the end of the file.</returns>
+    /// <returns>The number of bytes read. A short read means the end of the file, or of its readable part.
+    /// </returns>
     int Read(Span<byte> target, long position);
 
     void Write(ReadOnlySpan<byte> bytes, long position);

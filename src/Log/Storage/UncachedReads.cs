@@ -21,7 +21,7 @@ internal static unsafe partial class UncachedReads
     public static int Read(IStorageFile file, Span<byte> target, long position)
     {
         int done = 0;
-        if (IsSupported && file is IOsFile osFile)
+        if (IsSupported && FileWrapper.OsFileOf(file) is { } osFile)
         {
             SafeFileHandle handle = osFile.Hold();
             try

@@ -55,6 +55,9 @@ public static class OwnMessages
     public static readonly OwnMessage<CopyQueryData, CopyReportData> CopyQuery =
         new(ApiKey.WriteTxnMarkers, 10_200, OwnRight.ClusterAction, Schema<CopyQueryData>(), Schema<CopyReportData>());
 
+    public static readonly OwnMessage<CompareData, CompareResultData> Compare = new(
+        ApiKey.WriteTxnMarkers, 10_300, OwnRight.ClusterAction, Schema<CompareData>(), Schema<CompareResultData>());
+
     public static readonly OwnMessage<bool?, CopyOriginData> CopyOrigin =
         new(ApiKey.Metadata, 10_200, OwnRight.OfCarrier, Flag, Schema<CopyOriginData>());
 
@@ -126,7 +129,7 @@ public static class OwnMessages
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
-        CopyOrigin, CopiesOnly, .. Introductions,
+        CopyOrigin, CopiesOnly, Compare, .. Introductions,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

@@ -19,7 +19,7 @@ internal static class OffBoard
         ["It records an event that is over"] =
         [
             "BrokerLogMessages.RegistrationLost", "BrokerLogMessages.LogLevelChanged", "MirrorLogMessages.Aborted",
-            "RepairLogMessages.Repaired", "RepairLogMessages.GaveUp",
+            "RepairLogMessages.Repaired", "RepairLogMessages.GaveUp", "RepairLogMessages.Renews",
             "ReplicationLogMessages.ResetToLeaderRange", "ReplicationLogMessages.StorageWarning",
             "ReplicationLogMessages.Withdrew", "ScanLedger.LogRebuilt", "SharePartitionLogMessages.DeadLettersLost",
             "SharePartitionLogMessages.DeadLetterTooLarge", "SharePartitionLogMessages.DeadLetterUnreadable",
@@ -84,7 +84,7 @@ internal static class OffBoard
             "CheckedClock", "CommitQueue", "SocketConnection", "ConnectionLogin", "RequestMemory", "PipelineThrottle",
             "FairQueue", "Backoff", "DeadlineWheel", "ShareGroups", "PendingReads", "RemoteCache",
             "OffsetWaiters", "RequestBudget", "TurnQueue", "HttpTransfers", "UserLogins", "EventHub", "EventRoutes",
-            "CachedSample", "LineBurst", "ServerRun", "ReplicaMove", "ReplicaMoves",
+            "CachedSample", "LineBurst", "ServerRun", "ReplicaMove", "ReplicaMoves", "DigestServer",
         ],
         ["The health judges its result: no-controller, unreachable-nodes, fenced-brokers or leaderless"] =
         [
@@ -94,6 +94,7 @@ internal static class OffBoard
         ["The health judges its result: damaged-logs, scan-incomplete or offline-dirs"] =
         [
             "ReplicaRepair", "ReplicaRepairs", "LogRepair", "SegmentRewrite", "BackgroundScan", "LogMaintenance",
+            "ReplicaRenewal", "ReplicaAudit", "RepairSources",
         ],
     };
 }

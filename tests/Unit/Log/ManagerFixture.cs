@@ -1,4 +1,5 @@
 using KRaftSharp.Log;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
@@ -20,6 +21,9 @@ internal sealed class ManagerFixture : IDisposable
     public LogFixture Files { get; } = new();
 
     public List<string> Warnings { get; } = [];
+
+    /// <summary>The board of the current process.</summary>
+    public ConditionBoard Conditions { get; private set; } = null!;
 
     public LogManager Manager { get; private set; }
 
@@ -77,5 +81,6 @@ internal sealed class ManagerFixture : IDisposable
         Time = Files.Clock,
         Random = _random,
         Warn = Warnings.Add,
+        Conditions = Conditions = new ConditionBoard(Files.Clock, static _ => { }),
     });
 }

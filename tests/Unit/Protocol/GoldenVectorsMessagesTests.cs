@@ -88,7 +88,8 @@ public sealed class GoldenVectorsMessagesTests
     [Fact]
     public void Vectors_NameEveryMessageOfKafka() => Assert.Equal(
         [
-            nameof(AcceptLossData), nameof(AcceptLossResultData), nameof(CopiedPartitionData),
+            nameof(AcceptLossData), nameof(AcceptLossResultData), nameof(CompareData), nameof(CompareResultData),
+            nameof(CopiedPartitionData),
             nameof(CopiedTopicData), nameof(CopyOriginData), nameof(CopyQueryData), nameof(CopyReportData),
             nameof(HandoverData), nameof(IntroductionData), nameof(LogReportsData), nameof(MirrorChangeData),
             nameof(MirrorChangeResultData),

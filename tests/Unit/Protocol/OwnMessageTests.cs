@@ -37,6 +37,8 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.WriteCheck, new() { ControllerEpoch = 7 }, "10100:0000FFFFFFFF000000070100");
         Pin(OwnMessages.CopyQuery, new() { MetadataOffset = 7 }, "10200:00000000000000000000070100");
         Pin(OwnMessages.CopyQuery.Response, new(), "10200:00000100");
+        Pin(OwnMessages.Compare, new() { BrokerId = 7 }, "10300:000000000007" + new string('0', 118));
+        Pin(OwnMessages.Compare.Response, new(), "10300:000001" + new string('0', 90) + "0100");
         Pin(OwnMessages.CopyOrigin, true, "10200:01");
         Pin(OwnMessages.CopyOrigin.Response, new() { Clusters = ["c"] }, "10200:000001020263" + new string('0', 76));
         Pin(OwnMessages.Restore, new() { RestoreId = "r" }, "10201:000000027200004E20010100");

@@ -152,6 +152,19 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         return true;
     }
 
+    /// <summary>Forgets the progress of a follower that is about to give up its copy. Returns false if it is in the
+    /// ISR, or may be put there by a pending proposal.</summary>
+    public bool TryForget(int replicaId, long nowMs)
+    {
+        if (Role != PartitionRole.Leader || _maximalIsr.Contains(replicaId) || Other(replicaId) is not { } replica)
+        {
+            return false;
+        }
+
+        replica.Reset(nowMs, LogEndOffset, isNewLeader: true, isInSync: false);
+        return true;
+    }
+
     /// <summary>Returns the lowest log start offset of all live replicas. DeleteRecords waits for it.</summary>
     public long LowWatermark(long logStartOffset)
     {

@@ -35,6 +35,10 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// <summary>True from an error until the next response is applied.</summary>
     public bool HasFailed { get; set; }
 
+    /// <summary>The end of the log after its last cut, or null. All later records have come from this leader. On the
+    /// partition's strand.</summary>
+    public long? CutEnd { get; set; }
+
     /// <summary>The last backoff after an error. It doubles within the epoch.</summary>
     public int RetryMs { get; set; }
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Integrity.Comparing;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -23,6 +24,8 @@ internal sealed class FollowerStep(
 
     /// <summary>True if the step cuts or restarts the log, which waits for the disk.</summary>
     public bool Truncates => HasDiverged || StartsInBatch;
+
+    private int BrokerId => fetched.Partition.Services.Options.BrokerId;
 
     private bool HasDiverged => data.DivergingEpoch.EndOffset >= 0 || data.DivergingEpoch.Epoch >= 0;
 
@@ -50,9 +53,10 @@ internal sealed class FollowerStep(
                 }
             }
         }
-        catch (StorageException)
+        catch (StorageException error)
         {
             Error = ErrorCode.KafkaStorageError;
+            Refusal = error.Kind == StorageErrorKind.Postponed ? error.InnerException?.Message : null;
         }
         finally
         {
@@ -85,7 +89,15 @@ internal sealed class FollowerStep(
         var leaders = new LogPoint(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
         long end = log.LogEndOffset;
         long cut = TruncationPoint(leaders, log.EndOffsetForEpoch(leaders.Epoch), end, log.HighWatermark);
-        log.TruncateTo(cut);
+        if (cut < end && cut >= fetched.CutEnd)
+        {
+            // It would send the same records again at once, and each cut would keep another copy.
+            (Error, Refusal) = (ErrorCode.OffsetOutOfRange, $"the leader disowns the records from offset {cut} on, "
+                + "which it has sent itself");
+        }
+
+        log.TruncateTo(cut, Refusal is null ? null : new OwnCut(Refusal, Keeps: false));
+        fetched.CutEnd = log.LogEndOffset;
         if (cut < end)
         {
             ReplicationLogMessages.Truncated(logger, log.TopicPartition, end, cut, leaders.Epoch);
@@ -103,6 +115,13 @@ internal sealed class FollowerStep(
             {
                 // The logs diverged below the leader's log start, so all of these records are deleted.
                 log.TruncateFullyAndStartAt(log.LogEndOffset);
+            }
+
+            // A leader compacts only what its ISR has.
+            if (log.Options.IsCompacted && !state.Isr.Contains(BrokerId) && !fetched.Partition.Fitness.IsProven
+                && log.WouldMiss(records.Span))
+            {
+                log.NoteUnproven(data.LastStableOffset, data.HighWatermark);
             }
 
             LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch);
@@ -127,6 +146,7 @@ internal sealed class FollowerStep(
             log.AdvanceLogStartOffset(data.LogStartOffset);
         }
 
+        fetched.Partition.Fitness.OnFetched(state, isCaughtUp: log.LogEndOffset >= data.HighWatermark);
         if (lacksRoom)
         {
             fetched.Partition.Fitness.OnNoRoom(state);

@@ -103,6 +103,10 @@ internal sealed class RangeLookup(
                 change(log);
             }
         }
+        catch (StorageException error) when (error.Kind == StorageErrorKind.Postponed)
+        {
+            // The fetcher has reported the leader's error, and meets it again.
+        }
         catch (StorageException error)
         {
             services.OnStorageError(error);

@@ -11,6 +11,15 @@ public sealed partial class Partition
     /// <summary>Runs an action that does not use the disk.</summary>
     internal void Inspect(Action action) => _strand.Post(action);
 
+    /// <inheritdoc cref="Core.ReplicationState.TryForget"/>
+    internal Task<bool> ForgetFollowerAsync(int replicaId, int leaderEpoch)
+    {
+        TaskCompletionSource<bool> done = new();
+        _strand.Post(() =>
+            done.SetResult(_state.LeaderEpoch == leaderEpoch && _state.TryForget(replicaId, _services.NowMs)));
+        return done.Task;
+    }
+
     /// <summary>Records the progress of a validated follower fetch.</summary>
     internal void Fetched(FollowerUpdate update)
     {

@@ -13,6 +13,7 @@ internal sealed class ReplicaFitness(Partition partition)
     private volatile int _resignedEpoch = -1;
     private volatile int _pausedEpoch = -1;
     private volatile Damage? _damage;
+    private volatile ProofStage _proof;
     private ITimer? _pause;
     private bool _isFetching;
 
@@ -27,6 +28,14 @@ internal sealed class ReplicaFitness(Partition partition)
     public StepBackCause? Cause =>
         _isHanging ? StepBackCause.Hanging : _damage?.Cause ?? (partition.Space.IsBlocking ? StepBackCause.Full : null);
 
+    /// <summary>True if the replica has a doubt, and enough records for the comparison that can clear it.</summary>
+    public bool AwaitsProof => partition.Log.Doubt is not null
+        && (_proof != ProofStage.CatchingUp || partition.View.Isr.Contains(BrokerId));
+
+    /// <summary>True from a comparison until the replica is in the ISR. The gaps of a mirror would otherwise raise a
+    /// new doubt before it can join.</summary>
+    public bool IsProven => _proof == ProofStage.Proven;
+
     private int BrokerId => partition.Services.Options.BrokerId;
 
     /// <summary>Notes what a repair has found.</summary>
@@ -39,6 +48,25 @@ internal sealed class ReplicaFitness(Partition partition)
         if (cause != before)
         {
             partition.RefreshFetching();
+        }
+    }
+
+    /// <summary>Lets a replica with a doubt fetch on: to join the ISR, or to get the records that a comparison needs.
+    /// </summary>
+    public void EndProof(bool isProven)
+    {
+        _proof = isProven ? ProofStage.Proven : ProofStage.CatchingUp;
+        partition.RefreshFetching();
+    }
+
+    /// <summary>Stops a replica with a doubt just before the fetch that would put it into the ISR. On the partition's
+    /// strand, after each response.</summary>
+    public void OnFetched(ReplicationState state, bool isCaughtUp)
+    {
+        if (partition.Log.Doubt is not null)
+        {
+            _proof = isCaughtUp ? ProofStage.Due : ProofStage.CatchingUp;
+            SteerFetching(state);
         }
     }
 
@@ -82,10 +110,14 @@ internal sealed class ReplicaFitness(Partition partition)
     /// <param name="restarts">True if it needs a fetcher anew, even if it was fetching.</param>
     public void SteerFetching(ReplicationState state, bool restarts = false)
     {
+        bool isInSync = state.Isr.Contains(BrokerId);
+        _proof = isInSync && IsProven ? ProofStage.Due : _proof;
+
         // All causes count, not only the gravest. The pause of a full disk outlasts its refusal.
         bool fetches = state is { Role: PartitionRole.Follower, LeaderId: >= 0 }
             && Allows(_isHanging ? StepBackCause.Hanging : null, state) && Allows(_damage?.Cause, state)
-            && Allows(StepBackCause.Full, state);
+            && Allows(StepBackCause.Full, state)
+            && (isInSync || _proof == ProofStage.CatchingUp || partition.Log.Doubt is null);
         if (!fetches)
         {
             StopFetching();
@@ -111,10 +143,19 @@ internal sealed class ReplicaFitness(Partition partition)
     {
         FetchRule.Never => false,
         FetchRule.WithPauses => _pausedEpoch != state.LeaderEpoch,
+        FetchRule.WhileInSync => state.Isr.Contains(BrokerId),
         FetchRule.IfNeeded =>
             state.Isr.Contains(BrokerId) || !IsrRules.CanSpare(state.Isr, BrokerId, state.EffectiveMinIsr),
         _ => true,
     };
+
+    // After a start it is Due, because the replica may have caught up before.
+    private enum ProofStage
+    {
+        Due,
+        CatchingUp,
+        Proven,
+    }
 
     private sealed record Damage(StepBackCause Cause, int? Holder);
 }

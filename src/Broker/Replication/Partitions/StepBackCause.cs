@@ -17,6 +17,10 @@ internal sealed record StepBackCause(string Reason, FetchRule Fetches, MinIsrRul
     public static readonly StepBackCause Damaged =
         new("its log is damaged", FetchRule.IfNeeded, MinIsrRule.AsFollower, BlocksWrites: false);
 
+    /// <summary>It is about to give up its copy.</summary>
+    public static readonly StepBackCause Renewing =
+        new("it must copy its log again", FetchRule.WhileInSync, MinIsrRule.AsFollower, BlocksWrites: false);
+
     /// <summary>No follower can copy the end of the log. Under another leader it is truncated.</summary>
     public static readonly StepBackCause UnreadableEnd =
         new("its log is damaged", FetchRule.Always, MinIsrRule.AsFollower, BlocksWrites: false);
@@ -36,6 +40,8 @@ internal enum FetchRule
 
     /// <summary>While it is in the ISR, or writes need it there.</summary>
     IfNeeded,
+
+    WhileInSync,
 
     Never,
 }

@@ -32,6 +32,22 @@ public sealed class RemoteLog(PartitionLog log, RemoteServices services, Cancell
             }
         });
 
+    /// <summary>Reads from the store even if the offset is local, for a repair. Returns no records if the store has no
+    /// intact copy of the offset.</summary>
+    public Task<RemoteRecords> ReadStoredAsync(long offset, int maxBytes) => RetryAsync(async () =>
+    {
+        try
+        {
+            return _lineage.History is not { } history || history.Find(offset) is not null
+                ? await ReadForwardAsync(offset, long.MaxValue, maxBytes)
+                : new RemoteRecords(default, offset, offset, null);
+        }
+        catch (ObjectStoreException error) when (error.IsUnreadableObject)
+        {
+            return new RemoteRecords(default, offset, offset, null);
+        }
+    });
+
     /// <summary>Reads the last batches of a range that ends at or below the local start.</summary>
     public Task<RemoteRecords> ReadLastAsync(long offset, long endOffset, int maxBytes, bool isReadCommitted) =>
         RetryAsync(async () =>

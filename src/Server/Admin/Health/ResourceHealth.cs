@@ -11,6 +11,9 @@ internal static class ResourceHealth
     private const long MaxLagMs = 10_000;
     private const int MaxNamedLogs = 10;
 
+    private const string StuckAdvice = "Remove that cause, or restore a backup. 'kraftsharp partitions accept-loss "
+        + "TOPIC' shows the offsets that you would otherwise give up.";
+
     /// <param name="samples">The latest sample of each node.</param>
     /// <param name="quorum">The leader's view of the quorum, or null if no leader is reachable.</param>
     public static IEnumerable<HealthReason> Reasons(IReadOnlyList<NodeSample> samples, QuorumData? quorum)
@@ -67,15 +70,21 @@ internal static class ResourceHealth
             .. from sample in samples
                from disk in sample.Disks
                from log in disk.Damaged ?? []
+               orderby !log.IsLoss
                select (sample.Node, log),
         ];
         (int Node, DamagedLog Log)[] named = [.. all.Take(MaxNamedLogs)];
         return all.Length == 0 ? null : new HealthReason(
-            HealthStatus.Yellow, "damaged-logs",
+            all[0].Log.IsLoss ? HealthStatus.Red : HealthStatus.Yellow, "damaged-logs",
             Pluralize(all.Length, "replica has", "replicas have") + " damaged or lost records",
             Array.ConvertAll(named, one => $"{one.Node}:{one.Log.Partition}"))
         {
-            Details = [.. named.Select(one => $"Node {one.Node}: {one.Log.Description}"), DamagedRange.Advice],
+            Details =
+            [
+                .. named.Select(one => $"Node {one.Node}: {one.Log.Description}"
+                    + (one.Log.Obstacle is { } obstacle ? $" The repair waits, because {obstacle}." : "")),
+                .. named.Select(one => one.Log.Obstacle is null ? DamagedRange.Advice : StuckAdvice).Distinct(),
+            ],
         };
     }
 

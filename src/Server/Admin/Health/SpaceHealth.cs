@@ -18,7 +18,13 @@ internal static class SpaceHealth
                 hasRoom ? HealthStatus.Yellow : HealthStatus.Red, "disk-full",
                 $"{Subject(full)} full, so new records are refused there", full)
             {
-                Details = [.. full, "Delete a topic, lower a retention, or enlarge the disk. Writes then resume."],
+                Details =
+                [
+                    .. full,
+                    samples.Any(one => one.Disks.Any(disk => disk.LacksInodes))
+                        ? DiskState.InodeAdvice
+                        : "Delete a topic, lower a retention, or enlarge the disk. Writes then resume.",
+                ],
             };
         }
 
@@ -57,7 +63,8 @@ internal static class SpaceHealth
            where disk.IsOnline
            select string.Create(
                CultureInfo.InvariantCulture,
-               $"{sample.Node}:{disk.Path} {100.0 * disk.FreeBytes / Math.Max(1, disk.TotalBytes):0.0}% free"),
+               $"{sample.Node}:{disk.Path} {100.0 * disk.FreeBytes / Math.Max(1, disk.TotalBytes):0.0}% free")
+               + (disk.LacksInodes ? ", but too few inodes" : ""),
     ];
 
     private static string Subject(List<string> disks) => disks.Count == 1 ? "1 disk is" : $"{disks.Count} disks are";

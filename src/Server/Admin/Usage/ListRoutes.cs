@@ -35,7 +35,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             [
                 .. Paging,
                 new("internal", "boolean", "Include internal topics."),
-                new("unhealthy", "boolean", "Only topics with an offline or under-replicated partition."),
+                new("unhealthy", "boolean", "Only topics with an offline, under-replicated or damaged partition."),
             ],
         },
         new("GET", "/v1/lists/groups", Right.PerItem, "A page of groups with lag, rate and time to catch up.",
@@ -77,7 +77,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             call,
             call.Caller.VisibleTopics(image)
                 .Where(topic => isWanted(topic.Name) && (showsInternal || !InternalTopics.Contains(topic.Name)))
-                .Where(topic => showsHealthy
+                .Where(topic => showsHealthy || parts[topic.Name].Any(part => part.Damaged > 0)
                     || topic.Partitions.Values.Any(one => !one.HasLeader || one.IsUnderReplicated())),
             new()
             {
@@ -106,7 +106,8 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                    RetentionOf(call, image, topic.Name), InternalTopics.LossOf(topic.Name), isTiered,
                    tiers?.Sum(one => one.RemoteBytes), tiers?.Sum(one => one.UploadLagBytes),
                    image.Mirrors.CheckWritable(topic.Id, topic.Name),
-                   image.Mirrors.Closed(topic.Id)?.Owner is { IsRestore: false } owner ? owner.Name : null),
+                   image.Mirrors.Closed(topic.Id)?.Owner is { IsRestore: false } owner ? owner.Name : null,
+                   own.Sum(one => one.Damaged)),
         ];
         int[] missing = Missing(nodes.Where(node => node.Topics is null || node.Groups is null));
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageTopicRow);

@@ -39,6 +39,8 @@ internal sealed class TopicSampler(KafkaNode node, TimeProvider time)
             }
         }
 
+        var damaged = (node.Replicas?.Partitions ?? []).Where(one => one.Log.Damage.Count > 0)
+            .ToLookup(one => one.TopicPartition.Topic);
         var tiers = (node.TierStats()?.Partitions() ?? []).ToLookup(one => one.Partition.Topic);
         return
         [
@@ -47,7 +49,7 @@ internal sealed class TopicSampler(KafkaNode node, TimeProvider time)
                let led = tiers.Contains(topic.Key) ? tiers[topic.Key] : null
                select new TopicUsage(
                    topic.Key, topic.Value.Size, topic.Value.Disk, topic.Value.Records, rate.Records, rate.In, rate.Out,
-                   led?.Sum(one => one.RemoteBytes), led?.Sum(one => one.CopyLagBytes)),
+                   led?.Sum(one => one.RemoteBytes), led?.Sum(one => one.CopyLagBytes), damaged[topic.Key].Count()),
         ];
     }
 }

@@ -8,10 +8,11 @@ internal sealed record NodeUsage(int Node, TopicUsage[]? Topics, GroupUsage[]? G
 
 /// <param name="SizeBytes">The size of the partitions that the broker leads.</param>
 /// <param name="DiskBytes">The size of all its replicas.</param>
+/// <param name="Damaged">The number of its replicas with known damage.</param>
 /// <param name="RemoteBytes">The remote size of the tiered partitions that it leads; null without any.</param>
 internal sealed record TopicUsage(
     string Name, long SizeBytes, long DiskBytes, long Records, double RecordsIn, double BytesIn, double BytesOut,
-    long? RemoteBytes = null, long? UploadLagBytes = null);
+    long? RemoteBytes = null, long? UploadLagBytes = null, int Damaged = 0);
 
 /// <param name="HasStopped">True if the last member has just left, so that the rates are outdated.</param>
 internal sealed record GroupUsage(
@@ -35,11 +36,12 @@ internal sealed record ListPage<T>(int Total, int Offset, int[] MissingNodes, T[
 /// <param name="Warning">The harm of deleting an internal topic.</param>
 /// <param name="ReadOnly">The reason why producers cannot write, with the remedy; null if they can.</param>
 /// <param name="Mirror">The mirror that writes the topic.</param>
+/// <param name="Damaged">The number of replicas with known damage.</param>
 internal sealed record TopicRow(
     string Name, bool IsInternal, int Partitions, int ReplicationFactor, int Offline, int UnderReplicated,
     int UnderMinIsr, long? SizeBytes, long? DiskBytes, long Records, double RecordsIn, double? BytesIn,
     double? BytesOut, int Groups, long? Lag, string? Retention, string? Warning, bool IsTiered, long? RemoteBytes,
-    long? UploadLagBytes, string? ReadOnly = null, string? Mirror = null);
+    long? UploadLagBytes, string? ReadOnly = null, string? Mirror = null, int Damaged = 0);
 
 /// <param name="IsAvailable">True if this node has tiered storage.</param>
 /// <param name="IsCopying">False for a tiered topic whose remote records are only read.</param>

@@ -12,6 +12,7 @@ internal sealed class CheckedTopic(SimClient client, string name, params string[
 {
     private const int Producers = 4;
     private const int Keys = 12;
+    private const string Tombstone = "deleted";
 
     private readonly ClusterView _view = new(client, [0, 1, 2]);
     private readonly SortedDictionary<long, string> _acknowledged = [];
@@ -26,6 +27,8 @@ internal sealed class CheckedTopic(SimClient client, string name, params string[
     /// <summary>The reason why the client waits; empty when it is done.</summary>
     public string Waiting { get; private set; } = $"{name} is not created";
 
+    private bool IsCompacted => configs.Contains("cleanup.policy=compact");
+
     public async Task WriteAsync()
     {
         await CreateAsync();
@@ -34,7 +37,10 @@ internal sealed class CheckedTopic(SimClient client, string name, params string[
         {
             int producer = number % Producers;
             (bool isTransactional, bool isAborted) = (producer > 1, producer > 1 && client.Rng.Below(2) == 0);
-            string value = $"{client.Rng.Below(Keys)}={number}";
+
+            // The keys drift, so that some are deleted for good.
+            bool deletes = IsCompacted && client.Rng.Below(4) == 0;
+            string value = $"{client.Rng.Below(Keys) + (number / Keys)}={(deletes ? Tombstone : number)}";
             long offset = await ProduceAsync(value, new()
             {
                 ProducerId = 5000 + producer,
@@ -74,9 +80,9 @@ internal sealed class CheckedTopic(SimClient client, string name, params string[
 
     private List<string> Visible(IEnumerable<(long Offset, string Value)> records) =>
     [
-        .. (configs.Contains("cleanup.policy=compact")
-            ? records.Reverse().DistinctBy(one => one.Value.Split('=')[0])
-            : records).Select(one => $"{one.Offset}:{one.Value}"),
+        .. (IsCompacted ? records.Reverse().DistinctBy(one => one.Value.Split('=')[0]) : records)
+            .Where(one => !one.Value.EndsWith(Tombstone, StringComparison.Ordinal))
+            .Select(one => $"{one.Offset}:{one.Value}"),
     ];
 
     private async Task CreateAsync()
@@ -106,7 +112,9 @@ internal sealed class CheckedTopic(SimClient client, string name, params string[
         using RecordBatchBuilder builder = new(options);
         builder.Append(
             client.Time.GetUtcNow().ToUnixTimeMilliseconds(), Encoding.UTF8.GetBytes(value.Split('=')[0]),
-            Encoding.UTF8.GetBytes(value));
+            value.EndsWith(Tombstone, StringComparison.Ordinal)
+                ? default(ReadOnlyMemory<byte>?)
+                : Encoding.UTF8.GetBytes(value));
         ProduceRequest request = new()
         {
             TransactionalId = options.IsTransactional ? name : null,
@@ -169,7 +177,7 @@ internal sealed class CheckedTopic(SimClient client, string name, params string[
         return records;
     }
 
-    /// <summary>Returns the next offset. Each transaction has one batch.</summary>
+    /// <summary>Returns the next offset. Each transaction has one batch, and each batch one record.</summary>
     private static long AddCommitted(FetchResponse.PartitionData data, List<(long, string)> records)
     {
         long next = 0;
@@ -177,9 +185,13 @@ internal sealed class CheckedTopic(SimClient client, string name, params string[
         {
             long first = batch.BaseOffset;
             next = batch.NextOffset;
-            if (data.AbortedTransactions?.Exists(aborted => aborted.FirstOffset == first) != true)
+            using RecordReader reader = new(batch);
+            if (data.AbortedTransactions?.Exists(aborted => aborted.FirstOffset == first) != true
+                && !batch.IsControl && reader.MoveNext())
             {
-                records.AddRange(RecordTexts.Of(batch));
+                records.Add((first, reader.Current.HasValue
+                    ? Encoding.UTF8.GetString(reader.Current.Value)
+                    : $"{Encoding.UTF8.GetString(reader.Current.Key)}={Tombstone}"));
             }
         }
 

@@ -17,6 +17,7 @@ internal sealed class DamageCluster
     public const int NodeCount = 3;
     public const string Repairs = "after damage on one node, all replicas have all acknowledged records";
     public const string ShowsDamage = "the health is not Green while a node knows of damage";
+    public const string SparesIntact = "an intact replica never gives up its copy";
 
     private const int StepMs = 100;
     private const int StageMs = 90_000;
@@ -54,7 +55,8 @@ internal sealed class DamageCluster
         _topics =
         [
             new(NewClient(100), "plain"),
-            new(NewClient(101), "compacted", "cleanup.policy=compact"),
+            new(NewClient(101), "compacted", "cleanup.policy=compact", "delete.retention.ms=2000",
+                "min.cleanable.dirty.ratio=0"),
             new(NewClient(102), "tiered", "remote.storage.enable=true", "local.retention.bytes=3000"),
         ];
         Array.ForEach(Machines, machine => machine.Start());
@@ -62,6 +64,9 @@ internal sealed class DamageCluster
     }
 
     public ClusterMachine[] Machines { get; }
+
+    /// <summary>The only machine that may lose records, or null if a test does not say.</summary>
+    public ClusterMachine? Bad { get; set; }
 
     public int AcknowledgedCount => _topics.Sum(topic => topic.AcknowledgedCount);
 
@@ -117,6 +122,11 @@ internal sealed class DamageCluster
         {
             if (DamageOf(machine).FirstOrDefault() is { } damage)
             {
+                // Without a majority, it may be told that the replicas differ.
+                _world.Violations.Require(
+                    (Bad ?? machine) == machine || machine.Partitions.All(
+                        one => one.Log.Damage.All(range => range.Kind == DamageKind.Differs)),
+                    SparesIntact, () => damage);
                 NodeSample sample = new(
                     0, 0, 0, 0, 0, 0, default, default, 0, 0, 0, 0, false, false, 0, null, [.. machine.Node!.Disks]);
                 _world.Violations.Require(

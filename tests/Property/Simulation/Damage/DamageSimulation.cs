@@ -7,10 +7,13 @@ using KRaftSharp.Tests.Property.Simulation.World;
 
 namespace KRaftSharp.Tests.Property.Simulation.Damage;
 
-/// <summary>Simulates one node whose files are damaged while it runs, is stopped or was killed. It also loses power
-/// during its repairs, and the nodes from which it copies are killed.</summary>
+/// <summary>Simulates one node whose files are damaged or replaced by older ones while it runs, is stopped or was
+/// killed. It also loses power during its repairs, and stays down until the others have removed tombstones and markers.
+/// The nodes from which it copies are killed.</summary>
 internal sealed class DamageSimulation : ISimulation
 {
+    public const int LongDowntimeMs = 7000;
+
     private const int LongestFaultMs = 2000;
 
     public string Name => "damage";
@@ -22,11 +25,13 @@ internal sealed class DamageSimulation : ISimulation
     {
         SimWorld world = new(scenario, isVerbose);
         DamageCluster cluster = new(world);
-        ClusterMachine bad = cluster.Machines[world.Rng.Below(2)];
+        ClusterMachine bad = cluster.Bad = cluster.Machines[world.Rng.Below(2)];
+        SortedDictionary<string, byte[]> older = [];
+        world.After(world.Rng.Between(2500, 8000), () => older = FileFaults.Copy(bad.Disk));
         foreach (Fault fault in scenario.Faults)
         {
             ClusterMachine target = fault.Kind == FaultKind.KillProcess ? cluster.Machines[(int)fault.Target] : bad;
-            world.After(fault.AtMs, () => Strike(world, target, fault));
+            world.After(fault.AtMs, () => Strike(world, target, fault, older));
         }
 
         cluster.Run(scenario.DurationMs + LongestFaultMs);
@@ -45,11 +50,12 @@ internal sealed class DamageSimulation : ISimulation
         random.Between(4000, durationMs), random.Below(6) == 0 ? FaultKind.KillProcess : FaultKind.DamageFile,
         (Target)random.Below(DamageCluster.NodeCount), random.Between(10, LongestFaultMs));
 
-    private static void Strike(SimWorld world, ClusterMachine machine, Fault fault)
+    private static void Strike(
+        SimWorld world, ClusterMachine machine, Fault fault, SortedDictionary<string, byte[]> older)
     {
         Prng random = FaultInjector.RandomOf(world, fault);
         world.CountFault(fault.Kind);
-        switch (fault.Kind == FaultKind.KillProcess ? 0 : random.Below(8))
+        switch (fault.Kind == FaultKind.KillProcess ? 0 : random.Below(9))
         {
             case 0:
                 machine.KillProcess();
@@ -67,6 +73,9 @@ internal sealed class DamageSimulation : ISimulation
                 Damage();
                 DamageCluster.ReadAll(machine);
                 break;
+            case 6 when machine.HasStarted:
+                machine.Stop(() => world.After(LongDowntimeMs, machine.Start));
+                break;
             default:
                 Damage();
                 break;
@@ -80,7 +89,11 @@ internal sealed class DamageSimulation : ISimulation
 
         void Damage()
         {
-            if (fault.Kind == FaultKind.DamageFile && FileFaults.Choose(machine.Disk, random) is { } path)
+            if (fault.Kind == FaultKind.DamageFile && random.Below(4) == 0)
+            {
+                world.Say("fault", $"node {machine.Id}: {FileFaults.PutBack(machine.Disk, older, random)}");
+            }
+            else if (fault.Kind == FaultKind.DamageFile && FileFaults.Choose(machine.Disk, random) is { } path)
             {
                 world.Say("fault", $"node {machine.Id}: {FileFaults.Strike(machine.Disk, path, random)}");
             }

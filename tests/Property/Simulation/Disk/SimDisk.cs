@@ -35,6 +35,9 @@ internal sealed class SimDisk
     /// <summary>True while the disk shows no usable space, although small writes still succeed.</summary>
     public bool ReportsNoSpace { get; set; }
 
+    /// <summary>True if a preallocation succeeds and holds no space, as on ZFS.</summary>
+    public bool IgnoresPreallocation { get; set; }
+
     /// <summary>The number of upcoming syncs that fail.</summary>
     public int FailingFlushes { get; set; }
 

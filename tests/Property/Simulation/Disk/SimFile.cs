@@ -21,6 +21,9 @@ internal sealed class SimFile
 
     public int PendingCount => _pending.Count;
 
+    /// <summary>A position that the node cannot read until it is written or cut off, or null.</summary>
+    public long? BadByte { get; set; }
+
     public int Read(Span<byte> target, long position)
     {
         return _cache.Read(target, position);
@@ -28,12 +31,14 @@ internal sealed class SimFile
 
     public void Write(ReadOnlySpan<byte> bytes, long position)
     {
+        BadByte = BadByte >= position && BadByte < position + bytes.Length ? null : BadByte;
         _cache.Write(bytes, position);
         _pending.Add(new PendingOperation(_nextSequence++, position, bytes.ToArray()));
     }
 
     public void Truncate(long length)
     {
+        BadByte = BadByte >= length ? null : BadByte;
         _cache.SetLength(length);
         _pending.Add(new PendingOperation(_nextSequence++, length, null));
     }

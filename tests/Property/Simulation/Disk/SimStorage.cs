@@ -112,13 +112,13 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
     public bool TryAllocate(string path, long bytes)
     {
-        if (disk.Size is null || disk.FreeBytes < bytes)
+        if (disk.Size is null || (disk.FreeBytes < bytes && !disk.IgnoresPreallocation))
         {
             return false;
         }
 
         using IStorageFile file = Open(path, StorageOpenMode.CreateOrTruncate);
-        file.Truncate(bytes);
+        file.Truncate(disk.IgnoresPreallocation ? 0 : bytes);
         return true;
     }
 
@@ -238,7 +238,9 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         public int Read(Span<byte> target, long position)
         {
             storage.RequireThere(path);
-            return file.Read(target, position);
+            return file.BadByte >= position && file.BadByte < position + target.Length
+                ? throw new StorageException(StorageErrorKind.Io, path)
+                : file.Read(target, position);
         }
 
         public void Write(ReadOnlySpan<byte> bytes, long position)

@@ -57,6 +57,9 @@ internal sealed class SpaceSimulation : ISimulation
         foreach (ClusterMachine machine in run.Machines)
         {
             machine.Disk.Size = DiskBytes;
+
+            // Where no other program takes the reserve, a node needs no ballast.
+            machine.Disk.IgnoresPreallocation = scenario.Faults is [{ Kind: >= FaultKind.ReportNoRoom }, ..];
         }
 
         if (scenario.Faults is [{ Kind: >= FaultKind.FillDisk, DurationMs: FullMs } fill, ..]

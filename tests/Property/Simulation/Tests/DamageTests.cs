@@ -1,6 +1,9 @@
+using System.Buffers.Binary;
+using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
@@ -27,6 +30,71 @@ public sealed class DamageTests
     [Fact]
     public void Files_OfOneNodeAreDamaged_AllReplicasGetAllRecords() =>
         SimulationAssert.Seeds(new DamageSimulation(), first: 1, count: 4, minAcknowledged: 50);
+
+    [Fact]
+    public void Replicas_RollCompactAndUploadAtDifferentOffsets_AreNeverSuspected()
+    {
+        DamageCluster cluster = new(_world);
+        for (int step = 0; step < 150; step++)
+        {
+            cluster.Run(100);
+            ClusterMachine machine = cluster.Machines[step % DamageCluster.NodeCount];
+            foreach (Partition partition in step % 7 == 0 ? machine.Partitions : [])
+            {
+                machine.Process!.Time.CreateTimer(
+                    _ => partition.Post(partition.Log.Roll), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+            }
+
+            Assert.Empty(cluster.Machines.SelectMany(one => one.Partitions).SelectMany(one => one.Log.Damage));
+        }
+
+        Assert.All(cluster.Machines, machine => Assert.NotNull(machine.Node!.Scan!.CompletedMs));
+    }
+
+    [Fact]
+    public void Replica_MissesRemovedTombstonesAndMarkers_JoinsOnlyWithTheRightRecords()
+    {
+        DamageCluster cluster = new(_world);
+        cluster.Run(4500);
+        cluster.Machines[0].KillProcess();
+        cluster.Run(2 * DamageSimulation.LongDowntimeMs);
+        cluster.Machines[0].Start();
+        while (cluster.Machines[1].Image!.Topics.Partition("compacted", 0)!.Isr.Length < DamageCluster.NodeCount)
+        {
+            Assert.InRange(_world.Scheduler.NowMs, 0, 60_000);
+            cluster.Run(100);
+        }
+
+        Assert.Contains(StraysOf(cluster.Machines[0]), name => name.Contains("compacted", StringComparison.Ordinal));
+        cluster.Check();
+        Assert.Empty(_world.Violations.Found);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Replica_HasAnotherIntactRecord_IsOutvotedAndKeepsItsCopyAsAStray(int node)
+    {
+        Forge(node, offset: 1);
+        Cluster.Run(RetriedMs);
+
+        AssertWhole();
+        Assert.All(Cluster.Machines, machine => Assert.Equal(machine.Id == node ? 1 : 0, StraysOf(machine).Count));
+    }
+
+    [Fact]
+    public void Replicas_DifferWithoutAMajority_DeleteNothingUntilTheThirdReturns()
+    {
+        Cluster.Machines[2].KillProcess();
+        Forge(0, offset: 1);
+        (SimFile first, SimFile second) = (FileOf(0), FileOf(1));
+        Cluster.Run(2 * RetriedMs);
+
+        Assert.Equal((first, second), (FileOf(0), FileOf(1)));
+        Assert.All([0, 1], node => Assert.Equal([new(DamageKind.Differs, 1, 1, 2)], LogOf(node).Damage));
+        AssertWhole();
+        Assert.Empty(StraysOf(Cluster.Machines[1]));
+    }
 
     [Fact]
     public void Leader_IsDamaged_HandsOverAndReturns()
@@ -100,18 +168,14 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public void Disk_HasNoRoomForTheCopy_KeepsTheFileAndStaysOutOfTheIsr()
+    public void Disk_HasNoRoomForTheRewrite_FetchesTheRecordsAgain()
     {
-        Cluster.Run(3000);
         SimFile file = FileOf(0);
-        Damage(0, offset: 1);
         Cluster.Machines[0].Disk.ReportsNoSpace = true;
-        Cluster.Run(RetriedMs);
+        Damage(0, offset: 1);
 
-        Assert.Same(file, FileOf(0));
-        Assert.DoesNotContain(0, State.Isr);
-        Cluster.Machines[0].Disk.ReportsNoSpace = false;
         AssertWhole();
+        Assert.Same(file, FileOf(0));
     }
 
     [Fact]
@@ -150,6 +214,21 @@ public sealed class DamageTests
         Assert.NotEmpty(LogOf(node).Damage);
         return batch.Position + batch.Length - 1;
     }
+
+    /// <summary>Changes the value of a record, and gives its batch the right checksum.</summary>
+    private void Forge(int node, long offset)
+    {
+        using LogSlice slice = LogOf(node).Locate(offset, 1, long.MaxValue, minOneBatch: true);
+        byte[] batch = new byte[slice.Length];
+        slice.ReadTo(batch);
+        batch[^2] ^= 1;
+        BinaryPrimitives.WriteUInt32BigEndian(
+            batch.AsSpan(RecordBatchLayout.CrcAt), Crc32C.Compute(batch.AsSpan(RecordBatchLayout.AttributesAt)));
+        FileOf(node).Write(batch, slice.Position);
+    }
+
+    private static List<string> StraysOf(ClusterMachine machine) =>
+        [.. machine.Disk.Now.Directories.Where(name => name.EndsWith("-stray", StringComparison.Ordinal))];
 
     private void AcceptLoss()
     {

@@ -4,6 +4,7 @@ using KRaftSharp.Protocol.Records;
 using KRaftSharp.Tests.Unit.Broker.Mirroring;
 using KRaftSharp.Tests.Unit.Broker.Tiering;
 using KRaftSharp.Tests.Unit.Client;
+using KRaftSharp.Tests.Unit.Log;
 
 namespace KRaftSharp.Tests.Unit.Broker.Node;
 
@@ -130,21 +131,43 @@ public sealed class DiskReserveTests
     }
 
     [Fact]
-    public void Cleaner_HalfOfTheReserveIsUsed_Pauses()
+    public void Cleaner_HalfOfTheReserveIsUsed_PutsOffALargeCopyAndSaysSo()
     {
-        ManualCluster cluster = new ManualCluster("log.cleaner.backoff.ms=6000")
-            .WithOrders("cleanup.policy=compact internal.segment.bytes=100 min.cleanable.dirty.ratio=0");
-        for (int i = 0; i < 3; i++)
+        ManualCluster cluster = WithObsoleteRecord(valueBytes: 700_000);
+
+        cluster.Advance(8000);
+
+        Assert.Contains(cluster.Nodes[1].Conditions.Read(), one => one.Code == "compaction-failing");
+        AssertWaitsForRoom(cluster, () => IsCompacted(cluster));
+    }
+
+    [Fact]
+    public void Cleaner_HalfOfTheReserveIsUsed_MakesASmallCopy()
+    {
+        ManualCluster cluster = WithObsoleteRecord(valueBytes: 700);
+
+        cluster.Advance(8000);
+
+        Assert.True(IsCompacted(cluster));
+    }
+
+    /// <summary>The first segment has an obsolete record and two live ones. The disk is very low.</summary>
+    private static ManualCluster WithObsoleteRecord(int valueBytes)
+    {
+        ManualCluster cluster = new ManualCluster("log.cleaner.backoff.ms=6000").WithOrders(
+            $"cleanup.policy=compact internal.segment.bytes={(3 * valueBytes) + 500} min.cleanable.dirty.ratio=0");
+        foreach (byte key in (byte[])[0, 1, 2, 0, 3, 4, 5])
         {
             using RecordBatchBuilder builder = new();
-            builder.Append(0, new byte[1], new byte[1]);
+            builder.Append(0, new[] { key }, new byte[valueBytes]);
             cluster.Connect().Produce(builder.Build().ToArray()).Await();
         }
 
         SetFree(cluster, VeryLowMb, 1);
-
-        AssertWaitsForRoom(cluster, () => !cluster.Connect().Fetch(Orders.From(0)).Result().Offsets().Contains(0));
+        return cluster;
     }
+
+    private static bool IsCompacted(ManualCluster cluster) => LogFixture.Offsets(cluster.Log(1), 0)[0] > 0;
 
     private static void AssertWaitsForRoom(ManualCluster cluster, Func<bool> isDone)
     {

@@ -54,6 +54,6 @@ public sealed class DirectorySpaceTests
     {
         MethodInfo[] methods = guard.GetInterfaceMap(contract).TargetMethods;
 
-        Assert.All(methods, method => Assert.Equal(guard, method.DeclaringType));
+        Assert.All(methods, method => Assert.NotEqual(contract, method.DeclaringType));
     }
 }

@@ -1,0 +1,83 @@
+using System.Globalization;
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Topics;
+
+namespace KRaftSharp.Log.Directories;
+
+/// <summary>Shows in the health the stray logs with committed records that their partition lacks. Any thread.</summary>
+/// <remarks>A file in the stray log keeps that over restarts. It ends when the stray log is gone, or when the leader
+/// has sent its last committed batch again.</remarks>
+internal sealed class CommittedCuts(IStorage storage, ConditionBoard? conditions)
+{
+    private const string FileName = "kraftsharp-committed";
+    private const int FieldCount = 3;
+
+    private static readonly ConditionKind Lost = new(
+        "records-cut", "A replica has cut committed records that its leader lacks",
+        $"Readers may have seen them, and only the stray log has them now. {StrayLog.Advice}")
+    {
+        PatienceMs = 0,
+    };
+
+    private readonly Lock _gate = new();
+    private readonly List<Cut> _cuts = [];
+
+    public void Add(string stray, TopicPartition partition, long firstOffset, (long EndOffset, long Digest) last)
+    {
+        Cut cut = new(stray, partition, firstOffset, last.EndOffset, last.Digest);
+        storage.WriteAtomically(SegmentFiles.Path(stray, FileName), CheckpointText.Format([cut], static (text, one) =>
+            text.Append(CultureInfo.InvariantCulture, $"{one.FirstOffset} {one.EndOffset} {one.Digest}")));
+        Show(cut);
+    }
+
+    public void Load(string stray, TopicPartition partition)
+    {
+        if (CheckpointText.TryRead(storage, SegmentFiles.Path(stray, FileName), FieldCount) is [var fields]
+            && long.TryParse(fields[0], CultureInfo.InvariantCulture, out long first)
+            && long.TryParse(fields[1], CultureInfo.InvariantCulture, out long end)
+            && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long digest))
+        {
+            Show(new Cut(stray, partition, first, end, digest));
+        }
+    }
+
+    /// <summary>Ends the conditions that no longer hold.</summary>
+    public void Review(Func<TopicPartition, PartitionLog?> find)
+    {
+        Cut[] cuts;
+        lock (_gate)
+        {
+            cuts = [.. _cuts];
+        }
+
+        foreach (Cut cut in cuts.Where(cut => !storage.DirectoryExists(cut.Stray) || IsBack(cut, find(cut.Partition))))
+        {
+            storage.Delete(SegmentFiles.Path(cut.Stray, FileName));
+            conditions?.Clear(Lost, cut.Stray);
+            lock (_gate)
+            {
+                _cuts.Remove(cut);
+            }
+        }
+    }
+
+    // While the cut runs, the log still has the old batch.
+    private static bool IsBack(Cut cut, PartitionLog? log) => log is { IsOffline: false, State.IsCutting: false }
+        && SegmentReader.DigestAt(log.Segments, cut.EndOffset - 1) == cut.Digest;
+
+    private void Show(Cut cut)
+    {
+        lock (_gate)
+        {
+            _cuts.Add(cut);
+        }
+
+        conditions?.Raise(Lost, cut.Stray, new(
+            $"{cut.Partition}: the offsets {cut.FirstOffset} to {cut.EndOffset - 1} are kept in {cut.Stray}"));
+    }
+
+    private sealed record Cut(string Stray, TopicPartition Partition, long FirstOffset, long EndOffset, long Digest);
+}

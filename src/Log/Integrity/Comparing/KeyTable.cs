@@ -1,0 +1,79 @@
+namespace KRaftSharp.Log.Integrity.Comparing;
+
+/// <summary>The last value of each key whose hash is in a slice. When it is full, it gives up the upper half of that
+/// slice, which a later pass takes. Not thread-safe.</summary>
+/// <param name="maxSlots">A power of two. Each slot takes 16 bytes.</param>
+internal sealed class KeyTable(int maxSlots)
+{
+    private const int FirstSlots = 16;
+
+    private (ulong Key, long Value)[] _slots = [];
+    private int _count;
+
+    // A key of 0 marks a free slot.
+    private ulong _lowest = 1;
+    private ulong _highest = ulong.MaxValue;
+
+    /// <summary>The values of the slice. They are 0 for free slots and deleted keys.</summary>
+    public IEnumerable<long> Values => _slots.Select(static slot => slot.Value);
+
+    /// <param name="value">0 deletes the key.</param>
+    public void Put(ulong key, long value)
+    {
+        while (_count >= _slots.Length - (_slots.Length / 4))
+        {
+            MakeRoom();
+        }
+
+        if (key >= _lowest && key <= _highest)
+        {
+            Set(key, value);
+        }
+    }
+
+    /// <summary>Empties the table for the next slice. Returns false if there is none.</summary>
+    public bool MoveNext()
+    {
+        if (_highest == ulong.MaxValue)
+        {
+            return false;
+        }
+
+        ulong width = _highest - _lowest;
+        _lowest = _highest + 1;
+        _highest = _lowest + Math.Min(width + 1, ulong.MaxValue - _lowest);
+        _slots.AsSpan().Clear();
+        _count = 0;
+        return true;
+    }
+
+    private void Set(ulong key, long value)
+    {
+        int at = (int)key & (_slots.Length - 1);
+        while (_slots[at].Key != key && _slots[at].Key != 0)
+        {
+            at = (at + 1) & (_slots.Length - 1);
+        }
+
+        if (_slots[at].Key == key || value != 0)
+        {
+            _count += _slots[at].Key == key ? 0 : 1;
+            _slots[at] = (key, value);
+        }
+    }
+
+    private void MakeRoom()
+    {
+        (ulong Key, long Value)[] old = _slots;
+        _highest = old.Length < maxSlots ? _highest : _lowest + ((_highest - _lowest) / 2);
+        _slots = new (ulong, long)[Math.Min(Math.Max(2 * old.Length, FirstSlots), maxSlots)];
+        _count = 0;
+        foreach ((ulong key, long value) in old)
+        {
+            if (value != 0 && key <= _highest)
+            {
+                Set(key, value);
+            }
+        }
+    }
+}

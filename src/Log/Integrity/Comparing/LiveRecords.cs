@@ -1,0 +1,65 @@
+using System.Buffers.Binary;
+using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+
+namespace KRaftSharp.Log.Integrity.Comparing;
+
+/// <summary>Finds the records with which a read_committed reader of a compacted log would end. No compaction changes
+/// them. Not thread-safe.</summary>
+/// <param name="salt">Is new for each comparison, so that two keys with one hash do not mislead the next one.</param>
+internal sealed class LiveRecords(LogSnapshot snapshot, DigestRange range, long salt, int maxSlots)
+{
+    private const long PartMask = DigestRange.MaxParts - 1;
+
+    private readonly KeyTable _keys = new(maxSlots);
+    private CleanedTransactions? _transactions;
+
+    /// <summary>Returns false if the records of the batch are malformed.</summary>
+    public bool Add(RecordBatchView batch)
+    {
+        _transactions ??= NewTransactions();
+        if (_transactions.IsDispensable(batch) || batch.IsControl)
+        {
+            return true;
+        }
+
+        Span<byte> hash = stackalloc byte[2 * sizeof(long)];
+        using RecordReader records = new(batch) { KeyOnlyAboveBytes = RecordReader.MaxHeldBytes };
+        while (records.MoveNext())
+        {
+            ref readonly RecordView record = ref records.Current;
+            if (record.HasKey && !record.IsKeySkipped && range.Contains(record.Offset))
+            {
+                // The low bits hold the part, and the next one tells the value from a deleted key.
+                SipHash.Compute(record.Key, new Uuid(salt, 0), hash);
+                ulong key = BinaryPrimitives.ReadUInt64LittleEndian(hash) | (1UL << 32);
+                long digest = Digests.Of(record.Offset ^ (long)key, Crc32C.Compute(record.Value)) & ~PartMask;
+                _keys.Put(key, record.HasValue ? digest | (PartMask + 1) | (uint)range.PartOf(record.Offset) : 0);
+            }
+        }
+
+        return records.Error == RecordErrorKind.None;
+    }
+
+    /// <summary>Adds the keys of this pass to the sums. Returns true if other keys need another pass.</summary>
+    public bool EndPass(long[] sums)
+    {
+        foreach (long value in _keys.Values)
+        {
+            sums[value & PartMask] += value;
+        }
+
+        _transactions = null;
+        return _keys.MoveNext();
+    }
+
+    private CleanedTransactions NewTransactions()
+    {
+        CleanedTransactions transactions = new();
+        LogSegment[] segments = [.. snapshot.Parts.Select(static part => part.Segment)];
+        transactions.Add(CleanableLog.AbortedBetween(segments, range.From, range.To));
+        return transactions;
+    }
+}

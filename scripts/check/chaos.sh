@@ -5,6 +5,7 @@
 #   --rolling       only restart the nodes in turn; any client error is then a violation
 #   --balance       only switch the balancer on, add a broker, and kill a node for good; the cluster must become even
 #   --plant-loss    truncate one partition on every node to test the checker; the run must fail
+#   --btrfs         put the nodes on Btrfs, for unreadable blocks and for quotas; needs btrfs-progs
 #   --loopback      run without network namespaces
 #   --port-base P   with --loopback, nodes listen at P + 10, P + 20 and P + 30 (default: 43000)
 #   --data DIR      data directory of the nodes (default: a temporary one, removed at the end)

@@ -24,6 +24,9 @@ internal sealed record ChaosOptions
     /// <summary>The faults to inject; null for all.</summary>
     public IReadOnlyList<FaultKind>? Faults { get; private init; }
 
+    /// <summary>True to run the nodes on Btrfs, which fails reads of changed blocks and has quotas.</summary>
+    public bool UsesBtrfs { get; private init; }
+
     public bool IsLoopback { get; private init; }
 
     /// <summary>True to truncate one partition on every node at the end. The checker must report the loss.</summary>
@@ -55,6 +58,7 @@ internal sealed record ChaosOptions
                 "--rolling" => options with { IsRolling = true },
                 "--balance" => options with { IsBalancing = true, IsLoopback = true },
                 "--loopback" => options with { IsLoopback = true },
+                "--btrfs" => options with { UsesBtrfs = true },
                 "--plant-loss" => options with { PlantsLoss = true },
                 _ => options.With(name, value),
             };
@@ -64,7 +68,7 @@ internal sealed record ChaosOptions
                 return null;
             }
 
-            i += name is "--rolling" or "--balance" or "--loopback" or "--plant-loss" ? 0 : 1;
+            i += name is "--rolling" or "--balance" or "--loopback" or "--btrfs" or "--plant-loss" ? 0 : 1;
             options = next;
         }
 

@@ -16,7 +16,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
 
     public string AdminUrl => $"http://{place.AddressOf(id)}:{place.AdminPortOf(id)}";
 
-    public NodeDisk Disk => field ??= new NodeDisk(Directory);
+    public NodeDisk Disk => field ??= new NodeDisk(Directory, options.UsesBtrfs);
 
     public string LogFile => Path.Combine(options.Report, $"node-{id}.log");
 

@@ -1,10 +1,11 @@
 namespace KRaftSharp.Chaos.Cluster;
 
 /// <summary>A small file system in memory for one node, which can be filled and frozen.</summary>
-/// <remarks>It is ext4 on a loop device if possible, because tmpfs cannot be frozen.</remarks>
-internal sealed class NodeDisk(string directory)
+/// <remarks>It is ext4 or Btrfs on a loop device if possible, because tmpfs cannot be frozen.</remarks>
+internal sealed class NodeDisk(string directory, bool isBtrfs)
 {
     private const string Size = "768m";
+    private const int BlockBytes = 4096;
 
     private readonly string _device = directory + ".device";
 
@@ -15,21 +16,74 @@ internal sealed class NodeDisk(string directory)
 
     private string Ballast => Path.Combine(directory, "ballast");
 
+    /// <summary>True if <see cref="TryRot"/> makes reads fail.</summary>
+    public bool CanRot => isBtrfs;
+
+    private string Image => Path.Combine(_device, "image");
+
     public void Mount()
     {
         Directory.CreateDirectory(directory);
         Directory.CreateDirectory(_device);
-        string image = Path.Combine(_device, "image");
         CanFreeze = Shell.Try("fsfreeze", "--version") && Shell.Try("mount", "-t", "tmpfs", "none", _device)
-            && Shell.Try("mkfs.ext4", "-q", "-m", "0", image, Size)
-            && Shell.Try("mount", "-o", "loop", image, directory);
+            && (isBtrfs
+                ? Shell.Try("truncate", "-s", Size, Image) && Shell.Try("mkfs.btrfs", "-q", "-d", "single", Image)
+                : Shell.Try("mkfs.ext4", "-q", "-m", "0", Image, Size))
+            && Shell.Try("mount", "-o", "loop", Image, directory);
+        if (isBtrfs)
+        {
+            Shell.Do("btrfs", "quota", "enable", directory);
+        }
+
         IsMounted = CanFreeze || Shell.Try("mount", "-t", "tmpfs", "-o", $"size={Size}", "none", directory);
     }
 
-    public void Fill() =>
-        Shell.Try("sh", "-c", $"dd if=/dev/zero of='{Ballast}' bs=1M >/dev/null 2>&1; test -s '{Ballast}'");
+    /// <summary>On Btrfs it fills a quota, so the disk reports room and preallocations fail.</summary>
+    public void Fill()
+    {
+        if (isBtrfs)
+        {
+            Shell.Do("btrfs", "qgroup", "limit", "400m", directory);
+        }
 
-    public void Free() => File.Delete(Ballast);
+        Shell.Try("sh", "-c", $"dd if=/dev/zero of='{Ballast}' bs=1M >/dev/null 2>&1; test -s '{Ballast}'");
+    }
+
+    public void Free()
+    {
+        if (isBtrfs)
+        {
+            Shell.Do("btrfs", "qgroup", "limit", "none", directory);
+        }
+
+        File.Delete(Ballast);
+    }
+
+    /// <summary>Flips a bit of a file's block behind the file system. Returns false if it is not on the device.
+    /// </summary>
+    public bool TryRot(string path, long position)
+    {
+        byte[] block = new byte[BlockBytes];
+        using (FileStream file = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite))
+        {
+            file.Flush(flushToDisk: true);
+            RandomAccess.Read(file.SafeFileHandle, block, position / BlockBytes * BlockBytes);
+        }
+
+        bool isFound = false;
+        using FileStream device = new(Image, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, 1 << 20);
+        for (byte[] read = new byte[BlockBytes]; device.Read(read) == BlockBytes;)
+        {
+            if (read.AsSpan().SequenceEqual(block))
+            {
+                RandomAccess.Write(device.SafeFileHandle, [(byte)(read[^1] ^ 1)], device.Position - 1);
+                isFound = true;
+            }
+        }
+
+        Shell.Do("dd", $"if={path}", "iflag=nocache", "count=0");
+        return isFound;
+    }
 
     /// <summary>Makes every write wait in the kernel until <see cref="Thaw"/>. Reads pass.</summary>
     public void Freeze() => Shell.Do("fsfreeze", "--freeze", directory);

@@ -140,14 +140,21 @@ internal sealed class ChaosInjector(ChaosCluster cluster, ChaosOptions options, 
     {
         // A generator of its own, because the number of its draws depends on the files.
         Random random = new(_random.Next());
-        (string situation, Task ready) = random.Next(4) switch
+        (string situation, Task ready) = random.Next(5) switch
         {
             0 => ("stopped", StopAsync(node)),
             1 => ("killed", Task.Run(node.Kill, cancellation)),
+            2 => ("down beyond delete.retention.ms", StayDownAsync()),
             _ => ("running", Task.CompletedTask),
         };
         await ready;
         await damage.RunAsync(node, situation, random, cancellation);
+
+        async Task StayDownAsync()
+        {
+            await StopAsync(node);
+            await damage.OutlastTombstonesAsync(cancellation);
+        }
     }
 
     private async Task FillAsync(ChaosNode node, CancellationToken cancellation)

@@ -16,7 +16,13 @@ internal sealed class DamageRounds(ChaosCluster cluster, ChaosOptions options, s
     private readonly List<string> _lines = [];
     private readonly HashSet<(string Topic, string Key)> _lost = [];
 
-    public Task PrepareAsync(CancellationToken cancellation) => _stored.WriteAsync(cancellation);
+    public Task PrepareAsync(CancellationToken cancellation) => _stored.WriteAsync(
+        topic => cluster.Nodes.ToList().ForEach(
+            node => DamagedFiles.Copy(node.FolderOf($"{topic}-0"), CopyOf(node, $"{topic}-0"))),
+        cancellation);
+
+    /// <inheritdoc cref="StoredTopics.DeleteKeysAsync"/>
+    public Task OutlastTombstonesAsync(CancellationToken cancellation) => _stored.DeleteKeysAsync(cancellation);
 
     /// <summary>Damages one file of each topic. Starts the node if it is stopped.</summary>
     public async Task RunAsync(ChaosNode node, string situation, Random random, CancellationToken cancellation)
@@ -24,7 +30,11 @@ internal sealed class DamageRounds(ChaosCluster cluster, ChaosOptions options, s
         string[] partitions = [busy[random.Next(busy.Length)], .. _stored.Names.Select(topic => $"{topic}-0")];
         string[] folders = Array.ConvertAll(partitions, node.FolderOf);
         _damagedFolders.UnionWith(folders);
-        string[] damage = Array.ConvertAll(folders, folder => DamagedFiles.DamageOne(folder, random));
+        string[] damage = Array.ConvertAll(partitions, partition =>
+            (Directory.Exists(CopyOf(node, partition)) && random.Next(3) == 0
+                ? DamagedFiles.PutBack(node.FolderOf(partition), CopyOf(node, partition), random)
+                : null)
+            ?? DamagedFiles.DamageOne(node.Disk, node.FolderOf(partition), random));
         Array.ForEach(damage, what => say($"  {what}"));
         string round = $"node {node.Id}, {situation}, at {cluster.NowMs / 1000.0:F1} s";
         long? repairMs = await TimeRepairAsync(node, cancellation);
@@ -54,7 +64,9 @@ internal sealed class DamageRounds(ChaosCluster cluster, ChaosOptions options, s
         from line in File.ReadLines(node.LogFile)
         where line.Contains("is damaged at offsets", StringComparison.Ordinal)
             || line.Contains("has been rebuilt", StringComparison.Ordinal)
-        where !_damagedFolders.Any(folder => line.Contains(folder + "/", StringComparison.Ordinal))
+            || line.Contains("may differ from", StringComparison.Ordinal)
+        where !_damagedFolders.Any(folder => line.Contains(folder + "/", StringComparison.Ordinal)
+            || line.Contains(folder + " ", StringComparison.Ordinal))
         select $"false alarm on node {node.Id}: {line}";
 
     public void Describe(StringBuilder text)
@@ -68,6 +80,9 @@ internal sealed class DamageRounds(ChaosCluster cluster, ChaosOptions options, s
                 + $"in {string.Join(", ", _stored.Names)}");
         }
     }
+
+    private string CopyOf(ChaosNode node, string partition) =>
+        Path.Combine(options.Data, "older", $"{node.Id}", partition);
 
     /// <summary>Returns the time until the last Green before a check that finds no damage, or null.</summary>
     private async Task<long?> TimeRepairAsync(ChaosNode node, CancellationToken cancellation)
@@ -106,7 +121,9 @@ internal sealed class DamageRounds(ChaosCluster cluster, ChaosOptions options, s
         {
             (string[] lost, int aborted) = await _stored.CompareAsync(topic, node.Id, cancellation);
             _lost.UnionWith(lost.Select(key => (topic, key)));
-            return lost.Length + aborted == 0 ? null : $"lacks {lost.Length} records, and shows {aborted} aborted ones";
+            return lost.Length + aborted == 0
+                ? null
+                : $"lacks {lost.Length} records, and shows {aborted} aborted or deleted ones";
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException
             && !cancellation.IsCancellationRequested)

@@ -1,3 +1,5 @@
+using KRaftSharp.Chaos.Cluster;
+
 namespace KRaftSharp.Chaos.Faults;
 
 /// <summary>Damages the files of a log as a bad disk or a careless operator does.</summary>
@@ -7,7 +9,7 @@ internal static class DamagedFiles
     private const int MaxAttempts = 20;
 
     /// <summary>Damages a segment or an index in a folder, and returns a description.</summary>
-    public static string DamageOne(string folder, Random random)
+    public static string DamageOne(NodeDisk disk, string folder, Random random)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
@@ -21,7 +23,11 @@ internal static class DamagedFiles
                 if (files.Length > 0)
                 {
                     FileInfo chosen = files[random.Next(files.Length)];
-                    return $"{Path.GetFileName(folder)}/{chosen.Name}: {Damage(chosen, random)}";
+                    long position = random.NextInt64(chosen.Length);
+                    bool rots = disk.CanRot && chosen.Extension == ".log" && random.Next(2) == 0
+                        && disk.TryRot(chosen.FullName, position);
+                    return $"{Path.GetFileName(folder)}/{chosen.Name}: "
+                        + (rots ? $"made the block of byte {position} unreadable" : Damage(chosen, position, random));
                 }
             }
             catch (FileNotFoundException)
@@ -33,10 +39,38 @@ internal static class DamagedFiles
         throw new InvalidOperationException($"{folder} has no records to damage");
     }
 
-    private static string Damage(FileInfo chosen, Random random)
+    /// <summary>Copies the files of a folder that is in use.</summary>
+    public static void Copy(string folder, string copy)
+    {
+        Directory.CreateDirectory(copy);
+        foreach (string file in Directory.GetFiles(folder))
+        {
+            Shell.Try("cp", file, copy); // the cleaner or retention may just have removed it
+        }
+    }
+
+    /// <summary>Puts back a file that has changed or gone since a copy. Returns null if there is none.</summary>
+    public static string? PutBack(string folder, string copy, Random random)
+    {
+        string[] names =
+        [
+            .. Directory.GetFiles(copy).Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal)
+                .Where(name => !Shell.Try("cmp", "-s", Path.Combine(copy, name), Path.Combine(folder, name))),
+        ];
+        if (names.Length == 0)
+        {
+            return null;
+        }
+
+        string chosen = names[random.Next(names.Length)];
+        Shell.Do("cp", Path.Combine(copy, chosen), folder);
+        return $"{Path.GetFileName(folder)}/{chosen}: put back an older copy";
+    }
+
+    private static string Damage(FileInfo chosen, long position, Random random)
     {
         using FileStream file = chosen.Open(FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-        long position = file.Position = random.NextInt64(chosen.Length);
+        file.Position = position;
         switch (random.Next(4))
         {
             case 0:

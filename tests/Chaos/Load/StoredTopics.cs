@@ -16,6 +16,9 @@ internal sealed class StoredTopics(string bootstrap)
     private const string Tiered = "chaos-tiered";
     private const int Rounds = 15;
     private const int RoundRecords = 300;
+    private const int DeletedKeys = 20;
+    private const int TombstoneSeconds = 10;
+    private const int RepeatedNumber = 50;
     private const int ValueBytes = 1000;
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
@@ -26,17 +29,43 @@ internal sealed class StoredTopics(string bootstrap)
 
     public int RecordCount => _expected.Values.Sum(records => records.Count);
 
-    public async Task WriteAsync(CancellationToken cancellation)
+    /// <param name="halfway">Called with each topic when half of it is written.</param>
+    public async Task WriteAsync(Action<string> halfway, CancellationToken cancellation)
     {
-        await WriteAsync(
-            Compacted, new() { ["cleanup.policy"] = "compact", ["min.cleanable.dirty.ratio"] = "0.01" }, cancellation);
-        await WriteAsync(
-            Tiered, new() { ["remote.storage.enable"] = "true", ["local.retention.bytes"] = "2000000" }, cancellation);
-        await WriteAsync(Transactional, [], cancellation);
+        Dictionary<string, string> compacted = new()
+        {
+            ["cleanup.policy"] = "compact",
+            ["min.cleanable.dirty.ratio"] = "0",
+            ["delete.retention.ms"] = "2000",
+            ["segment.ms"] = "900",
+        };
+        Dictionary<string, string> tiered =
+            new() { ["remote.storage.enable"] = "true", ["local.retention.bytes"] = "2000000" };
+        await WriteAsync(Compacted, compacted, halfway, cancellation);
+        await WriteAsync(Tiered, tiered, halfway, cancellation);
+        await WriteAsync(Transactional, [], halfway, cancellation);
+    }
+
+    /// <summary>Deletes keys, and writes on until the cleaner has removed their tombstones.</summary>
+    public async Task DeleteKeysAsync(CancellationToken cancellation)
+    {
+        await using KafkaProducer producer = KafkaProducer.Create(new() { BootstrapServers = bootstrap });
+        foreach (string key in _expected[Compacted].Keys.Take(DeletedKeys).ToList())
+        {
+            await producer.SendAsync(new() { Topic = Compacted, Key = Encoding.UTF8.GetBytes(key) }, cancellation);
+            _expected[Compacted].Remove(key);
+        }
+
+        for (int second = 0; second < TombstoneSeconds; second++)
+        {
+            await Task.Delay(1000, cancellation);
+            (string key, long offset, string value) = await SendAsync(producer, Compacted, RepeatedNumber);
+            _expected[Compacted][key] = (offset, value);
+        }
     }
 
     /// <summary>Makes a node the leader of a topic, and reads it from there.</summary>
-    /// <returns>The keys of the missing or changed records, and the number of aborted records shown.</returns>
+    /// <returns>The keys of the missing or changed records, and the number of aborted or deleted ones shown.</returns>
     public async Task<(string[] Lost, int Aborted)> CompareAsync(string topic, int node, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -69,7 +98,12 @@ internal sealed class StoredTopics(string bootstrap)
         {
             foreach (ref readonly RecordView record in part)
             {
-                read[Encoding.UTF8.GetString(record.Key)] = (record.Offset, Encoding.UTF8.GetString(record.Value));
+                string key = Encoding.UTF8.GetString(record.Key);
+                read.Remove(key);
+                if (record.HasValue)
+                {
+                    read[key] = (record.Offset, Encoding.UTF8.GetString(record.Value));
+                }
             }
 
             next = part.NextOffset;
@@ -93,7 +127,8 @@ internal sealed class StoredTopics(string bootstrap)
         return (key, written.Offset, value);
     }
 
-    private async Task WriteAsync(string topic, Dictionary<string, string> configs, CancellationToken cancellation)
+    private async Task WriteAsync(
+        string topic, Dictionary<string, string> configs, Action<string> halfway, CancellationToken cancellation)
     {
         configs["segment.bytes"] = "1048576";
         await using KafkaAdmin admin = KafkaAdmin.Create(new AdminOptions { BootstrapServers = bootstrap });
@@ -110,6 +145,11 @@ internal sealed class StoredTopics(string bootstrap)
         _expected[topic] = [];
         for (int round = 0; round < Rounds; round++)
         {
+            if (round == Rounds / 2)
+            {
+                halfway(topic);
+            }
+
             if (hasTransactions)
             {
                 producer.BeginTransaction();

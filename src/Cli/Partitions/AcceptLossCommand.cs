@@ -66,7 +66,7 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
         }
 
         context.Warn(losses.Count > 0
-            ? "readers now skip the records that no replica had; what was left of them is kept in stray logs"
+            ? "readers now skip them, but the offsets of a lost end are used again; stray logs keep what was left"
             : "the damage is gone; a copy that has given way is kept as a stray log");
         return 0;
     }

@@ -73,7 +73,7 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
 
         Comparison proof = await CompareAsync(others);
         return proof.Sums.ContainsKey(others[0]) && proof.Agreeing(others[0]).Count == others.Length
-            && await RenewAsync(others, damage.FirstOffset, "no rewrite could repair them") is null;
+            && await RenewAsync(proof, others, damage.FirstOffset, "no rewrite could repair them") is null;
     }
 
     private async Task<string?> JudgeAsync(ReplicaView view, Comparison all, bool yieldsToLeader)
@@ -108,7 +108,8 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
             || (_log.Doubt is not null && rivals.Count == others.Length);
         if (isOverruled && !rivals.Contains(BrokerId))
         {
-            return await RenewAsync(rivals, first, $"they differ from those of broker {rivals[0]}", yieldsToLeader);
+            string reason = $"they differ from those of broker {rivals[0]}";
+            return await RenewAsync(all, rivals, first, reason, yieldsToLeader);
         }
 
         if (yieldsToLeader && rivals.Contains(BrokerId))
@@ -144,10 +145,10 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
 
     /// <param name="isAccepted">True if an operator has agreed, so that the copy may go without a majority.</param>
     private async Task<string?> RenewAsync(
-        IReadOnlyList<int> intact, long offset, string reason, bool isAccepted = false)
+        Comparison proof, IReadOnlyList<int> intact, long offset, string reason, bool isAccepted = false)
     {
         // In a compacted log, the earlier records depend on the later ones.
-        long from = _log.Options.IsCompacted ? 0 : offset;
+        long from = proof.IsByKey ? 0 : offset;
         long bytes = _log.LocalBytesFrom(Math.Max(from, _log.LocalStartOffset));
         bool keeps = _hasOwnRecords && partition.Space.HasRoom(SpaceUse.NewData, 2 * bytes);
         if (_hasOwnRecords && !keeps && !isAccepted && !IsMajority(intact.Count))
@@ -213,13 +214,22 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
 
     private async Task<Comparison> CompareAsync(int[] brokers)
     {
-        // Batches are compared without their transactions. So a doubt needs no earlier offsets, and no commit.
-        bool isNarrow = !_log.Options.IsCompacted && Difference is null;
+        // The batches of a doubt cannot be compared if a replica has compacted them under an earlier policy.
+        Comparison usual = await CompareAsync(brokers, _log.Options.IsCompacted);
+        return !usual.IsByKey && usual.Range?.From > _log.Doubt?.FirstOffset
+            ? await CompareAsync(brokers, isByKey: true)
+            : usual;
+    }
+
+    private async Task<Comparison> CompareAsync(int[] brokers, bool isByKey)
+    {
+        // Batches are compared without their transactions. So a doubt needs only its own offsets, and no commit.
         Comparison comparison = new(_client, partition, brokers, DigestRange.MaxParts)
         {
+            IsByKey = isByKey,
             MinReplicas = brokers.Contains(BrokerId) ? 2 : brokers.Length,
-            OwnBounds = own => isNarrow && _log.Doubt is { } doubt
-                ? new(Math.Max(own.StartOffset, doubt.FirstOffset), _log.LogEndOffset, _log.LogEndOffset)
+            OwnBounds = own => !isByKey && Difference is null && _log.Doubt is { } doubt
+                ? new(Math.Max(own.StartOffset, doubt.FirstOffset), doubt.EndOffset, doubt.EndOffset)
                 : own,
         };
         while (!comparison.IsDone && !pacer.IsStopped)

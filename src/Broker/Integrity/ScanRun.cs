@@ -58,7 +58,7 @@ internal sealed class ScanRun(
         if (check.IsDone || check.Log.IsClosed || check.Log.IsOffline)
         {
             // A log that has moved to another disk is checked there. A repair needs no second check.
-            _audit = check is { IsDone: true, HasFoundDamage: false } ? services.Audit(partition, Note) : null;
+            _audit = check.IsDone ? services.Audit(partition, Note) : null;
             _index += _audit is null && (check.IsDone || check.HasFoundDamage) ? 1 : 0;
             (_log, Offset) = (null, 0);
         }

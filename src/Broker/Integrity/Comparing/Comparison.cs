@@ -14,6 +14,8 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
     /// <summary>Changes the bounds of this broker's own replica.</summary>
     public Func<LogBounds, LogBounds> OwnBounds { get; init; } = static bounds => bounds;
 
+    public bool IsByKey { get; init; } = partition.Log.Options.IsCompacted;
+
     /// <summary>With fewer replicas that take part, nothing is read.</summary>
     public int MinReplicas { get; init; } = 2;
 
@@ -69,10 +71,9 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
 
     private async Task OpenAsync()
     {
-        bool isByKey = partition.Log.Options.IsCompacted;
         LogBounds[] bounds =
         [
-            .. from one in await SendAsync(CompareStep.Open, () => new() { IsByKey = isByKey })
+            .. from one in await SendAsync(CompareStep.Open, () => new() { IsByKey = IsByKey })
                let data = one.Result
                let told = new LogBounds(
                    data.StartOffset, data.StableOffset, data.HighWatermark, data.CompactedEnd, data.CompactedWith)

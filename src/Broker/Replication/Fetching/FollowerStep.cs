@@ -117,9 +117,8 @@ internal sealed class FollowerStep(
                 log.TruncateFullyAndStartAt(log.LogEndOffset);
             }
 
-            // A leader compacts only what its ISR has.
-            if (log.Options.IsCompacted && !state.Isr.Contains(BrokerId) && !fetched.Partition.Fitness.IsProven
-                && log.WouldMiss(records.Span))
+            // A leader compacts only what its ISR has. It may have done so under an earlier cleanup.policy.
+            if (!state.Isr.Contains(BrokerId) && !fetched.Partition.Fitness.IsProven && log.WouldMiss(records.Span))
             {
                 log.NoteUnproven(data.LastStableOffset, data.HighWatermark);
             }

@@ -25,10 +25,14 @@ public static class ComparedLog
         return false;
     }
 
-    /// <summary>Notes that the next batches are compacted. On the owner's strand, before they are appended.</summary>
+    /// <summary>Notes that the next batches may be compacted. On the owner's strand, before their append.</summary>
     public static void NoteUnproven(this PartitionLog log, long leaderStableOffset, long leaderHighWatermark)
     {
-        log.State.NoteCompaction(leaderStableOffset, leaderHighWatermark);
+        if (log.Options.IsCompacted)
+        {
+            log.State.NoteCompaction(leaderStableOffset, leaderHighWatermark);
+        }
+
         log.State.Damage.NoteDoubt(DamageKind.Unproven, log.LogEndOffset, log.LogEndOffset + 1);
     }
 

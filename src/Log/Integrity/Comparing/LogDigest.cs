@@ -88,12 +88,13 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
             }
         }
 
-        if (scanner.IsTorn)
+        // A routine comparison leaves the finding to the replica's own scan. A repair must not wait for that.
+        if (scanner.IsTorn && range.Parts > 1)
         {
             snapshot.Log.State.Damage.NoteUnreadable(part.Segment, part.Version, at);
-            Failure = "its log is damaged";
         }
 
+        Failure = scanner.IsTorn ? "its log is damaged" : null;
         return null;
     }
 
@@ -106,7 +107,10 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
 
         if (range.Contains(batch.LastOffset))
         {
-            _sums[range.PartOf(batch.LastOffset)] += batch.Digest;
+            // It counts at both ends, so that a difference names all its offsets.
+            int first = range.PartOf(Math.Max(batch.BaseOffset, range.From)), last = range.PartOf(batch.LastOffset);
+            _sums[first] += batch.Digest;
+            _sums[last] += last == first ? 0 : batch.Digest;
         }
 
         return true;

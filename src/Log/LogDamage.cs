@@ -61,16 +61,18 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
         && Note(segment, version, new(DamageKind.Moved, segment.BaseOffset, segment.BaseOffset, segment.NextOffset));
 
     /// <summary>Notes records that are missing, or are about to be cut.</summary>
-    public void NoteLoss(DamagedRange lost)
+    /// <param name="isNews">False if the caller gives them up on purpose, and says so itself.</param>
+    public void NoteLoss(DamagedRange lost, bool isNews = true)
     {
         lock (_gate)
         {
             HasNewLoss = true;
             bool IsReplaced(DamagedRange known) =>
                 lost.Kind == DamageKind.Hole && known.IsOfSegment && known.Overlaps(lost.FirstOffset, lost.EndOffset);
-            if (!_ranges.Contains(lost))
+            isNews &= !_ranges.Contains(lost);
+            Store([.. _ranges.Where(known => !IsReplaced(known) && known != lost), lost]);
+            if (isNews)
             {
-                Store([.. _ranges.Where(known => !IsReplaced(known)), lost]);
                 Report(lost);
             }
         }

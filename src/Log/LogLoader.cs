@@ -47,7 +47,9 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         bool hasEpochs = _epochs.LatestEpoch >= 0;
         OpenSegments(names);
         names = SetForeignAside(names);
-        Losses.RestoreListed(_segments, offset => LogSegment.Create(_storage, _directory, offset, 0, _nowMs, 0));
+        Losses.RestoreListed(
+            _segments, isTiered: names.Contains(EpochFiles.CopyName),
+            offset => LogSegment.Create(_storage, _directory, offset, 0, _nowMs, 0));
         if (names.Contains(LogDamage.FileName))
         {
             Losses.LoadKnown(_segments);
@@ -162,13 +164,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
                 continue;
             }
 
-            IStorageFile file = _storage.Open(SegmentFiles.Path(_directory, name), StorageOpenMode.Existing);
-            var segment = new LogSegment(_storage, _directory, baseOffset, file, _nowMs)
-            {
-                JitterMs = Jitter(openOptions.Options, openOptions.Random),
-            };
-            segment.SetLoadedSize((int)Math.Min(file.Length, int.MaxValue));
-            _segments.Add(segment);
+            _segments.Add(LogSegment.Open(
+                _storage, _directory, baseOffset, _nowMs, Jitter(openOptions.Options, openOptions.Random)));
         }
     }
 
@@ -198,12 +195,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             return names;
         }
 
-        openOptions.Cutting(NewCut($"they contradict {SegmentManifest.FileName}") with
-        {
-            Segments = foreign,
-            IsOfLog = false,
-        });
-        Discard(foreign);
+        _segments.RemoveAll(foreign.Contains);
+        ForeignSegments.SetAside(openOptions, foreign);
         return _storage.ListFiles(_directory);
     }
 
@@ -344,7 +337,16 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             return false;
         }
 
-        LogCut cut = NewCut($"the log is damaged or incomplete at offset {segment.NextOffset}") with
+        CutAfter(segment, limitOffset, isUnflushed, isTorn ? scanner.Position : null);
+        return true;
+    }
+
+    /// <param name="tornAt">The position from which the file has no valid batch, if it has such a part.</param>
+    private void CutAfter(LogSegment segment, long limitOffset, bool isUnflushed, long? tornAt)
+    {
+        LogCut cut = new(
+            openOptions.TopicPartition, openOptions.TopicId, _directory,
+            $"the log is damaged or incomplete at offset {segment.NextOffset}")
         {
             LogStartOffset = openOptions.LogStartOffset,
             Segments = isUnflushed ? _segments[(_segments.IndexOf(segment) + 1)..] : [],
@@ -353,12 +355,10 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         {
             Recover(KeepWhole(segment, cut), limitOffset, isUnflushed);
         }
-        else if (isTorn)
+        else if (tornAt is { } position)
         {
-            segment.File.Truncate(scanner.Position);
+            segment.File.Truncate(position);
         }
-
-        return true;
     }
 
     /// <summary>Tests for a gap after the last batch. Only compaction leaves one legitimately, and a copy of a
@@ -367,8 +367,6 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         limitOffset != long.MaxValue && limitOffset - segment.NextOffset is > 0 and < int.MaxValue / 2
         && limitOffset > Math.Max(openOptions.CleanedTo, openOptions.RecoveryPoint)
         && (!openOptions.Options.IsCompacted || IsLastWithBatches(segment) || Losses.IsShortened(segment));
-
-    private LogCut NewCut(string reason) => new(openOptions.TopicPartition, openOptions.TopicId, _directory, reason);
 
     /// <summary>Returns false if the rest cannot be copied, because the disk cannot read it or has no room.</summary>
     private bool TryKeepIntactRest(LogSegment segment, LogCut cut)

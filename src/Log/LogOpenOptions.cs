@@ -37,6 +37,9 @@ public sealed record LogOpenOptions
     /// unless the log may be tiered.</summary>
     public long LogStartOffset { get; init; }
 
+    /// <summary>True if this program has checkpointed that offset. Apache Kafka need not.</summary>
+    internal bool IsStartKnown { get; init; }
+
     /// <summary>True if <see cref="Options"/> are not yet those of the topic. The log then keeps its start and its
     /// epochs as a tiered one does, until <see cref="PartitionLog.UpdateOptions"/>.</summary>
     public bool MayBeTiered { get; init; }

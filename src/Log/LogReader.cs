@@ -26,6 +26,12 @@ internal sealed class LogReader(LogState log)
 
         try
         {
+            if (!checksAll && IsOtherVersion(segment))
+            {
+                BatchLocation whole = new(segment.SizeBytes, segment.BaseOffset);
+                return Result(NoteDamage(segment, slice.Version, whole), default, null, slice);
+            }
+
             checksAll |= log.Damage.Find(DamageKind.Unreadable, startOffset, segment.NextOffset) is not null;
             if (!checksAll && slice.Length >= deferFromBytes && MaySendFromFile(slice)
                 && FileBytes.TryCreate(slice, log.OpenOptions.Buffers) is { } deferred)
@@ -154,6 +160,11 @@ internal sealed class LogReader(LogState log)
 
     private ErrorCode NoteDamage(LogSegment segment, int version, BatchLocation at) =>
         log.Damage.NoteUnreadable(segment, version, at) ? ErrorCode.CorruptMessage : ErrorCode.None;
+
+    /// <summary>True if the file may be one from before a compaction. Its batches are then intact, but can hold values
+    /// whose tombstones are gone. A repair still reads it, and decides batch by batch.</summary>
+    private bool IsOtherVersion(LogSegment segment) =>
+        log.Options.IsCompacted && segment.IsSealed && segment.File.Length != segment.SizeBytes;
 
     private bool MaySendFromFile(in LogSlice slice)
     {

@@ -47,11 +47,13 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
             if (scanner.MoveNext())
             {
                 end = Math.Min(offset, scanner.BaseOffset);
-                end = own is not null || end < log.UnconfirmedEnd ? WithoutGap(segment, position, end) : end;
+                end = end < log.UnconfirmedEnd ? WithoutGap(segment, position, end) : end;
                 tail = new SegmentTail(segment.File, position, segment.SizeBytes, scanner.BaseOffset);
             }
         }
 
+        // The offset can lie in a gap of this log, and inside a batch of the leader.
+        end = own is null ? end : WithoutGap(segment, position, end);
         bool keeps = own?.Keeps ?? MayBeCommitted(end);
         if (keeps && last == 0 && position == 0 && !log.HasRemoteRecords)
         {
@@ -93,7 +95,8 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         log.Damage.Forget(static range => range.Kind is DamageKind.Differs or DamageKind.Unproven);
         if (log.EndOffset < committed)
         {
-            log.Damage.NoteLoss(new(DamageKind.LostEnd, log.Segments.Active.BaseOffset, log.EndOffset, committed));
+            DamagedRange missing = new(DamageKind.LostEnd, log.Segments.Active.BaseOffset, log.EndOffset, committed);
+            log.Damage.NoteLoss(missing, isNews: false);
         }
 
         return 0;

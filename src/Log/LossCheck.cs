@@ -34,8 +34,17 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     }
 
     /// <summary>Puts an empty segment in the place of each one that only the manifest still has.</summary>
-    public void RestoreListed(List<LogSegment> segments, Func<long, LogSegment> create)
+    /// <param name="isTiered">True if earlier records may be in the store.</param>
+    public void RestoreListed(List<LogSegment> segments, bool isTiered, Func<long, LogSegment> create)
     {
+        // Each deletion writes a manifest first. Without one, the log start stands for the first segment: a replica
+        // that began later in silence would have the others delete these records when it leads.
+        if (!_listed.HasLines && openOptions.IsStartKnown && !isTiered
+            && segments is [var first, ..] && first.BaseOffset > openOptions.LogStartOffset)
+        {
+            _listed.Closed[openOptions.LogStartOffset] = (Size: 1, null);
+        }
+
         foreach (long offset in _listed.Closed.Keys.Except(segments.ConvertAll(static one => one.BaseOffset)).Reverse())
         {
             if (segments.FindIndex(segment => segment.BaseOffset > offset) is >= 0 and int next

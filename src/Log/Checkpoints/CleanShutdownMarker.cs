@@ -8,19 +8,19 @@ namespace KRaftSharp.Log.Checkpoints;
 
 /// <summary>The file that marks a clean shutdown of a log directory and stores the broker epoch (KIP-966).</summary>
 /// <remarks>It is hidden, so it survives when other files are put back from a copy. A further field, which Kafka
-/// ignores, ties it to the recovery points. These vouch for the end of each log.</remarks>
+/// ignores, ties it to the recovery points and the log starts. These vouch for both ends of each log.</remarks>
 internal static class CleanShutdownMarker
 {
     public const string FileName = ".kafka_cleanshutdown";
 
     public const long NoBrokerEpoch = -1;
 
-    private const string ChecksumField = "recoveryPointsCrc";
+    private const string ChecksumField = "checkpointsCrc";
 
     public static bool Exists(IStorage storage, string directory) => storage.FileExists(PathOf(directory));
 
     /// <summary>Returns the broker epoch, or -1 if the file has none. Returns null if there is no file, or if it was
-    /// written with other recovery points.</summary>
+    /// written with other checkpoints.</summary>
     public static long? ReadBrokerEpoch(IStorage storage, string directory)
     {
         if (!Exists(storage, directory))
@@ -56,8 +56,9 @@ internal static class CleanShutdownMarker
 
     private static uint ChecksumOf(IStorage storage, string directory)
     {
-        string path = $"{directory}/{OffsetCheckpoint.RecoveryPoints}";
-        return Crc32C.Compute(storage.FileExists(path) ? storage.ReadAllBytes(path) : []);
+        string[] paths =
+            [$"{directory}/{OffsetCheckpoint.RecoveryPoints}", $"{directory}/{OffsetCheckpoint.LogStarts}"];
+        return Crc32C.Compute([.. paths.Where(storage.FileExists).SelectMany(storage.ReadAllBytes)]);
     }
 
     private static string PathOf(string directory) => $"{directory}/{FileName}";

@@ -87,7 +87,7 @@ internal sealed class DirectoryLoader(
         }
 
         LogOpenOptions[] found = [.. Find(scan)];
-        if (scan.WasUsedByOtherSoftware())
+        if (scan.WasUsedByOtherSoftware)
         {
             // Its retention need not leave a log start in the checkpoint, and would look like a loss on all replicas.
             openOptions.ForEach(found.Length, i => SegmentManifest.Delete(_storage, found[i].Directory));

@@ -25,6 +25,8 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
     private readonly Dictionary<TopicPartition, long> _unconfirmedEnds =
         OffsetCheckpoint.Read(storage, directory.Path, OffsetCheckpoint.UnconfirmedEnds);
 
+    private bool? _wasUsedByOthers;
+
     public LogDirectory Directory => directory;
 
     public IReadOnlyList<string> Names { get; } = storage.ListDirectories(directory.Path);
@@ -32,8 +34,8 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
     /// <summary>The broker epoch in the clean-shutdown marker; null without a marker that holds.</summary>
     public long? CleanEpoch { get; } = CleanShutdownMarker.ReadBrokerEpoch(storage, directory.Path);
 
-    /// <summary>Tests if Apache Kafka or an older release was the last to use the directory.</summary>
-    public bool WasUsedByOtherSoftware() => _recoveryPoints.Count > 0
+    /// <summary>True if Apache Kafka or an older release was the last to use the directory.</summary>
+    public bool WasUsedByOtherSoftware => _wasUsedByOthers ??= _recoveryPoints.Count > 0
         && CheckpointSeal.IsMissing(storage.ReadAllBytes($"{directory.Path}/{OffsetCheckpoint.RecoveryPoints}"));
 
     /// <summary>Names the partitions without a log that had flushed records here at the last checkpoint.</summary>
@@ -72,6 +74,7 @@ internal sealed class DirectoryScan(IStorage storage, LogDirectory directory)
             HadCleanShutdown = CleanEpoch is not null,
             RecoveryPoint = recoveryPoint,
             LogStartOffset = _logStarts.GetValueOrDefault(partition),
+            IsStartKnown = _logStarts.ContainsKey(partition) && !WasUsedByOtherSoftware,
             MayBeTiered = true,
             HighWatermark = _highWatermarks.GetValueOrDefault(partition),
             UnconfirmedEnd = CleanEpoch is not null && _highWatermarks.ContainsKey(partition)

@@ -137,7 +137,7 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
         SetCheckpoint(directory, OffsetCheckpoint.CleanedTo, partition, 0);
         if (cleanEpoch is { } epoch)
         {
-            CleanShutdownMarker.Write(storage, directory, epoch); // it holds only for the recovery points of now
+            CleanShutdownMarker.Write(storage, directory, epoch); // it holds only for the checkpoints of now
         }
     }
 

@@ -13,6 +13,7 @@ public sealed class LogVerification(CleanerTarget target, long fromOffset, Actio
     private readonly long _endOffset = target.Log.LogEndOffset;
     private readonly HashSet<string> _reported = [];
     private SegmentVerification? _segment;
+    private bool _hasListedFolder;
 
     public PartitionLog Log => target.Log;
 
@@ -31,6 +32,12 @@ public sealed class LogVerification(CleanerTarget target, long fromOffset, Actio
         foreach (DamagedRange range in Log.Damage)
         {
             Report(FindingKind.Damaged, range.Describe(Log.Directory));
+        }
+
+        if (!_hasListedFolder)
+        {
+            _hasListedFolder = true;
+            await SetForeignAsideAsync();
         }
 
         _segment ??= NextSegment() is { } next ? new SegmentVerification(target, next, Report) : null;
@@ -61,6 +68,28 @@ public sealed class LogVerification(CleanerTarget target, long fromOffset, Actio
 
         (Offset, _segment) = (check.Segment.BaseOffset + (check.WasTruncated ? 0 : 1), null);
         return bytes;
+    }
+
+    // The folder is listed here first, so that the usual log costs its strand nothing.
+    private async Task SetForeignAsideAsync()
+    {
+        IStorage storage = Log.State.OpenOptions.Storage;
+        try
+        {
+            if (storage.DirectoryExists(Log.Directory) && SegmentFiles.BaseOffsets(storage, Log.Directory)
+                .Except(Log.Segments.Select(static segment => segment.BaseOffset)).Any())
+            {
+                await target.RunAsync(() => ForeignSegments.SetAside(Log.State));
+            }
+        }
+        catch (StorageException error) when (!Log.IsClosed)
+        {
+            Report(FindingKind.Unverified, error.Message);
+        }
+        catch (StorageException)
+        {
+            // The log has just been deleted or moved.
+        }
     }
 
     private LogSegment? NextSegment()

@@ -12,6 +12,9 @@ internal sealed class ListedSegments
     /// <summary>The offset below which the log has no other segments. Older releases do not write it.</summary>
     public long ActiveOffset { get; set; }
 
+    /// <summary>True if the file has any line, even an outdated one.</summary>
+    public bool HasLines { get; set; }
+
     public bool Excludes(long baseOffset) =>
         baseOffset < ActiveOffset && !Closed.ContainsKey(baseOffset) && !Leaving.Contains(baseOffset);
 }

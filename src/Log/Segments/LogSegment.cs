@@ -100,6 +100,16 @@ internal sealed class LogSegment : IDisposable
         return new LogSegment(storage, directory, baseOffset, file, nowMs) { JitterMs = jitterMs, IsDirty = true };
     }
 
+    /// <summary>Opens an existing file. Its batches are not read yet.</summary>
+    public static LogSegment Open(IStorage storage, string directory, long baseOffset, long nowMs, long jitterMs)
+    {
+        IStorageFile file = storage.Open(
+            SegmentFiles.Path(directory, baseOffset, SegmentFiles.Log), StorageOpenMode.Existing);
+        LogSegment segment = new(storage, directory, baseOffset, file, nowMs) { JitterMs = jitterMs };
+        segment.SetLoadedSize((int)Math.Min(file.Length, int.MaxValue));
+        return segment;
+    }
+
     /// <summary>Adds a reference for a reader. Returns false if the segment is closed.</summary>
     public bool TryAcquire()
     {

@@ -38,6 +38,7 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
         ListedSegments listed = new();
         foreach (string[] fields in CheckpointText.TryRead(storage, Path, FieldCount) ?? [])
         {
+            listed.HasLines = true;
             if (NumberOf(fields[1]) is not (>= 0 and long second) || !(NumberOf(fields[2]) >= cleanedTo()))
             {
                 continue;
@@ -68,7 +69,8 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
         byte[] bytes = Format(staying, leaving);
         try
         {
-            if (Exists ? !storage.ReadAllBytes(Path).AsSpan().SequenceEqual(bytes) : staying.Length > 1)
+            bool isNeeded = staying.Length > 1 || leaving.Length > 0;
+            if (Exists ? !storage.ReadAllBytes(Path).AsSpan().SequenceEqual(bytes) : isNeeded)
             {
                 storage.WriteAtomically(Path, bytes);
             }

@@ -27,7 +27,7 @@ public sealed class LogManagerTests : IDisposable
         Assert.Equal("0\n1\ntopic 0 5\n", Text("recovery-point-offset-checkpoint"));
         Assert.Equal("0\n1\ntopic 0 4\n", Text("replication-offset-checkpoint"));
         Assert.Equal("0\n1\ntopic 0 0\n", Text("log-start-offset-checkpoint"));
-        Assert.Matches("""^{"version":0,"brokerEpoch":77,"recoveryPointsCrc":\d+}$""", Text(".kafka_cleanshutdown"));
+        Assert.Matches("""^{"version":0,"brokerEpoch":77,"checkpointsCrc":\d+}$""", Text(".kafka_cleanshutdown"));
         Assert.Equal($"version: 0\ntopic_id: {FirstId}", Text("topic-0/partition.metadata"));
         Assert.Equal("0\n1\n3 0\n", Text("topic-0/leader-epoch-checkpoint"));
         Assert.True(File.Exists($"{_fixture.Root}/topic-0/{5:D20}.snapshot"));

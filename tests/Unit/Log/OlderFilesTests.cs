@@ -1,8 +1,11 @@
 using System.Buffers.Binary;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
@@ -63,6 +66,62 @@ public sealed class OlderFilesTests : IDisposable
     }
 
     [Fact]
+    public async Task Segment_OfACompactedLogGetsAnotherSizeWhileItIsOpen_IsNotServed()
+    {
+        await _node.FillAsync(highWatermark: 60);
+        _node.Log.UpdateOptions(new LogOptions { IsCompacted = true });
+        _node.Log.Segments[1].File.Truncate(_node.Log.Segments[1].SizeBytes / 2);
+
+        using LogReadResult read = _node.Log.Read(20, 1, 60, minOneBatch: true);
+
+        Assert.Equal(ErrorCode.CorruptMessage, read.Error);
+        Assert.Equal([new DamagedRange(DamageKind.Unreadable, 20, 20, 40)], _node.Log.Damage);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task FirstSegment_IsLostWithTheList_IsAHole(bool isClean)
+    {
+        await _node.FillAsync(highWatermark: 60);
+        await _node.Manager.CheckpointAsync();
+
+        await _node.RestartAsync(isClean, () =>
+        {
+            Array.ForEach(SegmentFiles.PathsOf(Folder, 0), File.Delete);
+            File.Delete($"{Folder}/kraftsharp-segments");
+        });
+
+        Assert.Equal([new DamagedRange(DamageKind.Hole, 0, 0, 20)], _node.Log.Damage);
+    }
+
+    [Fact]
+    public async Task Copy_IsGivenUpInsideAGap_EndsAtItsLastBatch()
+    {
+        await _node.FillAsync(highWatermark: 60);
+        await _node.RestartAsync(isClean: true, () =>
+        {
+            Array.ForEach(SegmentFiles.PathsOf(Folder, 20), File.Delete);
+            File.Delete($"{Folder}/kraftsharp-segments");
+        });
+
+        _node.Log.GiveUp(29, new OwnCut("they differ", Keeps: true));
+
+        Assert.Equal([new DamagedRange(DamageKind.LostEnd, 0, 20, 60)], _node.Log.Damage);
+    }
+
+    [Fact]
+    public async Task Segment_AppearsWhileTheLogIsOpen_IsSetAsideByTheScan()
+    {
+        await _node.FillAsync(highWatermark: 60);
+        File.WriteAllBytes(Segment(30), _node.Files.Storage.ReadAllBytes(Segment(20)));
+
+        await new LogVerification(new CleanerTarget(_node.Log, static run => run()), 0, static _ => { }).StepAsync();
+
+        Assert.Equal((false, 1), (File.Exists(Segment(30)), _node.Strays.Count));
+    }
+
+    [Fact]
     public async Task List_IsAnOlderCopy_OverrulesNoSegment()
     {
         await _node.FillAsync(highWatermark: 0);
@@ -80,13 +139,16 @@ public sealed class OlderFilesTests : IDisposable
         Assert.Empty(_node.Strays);
     }
 
-    [Fact]
-    public async Task RecoveryPoints_AreOlderThanTheMark_MakeTheShutdownUnclean()
+    [Theory]
+    [InlineData(OffsetCheckpoint.RecoveryPoints)]
+    [InlineData(OffsetCheckpoint.LogStarts)]
+    public async Task Checkpoint_IsOlderThanTheMark_MakesTheShutdownUnclean(string name)
     {
         await _node.FillAsync(highWatermark: 60);
         await _node.RestartAsync(isClean: true);
         Assert.True(_node.Manager.HadCleanShutdown);
-        Action putBack = Save($"{_node.First}/{OffsetCheckpoint.RecoveryPoints}");
+        Action putBack = Save($"{_node.First}/{name}");
+        _node.Log.AdvanceLogStartOffset(5);
         _node.Log.AppendAsLeader(_node.Files.Batch(10), 0);
 
         await _node.RestartAsync(isClean: true, putBack);

@@ -32,6 +32,9 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
 
     private DamagedRange? Difference => _log.Damage.FirstOrDefault(static range => range.Kind == DamageKind.Differs);
 
+    private string TooFewInSync => $"too few other replicas are in sync for min.insync.replicas={partition.MinIsr}"
+        + (partition.MinIsr >= partition.View.Replicas.Count ? "; lower it for the repair" : "");
+
     /// <summary>Clears or confirms a doubt or a difference. Returns the obstacle, or null.</summary>
     /// <param name="yieldsToLeader">True if an operator has decided a dispute for the leader's copy.</param>
     public async Task<string?> DecideAsync(bool yieldsToLeader)
@@ -199,12 +202,12 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
             ?.Elr.Contains(BrokerId) != false)
         {
             Release();
-            return "too few replicas are in sync to do without this one";
+            return TooFewInSync;
         }
 
         if (view.Isr.Contains(BrokerId) || view.LeaderId < 0)
         {
-            return "too few replicas are in sync to do without this one";
+            return TooFewInSync;
         }
 
         CompareResultData result = await _client.SendAsync(

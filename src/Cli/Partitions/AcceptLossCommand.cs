@@ -62,7 +62,7 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
         {
             throw new ToolException(
                 $"{left.Topic}-{left.Range.PartitionIndex} is still damaged on node {left.Broker}: {left.Reason}",
-                "all replicas must respond, and further damage needs a further run; run the command again");
+                "remove that cause, and run the command again; further damage needs a further run");
         }
 
         context.Warn(losses.Count > 0

@@ -26,7 +26,7 @@ internal sealed class DamageCluster
     private readonly ClusterSetup _setup;
     private readonly CheckedTopic[] _topics;
 
-    public DamageCluster(SimWorld world)
+    public DamageCluster(SimWorld world, int minIsr = 2)
     {
         _world = world;
         _setup = new ClusterSetup(world)
@@ -54,7 +54,7 @@ internal sealed class DamageCluster
         ];
         _topics =
         [
-            new(NewClient(100), "plain"),
+            new(NewClient(100), "plain", $"min.insync.replicas={minIsr}"),
             new(NewClient(101), "compacted", "cleanup.policy=compact", "delete.retention.ms=2000",
                 "min.cleanable.dirty.ratio=0"),
             new(NewClient(102), "tiered", "remote.storage.enable=true", "local.retention.bytes=3000"),

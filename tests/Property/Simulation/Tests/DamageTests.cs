@@ -22,6 +22,7 @@ public sealed class DamageTests
     private const int RetriedMs = 11_000;
 
     private readonly SimWorld _world = new(new Scenario(1, DamageCluster.NodeCount, 0, []), isVerbose: false);
+    private int _minIsr = 2;
 
     private DamageCluster Cluster => field ??= Filled();
 
@@ -85,6 +86,7 @@ public sealed class DamageTests
     [Fact]
     public void Replicas_DifferWithoutAMajority_DeleteNothingUntilTheThirdReturns()
     {
+        _minIsr = 1; // else neither could leave the ISR anyway
         Cluster.Machines[2].KillProcess();
         Forge(0, offset: 1);
         (SimFile first, SimFile second) = (FileOf(0), FileOf(1));
@@ -194,7 +196,7 @@ public sealed class DamageTests
 
     private DamageCluster Filled()
     {
-        DamageCluster cluster = new(_world);
+        DamageCluster cluster = new(_world, _minIsr);
         cluster.Run(4500);
         cluster.Settle();
         return cluster;

@@ -123,6 +123,32 @@ public sealed class DamageAtStartTests
         Assert.Equal((2L, Amnesia.None), (world.Log.EndOffset, world.State.Amnesia));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Folder_IsReplacedByAnOlderCopy_IsALoss(int voters)
+    {
+        MetadataWorld world = Written(voters);
+        var older = world.Files().Where(path => path.StartsWith(MetadataWorld.Folder, StringComparison.Ordinal))
+            .ToDictionary(path => path, world.Storage.ReadAllBytes);
+        world.Start();
+        world.Do(world.Append);
+        world.Flush();
+        world.Close();
+        older.ToList().ForEach(file => world.Storage.WriteAtomically(file.Key, file.Value));
+
+        if (voters == 1)
+        {
+            Assert.Contains("is an older copy", Assert.Throws<StorageException>(world.Start).Message);
+            QuorumRecovery recovery = new(world.Options, world.Storage, MetadataWorld.Root, world.Time);
+            world.Run(async () => await recovery.ExecuteAsync(await recovery.PlanAsync(null)));
+        }
+
+        world.Start();
+
+        Assert.Equal(voters == 1 ? Amnesia.None : Amnesia.LostRecords, world.State.Amnesia);
+    }
+
     [Fact]
     public void Start_WithoutDamage_KeepsTheRecordsBeforeTheSnapshot()
     {

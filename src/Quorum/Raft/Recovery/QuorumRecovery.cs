@@ -67,6 +67,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
             await log.CloseAsync();
         }
 
+        storage.Delete($"{directory}/{FlushPointFile.CopyName}"); // the new folder may rightly end earlier
         if (storage.DirectoryExists(Own))
         {
             storage.Rename(Own, plan.Kept);

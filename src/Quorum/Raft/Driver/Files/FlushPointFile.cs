@@ -15,6 +15,9 @@ internal sealed class FlushPointFile(IStorage storage, string directory, string 
 {
     public const string FileName = "kraftsharp-flush-point";
 
+    /// <summary>The copy beside the metadata folder. It shows when the folder is replaced by an older one.</summary>
+    public const string CopyName = "kraftsharp-metadata-flush-point";
+
     private const int EpochAt = 8;
     private const int ClosedAt = 12;
     private const int CrcAt = 13;
@@ -23,6 +26,9 @@ internal sealed class FlushPointFile(IStorage storage, string directory, string 
     private readonly IStorageFile _file = storage.Open($"{directory}/{name}", StorageOpenMode.OpenOrCreate);
 
     public LogPoint Point { get; private set; }
+
+    /// <summary>A second file that gets each change.</summary>
+    public FlushPointFile? Copy { get; init; }
 
     /// <summary>Returns null if the file is missing or damaged.</summary>
     public static (LogPoint Point, bool IsClosed)? Read(IStorage storage, string directory, string name = FileName)
@@ -33,7 +39,11 @@ internal sealed class FlushPointFile(IStorage storage, string directory, string 
     }
 
     /// <summary>Records a finished flush, without waiting for the disk.</summary>
-    public void Raise(LogPoint point) => Write(point, isClosed: false, position: 0);
+    public void Raise(LogPoint point)
+    {
+        Write(point, isClosed: false, position: 0);
+        Copy?.Raise(point);
+    }
 
     /// <summary>Records a point durably.</summary>
     /// <param name="isClosed">True if this process appends nothing more.</param>
@@ -42,9 +52,14 @@ internal sealed class FlushPointFile(IStorage storage, string directory, string 
         Write(point, isClosed, position: 0);
         Write(point, isClosed, position: Size);
         _file.Flush();
+        Copy?.Set(point, isClosed);
     }
 
-    public void Dispose() => _file.Dispose();
+    public void Dispose()
+    {
+        _file.Dispose();
+        Copy?.Dispose();
+    }
 
     private static (LogPoint Point, bool IsClosed)? Parse(ReadOnlySpan<byte> bytes)
     {

@@ -28,7 +28,10 @@ internal sealed class MetadataLog : IRaftLogView
         _options = options;
         _storage = storage;
         _log = log;
-        _flushPoint = new FlushPointFile(storage, log.Directory);
+        _flushPoint = new FlushPointFile(storage, log.Directory)
+        {
+            Copy = new FlushPointFile(storage, log.Directory[..^(DirectoryName.Length + 1)], FlushPointFile.CopyName),
+        };
         Histories = new HistoryFiles(storage, log.Directory);
         _foreignWriter = new SecondWriterCheck(log);
         Snapshots = snapshots;

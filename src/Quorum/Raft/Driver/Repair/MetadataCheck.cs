@@ -28,7 +28,9 @@ internal sealed class MetadataCheck
         State = ReadState();
         Folder = new LogFolder(storage, Directory);
         (LogPoint Point, bool IsClosed)? flushed = FlushPointFile.Read(storage, Directory);
-        Log = new MetadataSurvey(Folder, _snapshot ?? default, flushed);
+        var copy = FlushPointFile.Read(storage, parentDirectory, FlushPointFile.CopyName);
+        bool isOlder = copy?.Point > flushed?.Point;
+        Log = new MetadataSurvey(Folder, _snapshot ?? default, isOlder ? copy : flushed);
         if (BootstrapFile.FindDamaged(storage, parentDirectory) is { } bootstrap)
         {
             AddDamaged(bootstrap);
@@ -42,7 +44,10 @@ internal sealed class MetadataCheck
         if (FindLoss(hasFlushPoint: flushed is not null) is { } loss)
         {
             HasLostRecords = true;
-            _findings.Add(loss);
+            _findings.Add(isOlder && Log.End == flushed?.Point
+                ? $"{Directory} is an older copy: it ends at offset {Log.End.EndOffset}, but this node has flushed "
+                    + $"up to {copy?.Point.EndOffset}"
+                : loss);
         }
         else if (!Log.ExpectsTornWrite && Log.Needed.Count > 0 && Log.HasBytesAfter(Log.Needed))
         {

@@ -6,26 +6,32 @@ namespace KRaftSharp.Log;
 /// <summary>Moves the segment files that are no part of a log from its folder to a stray log.</summary>
 internal static class ForeignSegments
 {
-    /// <summary>Does so with all that an open log does not have. On the owner's strand.</summary>
-    /// <returns>Their number.</returns>
-    public static int SetAside(LogState log)
+    /// <summary>Returns the base offsets of the files that an open log does not have. Off the owner's strand, a
+    /// segment that is just being added can be among them.</summary>
+    public static List<long> Find(LogState log) =>
+        log is { OpenOptions: { IsReplica: true, Storage: var storage }, IsClosed: false, IsOffline: false }
+        && storage.DirectoryExists(log.Directory)
+            ?
+            [
+                .. SegmentFiles.BaseOffsets(storage, log.Directory)
+                    .Except(log.Segments.All.Select(static segment => segment.BaseOffset))
+                    .Where(offset => !IsPutBack(offset, log.Damage.Ranges)),
+            ]
+            : [];
+
+    /// <summary>True for the file of a known hole, which an operator may put back.</summary>
+    public static bool IsPutBack(long baseOffset, IEnumerable<DamagedRange> damage) =>
+        damage.Any(range => range.Kind == DamageKind.Hole && range.Segment == baseOffset);
+
+    /// <summary>Moves what <see cref="Find"/> returns. On the owner's strand.</summary>
+    public static void SetAside(LogState log)
     {
         LogOpenOptions options = log.OpenOptions with { TopicId = log.TopicId };
-        if (!options.IsReplica || log.IsClosed || log.IsOffline || !options.Storage.DirectoryExists(log.Directory))
+        if (Find(log) is { Count: > 0 } offsets)
         {
-            return 0;
+            SetAside(options, offsets.ConvertAll(
+                offset => LogSegment.Open(options.Storage, log.Directory, offset, log.NowMs(), 0)));
         }
-
-        // An operator may put back the file of a known hole.
-        List<LogSegment> foreign =
-        [
-            .. SegmentFiles.BaseOffsets(options.Storage, log.Directory)
-                .Except(log.Segments.All.Select(static segment => segment.BaseOffset))
-                .Except(log.Damage.Ranges.Select(static range => range.Segment))
-                .Select(offset => LogSegment.Open(options.Storage, log.Directory, offset, log.NowMs(), 0)),
-        ];
-        SetAside(options, foreign);
-        return foreign.Count;
     }
 
     /// <summary>Closes these segments too.</summary>

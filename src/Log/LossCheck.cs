@@ -26,10 +26,7 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         List<LogSegment> foreign = [.. segments.SkipLast(1).Where((segment, i) => isCurrent
             ? _listed.Excludes(segment.BaseOffset)
             : segments[i + 1].BaseOffset <= openOptions.RecoveryPoint && HasMoreBatches(segment))];
-
-        // An operator may put back the file of a known hole.
-        foreign.RemoveAll(segment =>
-            damage.ReadStored().Any(range => range.Kind == DamageKind.Hole && range.Segment == segment.BaseOffset));
+        foreign.RemoveAll(segment => ForeignSegments.IsPutBack(segment.BaseOffset, damage.ReadStored()));
         return foreign;
     }
 

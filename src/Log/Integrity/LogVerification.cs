@@ -73,13 +73,15 @@ public sealed class LogVerification(CleanerTarget target, long fromOffset, Actio
     // The folder is listed here first, so that the usual log costs its strand nothing.
     private async Task SetForeignAsideAsync()
     {
-        IStorage storage = Log.State.OpenOptions.Storage;
         try
         {
-            if (storage.DirectoryExists(Log.Directory) && SegmentFiles.BaseOffsets(storage, Log.Directory)
-                .Except(Log.Segments.Select(static segment => segment.BaseOffset)).Any())
+            if (ForeignSegments.Find(Log.State).Count > 0)
             {
-                await target.RunAsync(() => ForeignSegments.SetAside(Log.State));
+                await target.RunAsync(() =>
+                {
+                    ForeignSegments.SetAside(Log.State);
+                    return true;
+                });
             }
         }
         catch (StorageException error) when (!Log.IsClosed)

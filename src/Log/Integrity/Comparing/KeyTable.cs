@@ -65,11 +65,23 @@ internal sealed class KeyTable(int maxSlots)
     private void MakeRoom()
     {
         (ulong Key, long Value)[] old = _slots;
-        _highest = old.Length < maxSlots ? _highest : _lowest + ((_highest - _lowest) / 2);
-        _slots = new (ulong, long)[Math.Min(Math.Max(2 * old.Length, FirstSlots), maxSlots)];
-        _count = 0;
-        foreach ((ulong key, long value) in old)
+        if (old.Length < maxSlots)
         {
+            _slots = new (ulong, long)[Math.Min(Math.Max(2 * old.Length, FirstSlots), maxSlots)];
+        }
+        else
+        {
+            _highest = _lowest + ((_highest - _lowest) / 2);
+        }
+
+        // From a free slot on, each key moves only backwards, so the table can be its own target.
+        int free = Array.FindIndex(old, static slot => slot.Key == 0);
+        _count = 0;
+        for (int i = 0; i < old.Length; i++)
+        {
+            int at = (free + i) & (old.Length - 1);
+            (ulong key, long value) = old[at];
+            old[at] = default;
             if (value != 0 && key <= _highest)
             {
                 Set(key, value);

@@ -32,8 +32,10 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
 
     private DamagedRange? Difference => _log.Damage.FirstOrDefault(static range => range.Kind == DamageKind.Differs);
 
-    private string TooFewInSync => $"too few other replicas are in sync for min.insync.replicas={partition.MinIsr}"
-        + (partition.MinIsr >= partition.View.Replicas.Count ? "; lower it for the repair" : "");
+    private string TooFewInSync => $"too few other replicas are in sync for min.insync.replicas={partition.MinIsr}";
+
+    private bool IsInElr => services.Replicas.Image.Topics.Partition(partition.TopicId, _log.TopicPartition.Partition)
+        ?.Elr.Contains(BrokerId) != false;
 
     /// <summary>Clears or confirms a doubt or a difference. Returns the obstacle, or null.</summary>
     /// <param name="yieldsToLeader">True if an operator has decided a dispute for the leader's copy.</param>
@@ -68,8 +70,7 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
     {
         ReplicaView view = partition.View;
         int[] others = [.. view.Isr.Where(id => id != BrokerId)];
-        if (others.Length == 0 || partition.Space.IsLow
-            || _log.Damage.FirstOrDefault(static range => range.IsOfSegment) is not { } damage)
+        if (others.Length == 0 || _log.Damage.FirstOrDefault(static range => range.IsOfSegment) is not { } damage)
         {
             return false;
         }
@@ -94,10 +95,10 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
                 return CatchUp();
             }
 
-            return Difference is null || IsMajority(all.Sums.Count) ? Clear() : "too few replicas are in sync";
+            return Difference is null || view.IsMajority(all.Sums.Count) ? Clear() : "too few replicas are in sync";
         }
 
-        if (IsMajority(all.Agreeing(BrokerId).Count))
+        if (view.IsMajority(all.Agreeing(BrokerId).Count))
         {
             return Clear();
         }
@@ -107,7 +108,7 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
         List<int> rivals = all.Agreeing(yieldsToLeader && others.Contains(view.LeaderId)
             ? view.LeaderId
             : others.MaxBy(id => all.Agreeing(id).Count));
-        bool isOverruled = IsMajority(rivals.Count) || (yieldsToLeader && rivals.Contains(view.LeaderId))
+        bool isOverruled = view.IsMajority(rivals.Count) || (yieldsToLeader && rivals.Contains(view.LeaderId))
             || (_log.Doubt is not null && rivals.Count == others.Length);
         if (isOverruled && !rivals.Contains(BrokerId))
         {
@@ -154,13 +155,13 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
         long from = proof.IsByKey ? 0 : offset;
         long bytes = _log.LocalBytesFrom(Math.Max(from, _log.LocalStartOffset));
         bool keeps = _hasOwnRecords && partition.Space.HasRoom(SpaceUse.NewData, 2 * bytes);
-        if (_hasOwnRecords && !keeps && !isAccepted && !IsMajority(intact.Count))
+        if (_hasOwnRecords && !keeps && !isAccepted && !partition.View.IsMajority(intact.Count))
         {
             return $"the disk lacks {2 * bytes} free bytes to keep this copy, and no majority has an intact one";
         }
 
         partition.Fitness.SetDamage(StepBackCause.Renewing, intact[0]);
-        if (partition.View.Isr.Contains(BrokerId) && await services.WithdrawAsync(partition))
+        if ((partition.View.Isr.Contains(BrokerId) || IsInElr) && await services.WithdrawAsync(partition))
         {
             await pacer.WaitAsync(ReplicaRepair.MetadataDelay);
         }
@@ -186,8 +187,7 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
         {
             _hasOwnRecords = from > 0;
             services.Logs.CountRepair();
-            partition.Fitness.SetDamage(null);
-            partition.Fitness.EndProof(isProven: false);
+            FetchOn(isProven: false);
         }
 
         return isDone ? null : "the replica is in the ISR again";
@@ -198,8 +198,7 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
     private async Task<string?> LeaveAsync()
     {
         ReplicaView view = partition.View;
-        if (services.Replicas.Image.Topics.Partition(partition.TopicId, _log.TopicPartition.Partition)
-            ?.Elr.Contains(BrokerId) != false)
+        if (IsInElr)
         {
             Release();
             return TooFewInSync;
@@ -246,16 +245,13 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
         return comparison;
     }
 
-    private bool IsMajority(int count) => 2 * count > partition.View.Replicas.Count;
-
     /// <summary>True if the comparison has covered the first offset that is in doubt.</summary>
     private bool IsConclusive(Comparison done) => done.Sums.ContainsKey(BrokerId)
         && done.Range!.To > Math.Max(_log.Doubt?.FirstOffset ?? -1, Difference?.FirstOffset ?? -1);
 
     private string? CatchUp()
     {
-        partition.Fitness.SetDamage(null);
-        partition.Fitness.EndProof(isProven: false);
+        FetchOn(isProven: false);
         return null;
     }
 
@@ -270,7 +266,12 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
     private void Release()
     {
         _log.Forget(DamageKind.Unproven);
+        FetchOn(isProven: true);
+    }
+
+    private void FetchOn(bool isProven)
+    {
         partition.Fitness.SetDamage(null);
-        partition.Fitness.EndProof(isProven: true);
+        partition.Fitness.EndProof(isProven);
     }
 }

@@ -9,4 +9,8 @@ public static class IsrRules
     /// <param name="minIsr">min.insync.replicas, at most the number of replicas.</param>
     public static bool CanSpare(IEnumerable<int> members, int replica, int minIsr) =>
         members.Count(member => member != replica) >= minIsr;
+
+    /// <summary>Returns the members that must stay when a replica gives up a wrong copy. If min.insync.replicas asks
+    /// for all replicas, no waiting would help, so acks=all pauses as it does for a new disk.</summary>
+    public static int NeededForRenewal(int minIsr, int replicaCount) => Math.Min(minIsr, replicaCount - 1);
 }

@@ -62,7 +62,7 @@ internal sealed class ReplicaAudit(DigestClient client, Partition partition, Act
                 };
                 Report(broker, FindingKind.Uncompared, $"broker {broker} was not compared, because {cause}");
             }
-            else if (2 * done.Agreeing(broker).Count <= _view.Replicas.Count
+            else if (!_view.IsMajority(done.Agreeing(broker).Count)
                 && done.DifferenceOf(broker) is (long first, long end))
             {
                 await client.SendAsync(

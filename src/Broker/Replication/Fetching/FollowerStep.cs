@@ -108,7 +108,7 @@ internal sealed class FollowerStep(
     private void Append(PartitionLog log, ReplicationState state)
     {
         bool lacksRoom = data.Records is { Length: > 0 } offered
-            && !fetched.Partition.Space.AdmitAsFollower(offered.Span, fetched.Partition.View);
+            && !fetched.Partition.Space.AdmitAsFollower(offered.Span, fetched.Partition.View, log);
         if (!lacksRoom && data.Records is { Length: > 0 } records)
         {
             if (StartsInBatch && log.LogStartOffset < log.LogEndOffset)

@@ -1,3 +1,4 @@
+using KRaftSharp.Log;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Protocol;
@@ -52,9 +53,12 @@ internal sealed class ReplicaSpace(DirectorySpace? directory, string topic, int 
         return isClient ? ErrorCode.KafkaStorageError : ErrorCode.NotEnoughReplicas;
     }
 
-    public bool AdmitAsFollower(ReadOnlySpan<byte> records, ReplicaView view)
+    /// <summary>The reserve serves a replica that writes need, and one that fetches again what it had.</summary>
+    public bool AdmitAsFollower(ReadOnlySpan<byte> records, ReplicaView view, PartitionLog log)
     {
-        SpaceUse use = IsLow && view.Isr.Contains(brokerId) ? SpaceUse.Upkeep : SpaceUse.NewData;
+        bool isUpkeep = IsLow
+            && (view.Isr.Contains(brokerId) || log.Damage.Any(static range => range.Kind == DamageKind.LostEnd));
+        SpaceUse use = isUpkeep ? SpaceUse.Upkeep : SpaceUse.NewData;
         return Admit(IsLow && AreMarkers(records) ? SpaceUse.Coordination : use, records.Length);
     }
 

@@ -36,6 +36,8 @@ public sealed record ReplicaView(
     /// higher one. The last stable offset cannot show this, because an open transaction stops it.</summary>
     public bool IsBehind(long highWatermark) => IsLeader && highWatermark < EpochStartOffset;
 
+    internal bool IsMajority(int replicaCount) => 2 * replicaCount > Replicas.Count;
+
     internal bool HasReplica(int brokerId)
     {
         for (int i = 0; i < Replicas.Count; i++)

@@ -19,7 +19,7 @@ internal sealed record StepBackCause(string Reason, FetchRule Fetches, MinIsrRul
 
     /// <summary>It is about to give up its copy.</summary>
     public static readonly StepBackCause Renewing =
-        new("it must copy its log again", FetchRule.WhileInSync, MinIsrRule.AsFollower, BlocksWrites: false);
+        new("it must copy its log again", FetchRule.WhileInSync, MinIsrRule.LeftToController, BlocksWrites: false);
 
     /// <summary>No follower can copy the end of the log. Under another leader it is truncated.</summary>
     public static readonly StepBackCause UnreadableEnd =
@@ -49,7 +49,7 @@ internal enum FetchRule
 /// <summary>The roles in which an unfit replica leaves the ISR only if acks=all is possible without it.</summary>
 internal enum MinIsrRule
 {
-    /// <summary>Its view of the ISR can be old. The controller applies <see cref="AsFollower"/>.</summary>
+    /// <summary>Only the controller can tell: the replica's view can be old, or it must leave the ELR too.</summary>
     LeftToController,
 
     AsFollower,

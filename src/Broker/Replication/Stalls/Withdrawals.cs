@@ -124,8 +124,9 @@ internal sealed class Withdrawals(
         List<int> successors = cause.BlocksWrites
             ? [.. view.Replicas.Where(replica => CanWrite(replica, partition))]
             : partition.Fitness.Successors(view);
+        HandoverData data = new() { Writable = successors, GivesUp = cause == StepBackCause.Renewing };
         return partition.Fitness.CanLeave(cause, view, successors)
-            ? new Handover(partition, view, new HandoverData { Writable = successors }) { Cause = cause }
+            ? new Handover(partition, view, data) { Cause = cause }
             : null;
     }
 

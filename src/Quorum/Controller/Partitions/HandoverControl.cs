@@ -7,8 +7,8 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
 /// <summary>Decides the requests with a <see cref="HandoverData"/>.</summary>
-/// <remarks>Each change is one that fencing or a preferred election could make, so it is safe in any epoch. That
-/// matters, because the sender's metadata may hang on the same disk.</remarks>
+/// <remarks>Each change is one that fencing, an unclean restart or a preferred election could make, so it is safe in
+/// any epoch. That matters, because the sender's metadata may hang on the same disk.</remarks>
 internal sealed class HandoverControl(ControllerState state)
 {
     /// <summary>Returns the error, and the change unless there is none to make.</summary>
@@ -26,12 +26,14 @@ internal sealed class HandoverControl(ControllerState state)
             return (ErrorCode.FencedLeaderEpoch, null);
         }
 
-        if (!partition.Isr.Contains(brokerId))
+        int[] isr = request.IsReclaim ? partition.Isr : [.. partition.Isr.Where(member => member != brokerId)];
+        int minIsr = MinIsr(topic, partition);
+        bool givesUp = request.GivesUp && isr.Length >= IsrRules.NeededForRenewal(minIsr, partition.Replicas.Length);
+        if (!partition.Isr.Contains(brokerId) && !(givesUp && partition.Elr.Contains(brokerId)))
         {
             return (request.IsReclaim ? ErrorCode.IneligibleReplica : ErrorCode.None, null);
         }
 
-        int[] isr = request.IsReclaim ? partition.Isr : [.. partition.Isr.Where(member => member != brokerId)];
         IReadOnlyList<int> candidates = request.IsReclaim ? [brokerId] : request.Writable;
         Func<int, bool> mayLead = state.LeaderRule(
             partition, replica => candidates.Contains(replica) && state.Image.Cluster.IsActive(replica));
@@ -39,7 +41,7 @@ internal sealed class HandoverControl(ControllerState state)
 
         // A follower that leaves must help: its leader can write, and acks=all stays possible.
         bool helps = isFollowerLeaving
-            ? mayLead(partition.Leader) && IsrRules.CanSpare(isr, brokerId, MinIsr(topic, partition))
+            ? mayLead(partition.Leader) && (givesUp || IsrRules.CanSpare(isr, brokerId, minIsr))
             : isr.Any(mayLead);
         if (!helps)
         {
@@ -51,6 +53,8 @@ internal sealed class HandoverControl(ControllerState state)
         {
             Election = Election.Online,
             TargetIsr = isr,
+            UncleanShutdown = givesUp ? brokerId : null,
+            Replaced = givesUp ? brokerId : null,
         }.Build();
 
         // A reassignment that completes in the same step can remove the only candidate.

@@ -38,7 +38,7 @@ internal sealed class PartitionChangeBuilder(
     /// <summary>A broker that may have lost records and must leave the ELR.</summary>
     public int? UncleanShutdown { get; init; }
 
-    /// <summary>A broker whose replica is a new one, because the directory of the old one is gone.</summary>
+    /// <summary>A broker whose replica is a new one, because the old one is gone or given up.</summary>
     public int? Replaced { get; init; }
 
     /// <summary>Returns the change record, or null if nothing changes.</summary>

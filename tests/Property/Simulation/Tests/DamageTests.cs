@@ -72,10 +72,13 @@ public sealed class DamageTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public void Replica_HasAnotherIntactRecord_IsOutvotedAndKeepsItsCopyAsAStray(int node)
+    [InlineData(0, 2)]
+    [InlineData(1, 2)]
+    [InlineData(0, 3)]
+    [InlineData(1, 3)]
+    public void Replica_HasAnotherIntactRecord_IsOutvotedAndKeepsItsCopyAsAStray(int node, int minIsr)
     {
+        _minIsr = minIsr;
         Forge(node, offset: 1);
         Cluster.Run(RetriedMs);
 
@@ -178,6 +181,20 @@ public sealed class DamageTests
 
         AssertWhole();
         Assert.Same(file, FileOf(0));
+    }
+
+    [Fact]
+    public void Disk_StaysBelowItsReserve_FetchesTheRecordsAgain()
+    {
+        SimDisk disk = Cluster.Machines[1].Disk;
+        disk.ForeignBytes = disk.TotalBytes - (900L << 20);
+        Cluster.Run(RetriedMs);
+        Assert.All(Cluster.Machines[1].Partitions, partition => Assert.True(partition.Space.IsLow));
+        Damage(1, offset: 1);
+
+        Cluster.Settle();
+
+        Assert.Empty(_world.Violations.Found);
     }
 
     [Fact]

@@ -129,10 +129,15 @@ groups:
           and changes(kafka_consumergroup_current_offset[5m]) == 0
           and ignoring (topic, partition) kafka_consumergroup_members > 0
           unless kraftsharp_consumergroup_empty_lag
+          unless ignoring (topic, partition) (
+            changes(kafka_consumergroup_current_offset[5m]) > 0
+            and kafka_consumergroup_current_offset
+              < kafka_consumergroup_current_offset offset 5m + kafka_consumergroup_lag offset 5m
+          )
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.consumergroup }} has members and unread records in {{ $labels.topic }}, but commits nothing. Check its handlers."
+          summary: "Group {{ $labels.consumergroup }} has members and unread records in {{ $labels.topic }}, but commits nothing in partition {{ $labels.partition }}. Check its handlers."
       - alert: KafkaMirrorBehind
         expr: >-
           kraftsharp_mirror_state{state=~"stopped|unreachable"} == 1

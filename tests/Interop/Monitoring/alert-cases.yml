@@ -63,6 +63,23 @@ tests:
       - expr: count by (consumergroup) (ALERTS)
         eval_time: 20m
         exp_samples: [{labels: '{consumergroup="stuck"}', value: 1}]
+  # Partition 0 stands still. One group reads a backlog in partition 1, and the other keeps up with it.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_consumergroup_members{consumergroup="busy"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_lag{consumergroup="busy",partition="0"}', values: 900+0x20}
+      - {series: 'kafka_consumergroup_current_offset{consumergroup="busy",partition="0"}', values: 0+0x20}
+      - {series: 'kafka_consumergroup_lag{consumergroup="busy",partition="1"}', values: 900-10x20}
+      - {series: 'kafka_consumergroup_current_offset{consumergroup="busy",partition="1"}', values: 0+10x20}
+      - {series: 'kafka_consumergroup_members{consumergroup="poison"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_lag{consumergroup="poison",partition="0"}', values: 900+0x20}
+      - {series: 'kafka_consumergroup_current_offset{consumergroup="poison",partition="0"}', values: 0+0x20}
+      - {series: 'kafka_consumergroup_lag{consumergroup="poison",partition="1"}', values: 2+0x20}
+      - {series: 'kafka_consumergroup_current_offset{consumergroup="poison",partition="1"}', values: 0+10x20}
+    promql_expr_test:
+      - expr: count by (consumergroup) (ALERTS)
+        eval_time: 20m
+        exp_samples: [{labels: '{consumergroup="poison"}', value: 1}]
   # Of two old CronJobs, one has never succeeded.
   - interval: 1m
     input_series:

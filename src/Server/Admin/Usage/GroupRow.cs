@@ -17,7 +17,7 @@ internal enum GroupProgress
     Measuring,
     NoProgress,
 
-    /// <summary>The group has members, but a partition's records have waited for a minute.</summary>
+    /// <summary>A partition's records have waited for a minute, and its member has stopped or moved past it.</summary>
     Stuck,
 }
 
@@ -46,6 +46,12 @@ internal sealed record GroupRow(
 
     /// <summary>The kind of its members, or null if they read topics.</summary>
     public string? Purpose { get; init; }
+
+    /// <summary>The partitions that stand still because their member reads a backlog in another one.</summary>
+    public int WaitingPartitions { get; init; }
+
+    /// <summary>The partitions of its topics that the lag leaves out, because they have no committed offset.</summary>
+    public int UncommittedPartitions { get; init; }
 
     private bool HasStopped { get; init; }
 
@@ -77,7 +83,13 @@ internal sealed record GroupRow(
             { CatchUpSeconds: { } seconds } => (GroupProgress.CatchingUp, $"Catches up in {Roughly(seconds)}"),
             _ => (GroupProgress.FallingBehind, "Falling behind"),
         };
-        return this with { Progress = progress, ProgressText = text };
+        string note = (progress, WaitingPartitions) switch
+        {
+            (GroupProgress.Stuck or GroupProgress.CaughtUp, _) or (_, 0) => "",
+            (_, 1) => " (1 partition waits for its turn)",
+            (_, int count) => $" ({count} partitions wait for their turn)",
+        };
+        return this with { Progress = progress, ProgressText = text + note };
     }
 
     private static string Roughly(double seconds)

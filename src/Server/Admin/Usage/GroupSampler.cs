@@ -38,12 +38,33 @@ internal sealed class GroupSampler(AdminServices services, int broker)
             }
 
             positions.RemoveAll(one => one.Offset < 0 || !services.Image.Topics.ByName.ContainsKey(one.Topic));
-            return _tracks.Add(groups, positions, await services.Offsets.ListAsync(
+            GroupUsage[] usage = _tracks.Add(groups, positions, await services.Offsets.ListAsync(
                 positions.Select(one => (one.Topic, one.Partition)).Distinct(), OffsetCalls.Latest));
+            for (int i = 0; i < usage.Length; i++)
+            {
+                if (_tracks.NeedsMembers(usage[i]))
+                {
+                    usage[i] = _tracks.WithMembers(usage[i], await MembersAsync(groups[i]));
+                }
+            }
+
+            return usage;
         }
         catch (AdminHttpException)
         {
             return null;
+        }
+    }
+
+    private async Task<IReadOnlyList<AdminGroupMember>> MembersAsync(ListedGroup group)
+    {
+        try
+        {
+            return (await services.Groups.DescribeAsync(group)).Members;
+        }
+        catch (AdminHttpException error) when (error.Status == 404)
+        {
+            return []; // Deleted since it was listed, which must not hide the other groups.
         }
     }
 

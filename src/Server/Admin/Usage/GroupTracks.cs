@@ -19,6 +19,7 @@ internal sealed class GroupTracks(TimeProvider time)
 
     private Dictionary<string, Membership> _groups = [];
     private Dictionary<(string Group, string Topic, int Partition), Track> _tracks = [];
+    private Dictionary<string, Track[]> _moving = [];
 
     public GroupUsage[] Add(
         ListedGroup[] groups, IEnumerable<GroupPosition> positions, IReadOnlyDictionary<(string, int), long> ends)
@@ -29,6 +30,8 @@ internal sealed class GroupTracks(TimeProvider time)
             one => (one.Group, one.Topic, one.Partition),
             one => Follow(
                 one, one.IsKnown && ends.TryGetValue((one.Topic, one.Partition), out long end) ? end : null, nowMs));
+        _moving = _tracks.Values.Where(one => nowMs - one.Progress.MovedMs < StallMs)
+            .GroupBy(one => one.Position.Group).ToDictionary(group => group.Key, group => group.ToArray());
         var topics = _tracks.Values.GroupBy(one => (one.Position.Group, one.Position.Topic))
             .ToDictionary(topic => (topic.Key.Group, topic.Key.Topic, topic.Count()), topic => topic.ToArray());
         _window.Add(topics.Where(topic => topic.Value.All(one => one.End is not null))
@@ -39,6 +42,39 @@ internal sealed class GroupTracks(TimeProvider time)
             one.Id, one.Type, one.State, one.Coordinator, [.. usage[one.Id]],
             _groups[one.Id] is { IsEmpty: true } left && nowMs - left.SinceMs < 2 * RatePeriod.TotalMilliseconds,
             GroupPurposes.Of(one.ProtocolType)));
+    }
+
+    /// <summary>Returns true if <see cref="WithMembers"/> can change a group of the last sample.</summary>
+    public bool NeedsMembers(GroupUsage group) =>
+        group.Topics.SelectMany(one => one.Stalled ?? []).Max(one => (long?)one.SinceMs) is { } sinceMs
+        && _moving.GetValueOrDefault(group.Id, []).Any(one => one.Reach.PassedMs < sinceMs);
+
+    /// <summary>Marks the stalled partitions whose member still moves, and has not moved past them.</summary>
+    /// <remarks>A client hands out the fetched records of one partition before those of the next. A member has moved
+    /// past a partition if, wherever it moves, it reads records that came after this one began to wait.</remarks>
+    /// <param name="members">Without any assignment, as in a rebalance, the group counts as one member.</param>
+    public GroupUsage WithMembers(GroupUsage group, IReadOnlyList<AdminGroupMember> members)
+    {
+        var moving = _moving.GetValueOrDefault(group.Id, [])
+            .ToDictionary(one => (one.Position.Topic, one.Position.Partition), one => one.Reach.PassedMs);
+        IEnumerable<IReadOnlyList<(string, int)>> assignments = members.Any(one => one.Assignment.Count > 0)
+            ? members.Select(one => one.Assignment)
+            : [[.. moving.Keys, .. group.Topics.SelectMany(one => one.Stalled ?? [], Name)]];
+        ILookup<(string, int), long> passedMs = (
+            from assignment in assignments
+            let oldestMs = assignment.Min(one => (long?)moving.GetValueOrDefault(one, long.MaxValue))
+            from partition in assignment
+            select (partition, oldestMs)).ToLookup(one => one.partition, one => one.oldestMs ?? long.MaxValue);
+        return group with
+        {
+            Topics = Array.ConvertAll(group.Topics, topic => topic with
+            {
+                Stalled = Array.ConvertAll(topic.Stalled ?? [], stall =>
+                    stall with { IsQueued = passedMs[Name(topic, stall)].Any(ms => ms < stall.SinceMs) }),
+            }),
+        };
+
+        static (string, int) Name(GroupTopicUsage topic, StalledPartition stall) => (topic.Topic, stall.Partition);
     }
 
     // The sums may wrap around, because a client can commit any number.
@@ -83,7 +119,8 @@ internal sealed class GroupTracks(TimeProvider time)
             _ => before.Progress.After(done - before.Done, nowMs, hadMembers),
         };
         long waitsSinceMs = lag > 0 ? Math.Max(before?.WaitsSinceMs ?? 0, progress.MovedMs) : nowMs;
-        return new Track(position, end, lag, done, progress, Math.Max(waitsSinceMs, group.SinceMs));
+        Reach reach = (before?.Reach ?? default).After(done, end, nowMs);
+        return new Track(position, end, lag, done, progress, Math.Max(waitsSinceMs, group.SinceMs), reach);
     }
 
     private GroupTopicUsage Summarize((string Group, string Topic, int Partitions) key, Track[] tracks, long nowMs)
@@ -111,5 +148,20 @@ internal sealed class GroupTracks(TimeProvider time)
 
     /// <param name="WaitsSinceMs">The last time at which the offset moved, had no lag, or got members.</param>
     private sealed record Track(
-        GroupPosition Position, long? End, long? Lag, long Done, OffsetProgress Progress, long WaitsSinceMs);
+        GroupPosition Position, long? End, long? Lag, long Done, OffsetProgress Progress, long WaitsSinceMs,
+        Reach Reach);
+
+    /// <summary>The age of what a group has read in a partition. The producers' timestamps cannot tell it.</summary>
+    /// <param name="End">The end of the partition at <paramref name="EndMs"/>, which is 0 before the first.</param>
+    /// <param name="PassedMs">A time after which a record came that the group has read, or 0.</param>
+    private readonly record struct Reach(long End, long EndMs, long PassedMs)
+    {
+        public Reach After(long done, long? end, long nowMs) => end switch
+        {
+            null => this,
+            { } now when EndMs > 0 && done > End => new(now, nowMs, EndMs),
+            { } now when EndMs == 0 || now <= End => new(now, nowMs, PassedMs),
+            _ => this,
+        };
+    }
 }

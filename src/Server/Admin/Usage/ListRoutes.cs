@@ -135,7 +135,8 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                 ["rate"] = one => one.Row.Rate,
                 ["lag"] = one => one.Row.Lag,
             });
-        GroupRow[] rows = await Task.WhenAll(page.Select(one => CompleteAsync(one.Group, one.Row)));
+        GroupRow[] rows = await Task.WhenAll(page.Select(one => CompleteAsync(
+            one.Group, one.Row, topic => (hasTopic?.Invoke(topic) ?? true) && call.Caller.MayDescribeTopic(topic))));
         int[] missing = Missing(nodes.Where(node => node.Groups is null));
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageGroupRow);
     }
@@ -181,15 +182,16 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
     }
 
     /// <summary>Adds the figures that need requests, and so are taken only for one page.</summary>
-    private async Task<GroupRow> CompleteAsync(GroupUsage group, GroupRow row)
+    private async Task<GroupRow> CompleteAsync(GroupUsage group, GroupRow row, Func<string, bool> isShown)
     {
         using CancellationTokenSource limit = new(DetailsTimeout, services.Time);
-        Task<int?> members = MembersAsync(row);
+        Task<IReadOnlyList<AdminGroupMember>?> describing = MembersAsync(row);
         long nowMs = services.Time.GetUtcNow().ToUnixTimeMilliseconds(), emptyLag = 0;
         long? stalledMs = null;
+        int waiting = 0;
         foreach ((string topic, StalledPartition stall) in group.Topics
             .SelectMany(one => one.Stalled ?? [], (one, part) => (one.Topic, Stall: part))
-            .OrderBy(one => one.Stall.SinceMs))
+            .OrderBy(one => (one.Stall.IsQueued, one.Stall.SinceMs)))
         {
             UnreadRecord? record =
                 await services.Unread.FindAsync(topic, stall.Partition, stall.Offset, stall.End, limit.Token);
@@ -197,25 +199,38 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
 
             // After a marker, the lag was there before the record.
             long waitedMs = nowMs - Math.Max(stall.SinceMs, record?.TimestampMs is { } ms && ms <= nowMs ? ms : 0);
-            if (record is { Exists: true } && waitedMs >= GroupTracks.StallMs)
+            if (stall.IsQueued)
+            {
+                waiting += record is { Exists: false } ? 0 : 1;
+            }
+            else if (record is { Exists: true } && waitedMs >= GroupTracks.StallMs)
             {
                 stalledMs = waitedMs;
                 break;
             }
         }
 
-        long? commitAgeMs = GroupRow.AgeOf(group.Topics.Max(one => one.LastCommitMs), nowMs);
-        return (row with { Members = await members, LastCommitAgeMs = commitAgeMs, StalledMs = stalledMs })
-            .Judge(emptyLag);
+        IReadOnlyList<AdminGroupMember>? members = await describing;
+        int partitions = (members ?? []).SelectMany(one => one.Assignment, (_, part) => part.Topic).Distinct()
+            .Where(isShown).Union(row.Topics)
+            .Sum(name => services.Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Partitions.Count : 0);
+        return (row with
+        {
+            Members = members?.Count,
+            LastCommitAgeMs = GroupRow.AgeOf(group.Topics.Max(one => one.LastCommitMs), nowMs),
+            StalledMs = stalledMs,
+            WaitingPartitions = waiting,
+            UncommittedPartitions = Math.Max(0, partitions - row.Partitions),
+        }).Judge(emptyLag);
     }
 
-    private async Task<int?> MembersAsync(GroupRow row)
+    private async Task<IReadOnlyList<AdminGroupMember>?> MembersAsync(GroupRow row)
     {
         try
         {
             ListedGroup listed = new(row.Id, row.Coordinator, "", row.State, row.Type);
-            return row.State == "Empty" ? 0
-                : (await services.Groups.DescribeAsync(listed).WaitAsync(DetailsTimeout, services.Time)).Members.Count;
+            return row.State == "Empty" ? []
+                : (await services.Groups.DescribeAsync(listed).WaitAsync(DetailsTimeout, services.Time)).Members;
         }
         catch (Exception error) when (error is AdminHttpException or TimeoutException)
         {

@@ -27,7 +27,9 @@ internal sealed record GroupTopicUsage(
     StalledPartition[]? Stalled = null);
 
 /// <summary>A partition with lag whose offset does not move, although the group has members.</summary>
-internal sealed record StalledPartition(int Partition, long Offset, long Lag, long SinceMs, long? End = null);
+/// <param name="IsQueued">True if it only waits for its turn: its member reads a backlog in another partition.</param>
+internal sealed record StalledPartition(
+    int Partition, long Offset, long Lag, long SinceMs, long? End = null, bool IsQueued = false);
 
 internal sealed record ListPage<T>(int Total, int Offset, int[] MissingNodes, T[] Items);
 

@@ -67,6 +67,46 @@ public sealed class GroupTracksTests
         Assert.Equal("Caught up", (row with { Rate = 0 }).Judge(emptyLag: 2).ProgressText);
     }
 
+    /// <summary>Partition 0 stands still for two minutes. In partition 1, the group starts at offset 0.</summary>
+    [Theory]
+    [InlineData(5000, 200, 0, true, true)] // reads a backlog
+    [InlineData(5000, 200, 300, true, true)] // also while it falls behind
+    [InlineData(5000, 200, 0, false, false)] // another member does
+    [InlineData(5000, 0, 0, true, false)] // has stopped
+    [InlineData(5, 200, 200, true, false)] // keeps up, so it has moved past partition 0
+    [InlineData(500, 200, 200, true, false)] // does so with a steady lag
+    public void Partition_StandsStill_IsQueuedOnlyWhileItsMemberReadsABacklog(
+        int backlog, int read, int written, bool isSameMember, bool isQueued)
+    {
+        GroupUsage usage = Enumerable.Range(0, 13).Select(step =>
+        {
+            _time.Advance(10_000);
+            return _tracks.Add(
+                [new ListedGroup("g", 1, "", "Stable", "classic")],
+                [new("g", "t", 0, 7), new("g", "t", 1, step * read)],
+                new Dictionary<(string, int), long> { [("t", 0)] = End, [("t", 1)] = backlog + (step * written) })[0];
+        }).ToList()[^1];
+
+        usage = _tracks.NeedsMembers(usage)
+            ? _tracks.WithMembers(usage, isSameMember ? [Member(0, 1)] : [Member(0), Member(1)])
+            : usage;
+
+        Assert.Equal(isQueued, usage.Topics[0].Stalled!.Single(one => one.Partition == 0).IsQueued);
+
+        static AdminGroupMember Member(params int[] partitions) =>
+            new("m", null, "c", "h", null, [.. partitions.Select(one => ("t", one))]);
+    }
+
+    [Fact]
+    public void Judge_PartitionsWaitForTheirTurn_GivesTheTimeAndANote()
+    {
+        GroupRow row = new("g", "classic", "Stable", 1, 1, ["t"], 6, Lag: 27_000, Rate: 20, ProduceRate: 0);
+
+        Assert.Equal(
+            "Catches up in 22 min (5 partitions wait for their turn)",
+            (row with { WaitingPartitions = 5 }).Judge(0).ProgressText);
+    }
+
     private static GroupRow Row(GroupUsage usage) => GroupRow.Of(usage).Judge(0);
 
     private GroupUsage Sample(string state, long offset, long? consumed = null, string type = "classic")

@@ -11,6 +11,8 @@ internal static class HealthCommand
 {
     private const int Yellow = 3;
     private const int Red = 4;
+    private const int EffectExamples = 3;
+    private const string Indent = "         ";
 
     public static Command Create(ClusterOptions options)
     {
@@ -36,6 +38,14 @@ internal static class HealthCommand
                 throw new ToolException($"the response is no health report: {error.Message}", "check the address");
             }
         });
+    }
+
+    /// <summary>Words the reasons. A terminal gets the effects below their cause, and a script a flat list.</summary>
+    internal static IEnumerable<string> Lines(JsonElement[] reasons, bool isTerminal)
+    {
+        ILookup<string?, JsonElement> byCause = reasons.ToLookup(reason =>
+            isTerminal && reason.TryGetProperty("cause", out JsonElement cause) ? cause.GetString() : null);
+        return byCause[null].SelectMany(reason => Finding(reason, [.. byCause[Text(reason, "code")]]));
     }
 
     private static async Task<byte[]> AskBrokerAsync(ToolContext context, CancellationToken cancellation)
@@ -93,7 +103,10 @@ internal static class HealthCommand
         else
         {
             screen.PrintNote(Headline(status, health));
-            Array.ForEach(reasons, reason => PrintReason(screen, reason));
+            foreach (string line in Lines(reasons, context.Configuration.IsOutputTerminal))
+            {
+                screen.PrintNote(line);
+            }
 
             // Scripts take each line after the headline for a problem.
             PrintScans(context.Configuration.IsOutputTerminal ? screen.PrintNote : context.Warn, health);
@@ -119,13 +132,27 @@ internal static class HealthCommand
             : $"health: {status}; the node has read no metadata since its start";
     }
 
-    private static void PrintReason(Screen screen, JsonElement reason)
+    private static IEnumerable<string> Finding(JsonElement reason, JsonElement[] effects)
+    {
+        string? status = effects.Any(effect => Text(effect, "status") == "Red") ? "Red" : Text(reason, "status");
+        IEnumerable<string> lines = Describe(reason, $"{status,-7}", Indent, int.MaxValue);
+        return effects.Length == 0 ? lines :
+        [
+            .. lines,
+            $"{Indent}As a result:",
+            .. effects.SelectMany(effect => Describe(effect, $"{Indent}- ", $"{Indent}    ", EffectExamples)),
+            $"{Indent}See 'A node is down' in docs/troubleshooting.md.",
+        ];
+    }
+
+    private static IEnumerable<string> Describe(JsonElement reason, string start, string indent, int maxExamples)
     {
         string[] details = List(reason, "details");
         string[] examples = details.Length > 0 ? [] : List(reason, "examples");
-        screen.PrintNote($"{Text(reason, "status"),-7}{Text(reason, "code")}: {Text(reason, "message")}"
+        examples = examples.Length > maxExamples ? [.. examples[..maxExamples], "..."] : examples;
+        return details.Select(detail => indent + detail).Prepend(
+            $"{start}{Text(reason, "code")}: {Text(reason, "message")}"
             + (examples.Length > 0 ? $": {string.Join(", ", examples)}" : ""));
-        Array.ForEach(details, detail => screen.PrintNote($"         {detail}"));
     }
 
     private static void PrintScans(Action<string> print, JsonElement health)

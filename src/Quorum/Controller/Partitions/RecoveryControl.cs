@@ -3,6 +3,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
@@ -39,21 +40,22 @@ internal sealed class RecoveryControl(ControllerState state, PartitionControl pa
         return new ControllerDecision(records, response, IsAtomic: false);
     }
 
-    /// <summary>Describes the partitions without a leader, in order.</summary>
+    /// <summary>Describes the partitions without a leader, in order. If not all fit, it prefers the users' topics,
+    /// and names as many topics as it can.</summary>
     public ControllerDecision Describe(int maxPartitions)
     {
+        var all = (
+            from topic in state.Image.Topics.InNameOrder
+            let isInternal = !TopicNames.CanBeTiered(topic.Name) || topic.Name == SchemasTopic.Name
+            from one in topic.Partitions.Where(one => !one.Value.HasLeader).Index()
+            select (Topic: topic, Partition: one.Item, Rank: (isInternal, one.Index))).ToList();
         OfflinePartitionsData data = new();
-        foreach (TopicImage topic in state.Image.Topics.InNameOrder)
+        foreach ((TopicImage topic, (int index, PartitionRegistration partition), _) in
+            all.Count > maxPartitions ? all.OrderBy(one => one.Rank).Take(maxPartitions) : all)
         {
-            foreach ((int index, PartitionRegistration partition) in topic.Partitions)
-            {
-                if (!partition.HasLeader && data.Partitions.Count < maxPartitions)
-                {
-                    RecoveryCase found = state.Reports.CaseOf(topic.Id, index, partition, state.LeaderRule(partition));
-                    data.Partitions.Add(
-                        new RecoveryDescription(found, partition, state.Image.Cluster).ToData(topic.Name, index));
-                }
-            }
+            RecoveryCase found = state.Reports.CaseOf(topic.Id, index, partition, state.LeaderRule(partition));
+            data.Partitions.Add(
+                new RecoveryDescription(found, partition, state.Image.Cluster).ToData(topic.Name, index));
         }
 
         return ControllerDecision.ResponseOnly(new ListPartitionReassignmentsResponse

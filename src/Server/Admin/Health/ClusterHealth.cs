@@ -1,3 +1,4 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -25,7 +26,8 @@ internal static class ClusterHealth
         Add(reasons, HealthStatus.Red, "leaderless", census.Offline, "partition has", "partitions have", "no leader");
         if (reasons is [var leaderless] && offline is { Partitions.Count: > 0 })
         {
-            reasons[0] = leaderless with { Details = [.. offline.Partitions.Select(Describe), Advise(image, offline)] };
+            var named = offline.Partitions.OrderBy(partition => InternalTopics.Contains(partition.Topic));
+            reasons[0] = leaderless with { Details = [.. named.Select(Describe), Advise(image, offline)] };
         }
 
         Add(reasons, HealthStatus.Red, "under-min-isr", census.UnderMinIsr, "partition has", "partitions have",
@@ -56,13 +58,11 @@ internal static class ClusterHealth
     /// <summary>Lists the partitions that would fail without a broker. Empty if the broker may be stopped.</summary>
     public static IReadOnlyList<HealthReason> CheckRestart(MetadataImage image, EffectiveConfigs configs, int broker)
     {
-        // Ordered by partition first, so that the few examples name as many topics as possible.
         var served =
             from topic in image.Topics.InNameOrder
             let minIsr = configs.MinInsyncReplicas(image.Configs, topic.Name)
             from partition in topic.Partitions
             where partition.Value.HasLeader && partition.Value.Isr.Contains(broker)
-            orderby partition.Key
             select ($"{topic.Name}-{partition.Key}", partition.Value, minIsr);
         List<string> leaderless = [], underMinIsr = [];
         int unreplicated = 0;
@@ -135,7 +135,16 @@ internal static class ClusterHealth
         {
             reasons.Add(new HealthReason(
                 status, code, $"{partitions.Count} {(partitions.Count == 1 ? singular : plural)} {what}",
-                [.. partitions.Take(MaxExamples)]));
+                [.. InOrderOfInterest(partitions).Take(MaxExamples)]));
         }
     }
+
+    /// <summary>Puts the users' topics first, and one partition of each topic before the second of any.</summary>
+    /// <param name="partitions">Texts that begin with TOPIC-NUMBER and have no later dash.</param>
+    private static IEnumerable<string> InOrderOfInterest(IEnumerable<string> partitions) =>
+        from topic in partitions.GroupBy(text => text[..text.LastIndexOf('-')])
+        let isInternal = InternalTopics.Contains(topic.Key)
+        from one in topic.Take(MaxExamples).Index()
+        orderby isInternal, one.Index
+        select one.Item;
 }

@@ -24,6 +24,10 @@ public sealed record HealthReason(
     /// the examples.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Details { get; init; }
+
+    /// <summary>The code of the reason in the same report that fully explains this one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cause { get; init; }
 }
 
 /// <summary>A wrong setting of one of the cluster's own topics, with its remedy.</summary>

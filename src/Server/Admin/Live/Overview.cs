@@ -48,7 +48,8 @@ internal sealed class Overview(AdminServices services)
                 .Concat(SilenceHealth.Reasons(silent)).Concat(ScanHealth.Reasons(samples))
                 .Concat(MirrorHealth.Reasons(image, samples.SelectMany(sample => sample.MirrorFaults ?? [])))
                 .Concat(InternalTopicHealth.Reasons(samples.SelectMany(sample => sample.TopicFaults ?? [])))
-                .Concat(ClockHealth.Reasons(services.Node.WrongClocks))).WithConditions(samples);
+                .Concat(ClockHealth.Reasons(services.Node.WrongClocks))).WithConditions(samples)
+            .WithCauses(image, services.Effective);
         return new OverviewData(
             services.ClusterId, services.Node.Config.NodeId, services.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             image.Provenance.EndOffset, isCurrent ? reach.Leader : null, services.Node.Quorum.Leader.Epoch, quorum,

@@ -153,6 +153,48 @@ public sealed class ClusterHealthTests
         Assert.Equal(isSafe, ClusterHealth.CheckVoterRestart(quorum, ClusterImage.Empty, 0, 2000).Count == 0);
     }
 
+    [Theory]
+    [InlineData(2, "unreachable-nodes")]
+    [InlineData(3, "fenced-brokers")]
+    public void Causes_FencedBroker_ExplainsItsPartitions(int unreachable, string cause)
+    {
+        _cluster.WithOrders(replicas: 2).Fence(2);
+
+        Dictionary<string, string?> causes = CausesWithout(unreachable);
+
+        Assert.All(
+            ["under-min-isr", "under-replicated", "offline-replicas"], code => Assert.Equal(cause, causes[code]));
+        Assert.Equal(unreachable == 2 ? cause : null, causes["fenced-brokers"]);
+    }
+
+    [Fact]
+    public void Causes_AReplicaThatRunsLagsToo_LeavesItsFindingAlone()
+    {
+        _cluster.WithOrders(replicas: 3).Fence(2);
+        _cluster.PauseReplication(3);
+        _cluster.Connect().Produce(acks: 1);
+        _cluster.AdvanceUntil(() => Image.Topics.Partition(Orders.Name, 0)!.Isr.Length == 1);
+
+        Dictionary<string, string?> causes = CausesWithout(2);
+
+        Assert.Equal((null, "unreachable-nodes"), (causes["under-replicated"], causes["offline-replicas"]));
+    }
+
+    [Fact]
+    public void Examples_ManyPartitions_NameEachTopicOfUsersFirst()
+    {
+        string[] names = [.. Enumerable.Range(0, 50).Select(id => $"__consumer_offsets-{id}"), "a-b-0", "a-b-1", "c-4"];
+        PartitionCensus census = new(3, names.Length, [], names, [], 0, 0, []);
+
+        Assert.Equal(
+            ["a-b-0", "c-4", "a-b-1", "__consumer_offsets-0"],
+            ClusterHealth.Reasons(Image, census)[0].Examples.Take(4));
+    }
+
+    private Dictionary<string, string?> CausesWithout(int node) =>
+        (HealthResult.Of(Reasons()) with { Unreachable = [new(node, 0, "does not respond")] })
+        .WithCauses(Image, Configs).Reasons.ToDictionary(reason => reason.Code, reason => reason.Cause);
+
     private IReadOnlyList<HealthReason> Reasons() =>
         ClusterHealth.Reasons(Image, PartitionCensus.Of(Image, Configs));
 

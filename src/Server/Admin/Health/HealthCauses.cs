@@ -1,0 +1,70 @@
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Decides which reasons are only effects of lost nodes, so that one cause is shown as one finding.</summary>
+internal static class HealthCauses
+{
+    private const string Unreachable = "unreachable-nodes";
+    private const string Fenced = "fenced-brokers";
+
+    /// <summary>Gives a reason a cause if the lost nodes explain all that it counts. Otherwise it stays a finding of
+    /// its own, because starting those nodes would not end it.</summary>
+    public static HealthResult WithCauses(this HealthResult health, MetadataImage image, EffectiveConfigs configs)
+    {
+        (string Code, HashSet<int> Nodes)[] causes =
+        [
+            (Unreachable, [.. (health.Unreachable ?? []).Select(one => one.Node)]),
+            (Fenced, [.. FencedIn(image)]),
+        ];
+        return health with { Reasons = [.. health.Reasons.Select(reason => reason with { Cause = CauseOf(reason) })] };
+
+        string? CauseOf(HealthReason reason)
+        {
+            if (reason.Code == "no-controller")
+            {
+                return health is { Outage.IsMajorityLost: true, Unreachable: not null } ? Unreachable : null;
+            }
+
+            int[] missing = [.. MissingNodes(reason, image, configs).Distinct()];
+            return missing.Length == 0
+                ? null
+                : Array.Find(causes, cause => cause.Code != reason.Code && cause.Nodes.IsSupersetOf(missing)).Code;
+        }
+    }
+
+    private static IEnumerable<int> FencedIn(MetadataImage image) =>
+        image.Cluster.Brokers.Values.Where(broker => broker.IsFenced).Select(broker => broker.Id);
+
+    /// <summary>Lists the nodes whose absence a reason reports. Empty for a reason of another kind.</summary>
+    private static IEnumerable<int> MissingNodes(HealthReason reason, MetadataImage image, EffectiveConfigs configs)
+    {
+        IEnumerable<PartitionRegistration> all = image.Topics.ById.Values.SelectMany(topic => topic.Partitions.Values);
+        return reason.Code switch
+        {
+            Fenced => FencedIn(image),
+            "quorum-lag" => reason.Examples.Select(text => int.TryParse(text, out int id) ? id : -1),
+            "leaderless" => all.Where(one => !one.HasLeader).SelectMany(Awaited),
+            "offline-replicas" => all.SelectMany(one => one.OfflineReplicas(image.Cluster)),
+            "under-replicated" => all.Where(one => one.IsUnderReplicated()).SelectMany(OutOfSync),
+            "under-min-isr" =>
+                from topic in image.Topics.ById.Values
+                let minIsr = configs.MinInsyncReplicas(image.Configs, topic.Name)
+                from partition in topic.Partitions.Values
+                where partition.IsUnderMinIsr(minIsr)
+                from node in OutOfSync(partition)
+                select node,
+            _ => [],
+        };
+    }
+
+    private static int[] Awaited(PartitionRegistration partition) =>
+        partition.Isr.Length + partition.Elr.Length > 0 ? [.. partition.Isr, .. partition.Elr] : partition.Replicas;
+
+    // Without a leader, the replicas that run cannot catch up either.
+    private static IEnumerable<int> OutOfSync(PartitionRegistration partition) => partition.HasLeader
+        ? partition.Replicas.Except(partition.Isr).Except(partition.AddingReplicas)
+        : Awaited(partition);
+}

@@ -9,6 +9,8 @@ namespace KRaftSharp.Server.Admin.Search.Scanning;
 internal sealed class PartitionScan
 {
     // A batch that decompresses to more than this is read record by record.
+    private const string Damaged = "the log is damaged, because the checksum of a batch is wrong";
+
     private const int MaxDecompressedBytes = 4 << 20;
 
     private readonly ScanOptions _options;
@@ -84,7 +86,7 @@ internal sealed class PartitionScan
             Result.ReachedMs = batch.MaxTimestamp;
             RecordBatchView records = Decompress(batch, thread);
             bool mayMatch = records.Compression != CompressionCodec.None || _options.Filter.MayMatch(records.Payload);
-            if ((mayMatch || _options.Filter.Decoder is not null) && FindMatches(records, mayMatch, thread))
+            if ((mayMatch || _options.Filter.Decoder is not null) && FindMatches(batch, records, mayMatch, thread))
             {
                 CopyMatches(batch, records, thread);
             }
@@ -102,7 +104,7 @@ internal sealed class PartitionScan
     }
 
     /// <summary>Notes the matches that come first in scan order.</summary>
-    private bool FindMatches(RecordBatchView batch, bool mayMatch, ScanThread thread)
+    private bool FindMatches(RecordBatchView stored, RecordBatchView batch, bool mayMatch, ScanThread thread)
     {
         int wanted = _maxHits - Result.Hits.Count;
         thread.Matches.Clear();
@@ -132,7 +134,14 @@ internal sealed class PartitionScan
 
         if (reader.Error != RecordErrorKind.None)
         {
-            Skip(batch.BaseOffset, $"a record is damaged or larger than {MaxRecordBytes} bytes");
+            Skip(batch.BaseOffset, reader.Error switch
+            {
+                _ when !stored.IsCrcValid() => Damaged,
+                RecordErrorKind.UnknownCompression or RecordErrorKind.DecompressionFailed =>
+                    "a batch cannot be decompressed",
+                _ when batch.Compression == CompressionCodec.None => "a record is malformed",
+                _ => $"a compressed record is larger than {MaxRecordBytes} bytes, or malformed",
+            });
         }
 
         return thread.Matches.Count > 0;
@@ -142,7 +151,7 @@ internal sealed class PartitionScan
     {
         if (!stored.IsCrcValid())
         {
-            Skip(stored.BaseOffset, "the checksum of a batch is wrong");
+            Skip(stored.BaseOffset, Damaged);
             return;
         }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 
 namespace KRaftSharp.Cli.Dev;
@@ -32,7 +33,7 @@ internal sealed partial class NodeLaunch
     public List<string> Warnings { get; } = [];
 
     public IEnumerable<string> LastLines(int count) =>
-        _tail.TrimEnd().Split('\n').TakeLast(count).Select(line => line.TrimEnd());
+        _tail.TrimEnd().Split('\n').TakeLast(count).Select(line => AsText(line.TrimEnd()));
 
     /// <summary>Reads the new log output.</summary>
     public void Follow()
@@ -42,10 +43,39 @@ internal sealed partial class NodeLaunch
         using StreamReader reader = new(log, Encoding.UTF8, detectEncodingFromByteOrderMarks: false);
         string text = _tail + reader.ReadToEnd();
         IsReady |= text.Contains(ReadyLine, StringComparison.Ordinal);
-        Warnings.AddRange([.. Warning().Matches(text).Select(match => match.Groups[1].Value).Except(Warnings)]);
+        Warnings.AddRange([.. WarningsIn(text).Except(Warnings)]);
         (_position, _tail) = (log.Position, text[Math.Max(0, text.Length - TailLength)..]);
     }
 
-    [GeneratedRegex(@"\] WARN (.*) \(kraftsharp\.(?:server|store)\)\r?\n")]
+    /// <summary>Finds the warnings in the complete lines of a log output of either format.</summary>
+    internal static IEnumerable<string> WarningsIn(string text) =>
+        from line in text.Split('\n').SkipLast(1)
+        let match = Warning().Match(AsText(line.TrimEnd()))
+        where match.Success
+        select match.Groups[1].Value;
+
+    private static string AsText(string line)
+    {
+        if (line is not ['{', .., '}'])
+        {
+            return line;
+        }
+
+        try
+        {
+            JsonElement json = JsonElement.Parse(line);
+            string cause = json.TryGetProperty("exception", out JsonElement error)
+                ? $": {$"{error}".Split('\n')[0].TrimEnd()}"
+                : "";
+            return $"[{json.GetProperty("time")}] {json.GetProperty("level")} {json.GetProperty("message")}{cause} "
+                + $"({json.GetProperty("logger")})";
+        }
+        catch (Exception error) when (error is JsonException or KeyNotFoundException)
+        {
+            return line;
+        }
+    }
+
+    [GeneratedRegex(@"\] WARN (.*) \(kraftsharp\.(?:server|store)\)$")]
     private static partial Regex Warning();
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Configuration;
 using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging;
@@ -40,13 +41,11 @@ internal static class ServerCommand
     }
 
     /// <summary>Loads the configuration; without a file, that of a single node.</summary>
-    public static NodeSetup Load(ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data)
-    {
-        NodeInput input = source.Read(arguments);
-        return input.Complete(source.HasFile(arguments)
-            ? null
-            : data?.FullName ?? input.VolumeDirectory ?? Path.GetFullPath(DefaultData));
-    }
+    public static NodeSetup Load(ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data) =>
+        Complete(source.Read(arguments), source.HasFile(arguments), data);
+
+    private static NodeSetup Complete(NodeInput input, bool hasFile, DirectoryInfo? data) =>
+        input.Complete(hasFile ? null : data?.FullName ?? input.VolumeDirectory ?? Path.GetFullPath(DefaultData));
 
     private static void CheckVolumes(NodeConfig config, List<string> warnings)
     {
@@ -61,11 +60,14 @@ internal static class ServerCommand
         ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data, LogLevel level, bool formatSingleNode)
     {
         NodeConfig config;
+        NodeInput input = ServerConfigOptions.NewInput();
+        EarlyOutput output = new(Console.Error, TimeProvider.System);
         try
         {
             bool hasFile = source.HasFile(arguments);
-            NodeSetup setup = Load(arguments, source, data);
+            NodeSetup setup = Complete(source.ReadInto(input, arguments, output.WarnOfFile), hasFile, data);
             config = setup.Config;
+            output.Format = config.GetString(OwnConfigs.LoggingFormat);
             List<string> warnings = [.. setup.Warnings];
             if (data is not null && !config.LogDirectories.Contains(data.FullName))
             {
@@ -87,14 +89,13 @@ internal static class ServerCommand
                 warnings.Add($"The cluster id {unused} has no effect: CLUSTER_ID or the formatted directories decide.");
             }
 
-            foreach (string warning in warnings)
-            {
-                await Console.Error.WriteLineAsync($"kraftsharp server: {warning}");
-            }
+            warnings.ForEach(output.Warn);
+            output.Write();
         }
         catch (Exception error) when (error is NodeConfigException or StorageException or FormatException)
         {
-            await Console.Error.WriteLineAsync($"kraftsharp server: {error.Message}");
+            output.Format ??= input.LoggingFormat;
+            output.Write(error.Message);
             return 1;
         }
 

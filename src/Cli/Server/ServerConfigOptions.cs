@@ -23,6 +23,8 @@ internal sealed class ServerConfigOptions
         DefaultValueFactory = static _ => [],
     };
 
+    public static NodeInput NewInput() => new(ProcessSources.Instance) { ChooseAdminUrl = DefaultAdminPort.OrFree };
+
     public void AddTo(Command command)
     {
         command.Options.Add(_config);
@@ -36,11 +38,14 @@ internal sealed class ServerConfigOptions
     public NodeConfig Load(ParseResult arguments) => Read(arguments).Complete(defaultData: null).Config;
 
     /// <exception cref="NodeConfigException">A source cannot be read.</exception>
-    public NodeInput Read(ParseResult arguments)
+    public NodeInput Read(ParseResult arguments) =>
+        ReadInto(NewInput(), arguments, arguments.InvocationConfiguration.Error.WriteLine);
+
+    /// <summary>Adds all sources. After an error, the input has those before it.</summary>
+    /// <exception cref="NodeConfigException">A source cannot be read.</exception>
+    public NodeInput ReadInto(NodeInput input, ParseResult arguments, Action<string> warn)
     {
-        NodeInput input = new(ProcessSources.Instance) { ChooseAdminUrl = DefaultAdminPort.OrFree };
-        TextWriter warnings = arguments.InvocationConfiguration.Error;
-        input.Add(arguments.GetValue(_config) is { } file ? ReadFile(file, warnings) : []);
+        input.Add(arguments.GetValue(_config) is { } file ? ReadFile(file, warn) : []);
         IDictionary variables = Environment.GetEnvironmentVariables();
         input.Add(EnvironmentProperties.Parse(
             variables.Keys.Cast<string>().ToDictionary(name => name, name => (string?)variables[name] ?? "")));
@@ -60,12 +65,12 @@ internal sealed class ServerConfigOptions
         return input;
     }
 
-    private static Dictionary<string, string> ReadFile(FileInfo file, TextWriter warnings)
+    private static Dictionary<string, string> ReadFile(FileInfo file, Action<string> warn)
     {
         try
         {
             string text = TextFile.Decode(File.ReadAllBytes(file.FullName));
-            return PropertyText.Parse(PropertyWarnings.Check(file.ToString(), text, warnings.WriteLine));
+            return PropertyText.Parse(PropertyWarnings.Check(file.ToString(), text, warn));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
         {

@@ -10,6 +10,8 @@ public static class OwnConfigs
     // Kafka declares this one only for clients. A node's own login needs it too.
     public const string EncodeClientSecret = "sasl.oauthbearer.header.urlencode";
 
+    public const string ClusterName = "kraftsharp.cluster.name";
+    public const string LoggingFormat = "kraftsharp.logging.format";
     public const string AdminListeners = "kraftsharp.admin.listeners";
     public const string AdminAdvertised = "kraftsharp.admin.advertised.listener";
     public const string AdminTokens = "kraftsharp.admin.tokens";

@@ -21,6 +21,9 @@ internal sealed class NodeInput(IConfigSources sources)
     public string? VolumeDirectory =>
         _isBitnami && sources.RealPath(BitnamiVolume) is not null ? BitnamiVolume + "/data" : null;
 
+    /// <summary>The format of the log output, which is known even if other keys are invalid.</summary>
+    public string? LoggingFormat => _properties.GetValueOrDefault(OwnConfigs.LoggingFormat);
+
     /// <summary>Takes the default URL of the admin endpoint and returns the one to use.</summary>
     public Func<string, string> ChooseAdminUrl { get; init; } = static url => url;
 

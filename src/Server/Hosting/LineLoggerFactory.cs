@@ -1,18 +1,19 @@
 using System.Collections.Concurrent;
-using System.Globalization;
-using System.Text;
 using KRaftSharp.Broker;
 using KRaftSharp.Broker.Config;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Writes log messages as lines: time, level, message, category. No reflection, no thread.</summary>
+/// <summary>Writes log messages as lines of text or JSON. No reflection, no thread.</summary>
 public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeProvider time) : ILoggerFactory
 {
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<int, LineBurst> _bursts = new();
     private long _lostLines;
+
+    /// <summary>True to write each message as one JSON object, with its values as properties.</summary>
+    public bool IsJson { get; init; }
 
     public ILogger CreateLogger(string categoryName) => new LineLogger(this, categoryName, levels.For(categoryName));
 
@@ -28,27 +29,30 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
         }
     }
 
+    /// <summary>Returns true if a value of kraftsharp.logging.format asks for JSON.</summary>
+    internal static bool MeansJson(string? format) => "json".Equals(format?.Trim(), StringComparison.OrdinalIgnoreCase);
+
     private LineBurst BurstOf(EventId id, string category) => _bursts.GetOrAdd(
-        id.Id, _ => new LineBurst(time, summary => Write(LogLevel.Information, category, summary, null)));
+        id.Id, _ => new LineBurst(time, summary => Write(LogLevel.Information, category, id, summary)));
 
-    private void Write(LogLevel level, string category, string message, Exception? error)
+    private string Format(LogLine line) => IsJson ? line.ToJson() : line.ToText();
+
+    private void Write(
+        LogLevel level, string category, EventId id, string message, Exception? error = null,
+        IReadOnlyList<KeyValuePair<string, object?>>? values = null)
     {
-        StringBuilder line = new(128);
-        line.Append(CultureInfo.InvariantCulture, $"[{time.GetLocalNow():yyyy-MM-dd HH:mm:ss.fff zzz}] ");
-        line.Append(LogLevels.NameOf(level)).Append(' ').Append(message).Append(" (").Append(category).Append(')');
-        if (error is not null)
-        {
-            line.AppendLine().Append(error);
-        }
-
+        string line = Format(new LogLine(time.GetLocalNow(), level, category, id.Id, message, error, values));
         lock (_lock)
         {
             try
             {
                 if (_lostLines > 0)
                 {
+                    // The failed write can have left a part of its line.
                     output.WriteLine();
-                    output.WriteLine($"WARN {_lostLines} log messages were lost: the log output could not be written");
+                    output.WriteLine(Format(new LogLine(
+                        time.GetLocalNow(), LogLevel.Warning, ServerRun.LoggerName, 0,
+                        $"{_lostLines} log messages were lost: the log output could not be written")));
                 }
 
                 output.WriteLine(line);
@@ -78,7 +82,9 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
             bool isCounted = BrokerLogMessages.IsRoutine(eventId) && !IsEnabled(LogLevel.Debug);
             if (IsEnabled(logLevel) && (!isCounted || factory.BurstOf(eventId, category).Admits(state, formatter)))
             {
-                factory.Write(logLevel, category, formatter(state, exception), exception);
+                factory.Write(
+                    logLevel, category, eventId, formatter(state, exception), exception,
+                    factory.IsJson ? state as IReadOnlyList<KeyValuePair<string, object?>> : null);
             }
         }
     }

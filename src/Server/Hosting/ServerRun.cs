@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Tiering.Stores;
 using Microsoft.Extensions.Logging;
@@ -14,6 +15,8 @@ namespace KRaftSharp.Server.Hosting;
 /// <summary>Runs a server as a process, from startup to a termination signal.</summary>
 public static class ServerRun
 {
+    internal const string LoggerName = "kraftsharp.server";
+
     private const int Failed = 1;
     private const int Faulted = 70;
     private const int MinThreads = 16;
@@ -31,8 +34,11 @@ public static class ServerRun
         using ThreadWatch threads = new();
         TextWriter output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Utf8));
         LogLevels levels = new(level);
-        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System);
-        ILogger logger = loggers.CreateLogger("kraftsharp.server");
+        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System)
+        {
+            IsJson = LineLoggerFactory.MeansJson(config.GetString(OwnConfigs.LoggingFormat)),
+        };
+        ILogger logger = loggers.CreateLogger(LoggerName);
         if (!OperatingSystem.IsWindows() && threads.WhyNotInline is { } reason)
         {
             HostingLogMessages.NotInline(logger, reason);
@@ -74,6 +80,12 @@ public static class ServerRun
         catch (Exception error) when (error is NodeConfigException or Log.Storage.StorageException)
         {
             BrokerLogMessages.StartFailed(logger, error.Message);
+            return Failed;
+        }
+        catch (Exception error) when (loggers.IsJson)
+        {
+            // The caller would print it as text.
+            BrokerLogMessages.FatalError(logger, config.NodeId, error.GetType().Name, error);
             return Failed;
         }
     }

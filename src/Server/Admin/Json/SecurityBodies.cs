@@ -7,7 +7,8 @@ namespace KRaftSharp.Server.Admin.Json;
 /// <param name="AcceptsPassword">True when a password may be sent on this connection.</param>
 internal sealed record SessionData(
     string? Principal, string Role, string Method, bool LoginRequired, bool AcceptsPassword, bool AcceptsToken,
-    bool Authorizer, IReadOnlyList<string> ClusterOperations, string? ClusterId, int Node);
+    bool Authorizer, IReadOnlyList<string> ClusterOperations, string? ClusterId, int Node, string? ClusterName,
+    string? Version);
 
 /// <param name="Token">An admin token, instead of the other two.</param>
 internal sealed record LoginBody(string? Username = null, string? Password = null, string? Token = null);

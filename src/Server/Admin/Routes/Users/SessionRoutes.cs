@@ -1,6 +1,8 @@
 using System.Net;
+using System.Reflection;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
@@ -13,6 +15,9 @@ internal sealed class SessionRoutes(AdminServices services)
 {
     private const string Path = "/v1/session";
     private const int MaxLoginBytes = 8 * 1024;
+
+    private static readonly string Version = typeof(SessionRoutes).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
 
     public IEnumerable<AdminRoute> Routes =>
     [
@@ -67,7 +72,9 @@ internal sealed class SessionRoutes(AdminServices services)
                 && UserLogins.IsPrivate(call.Http),
             services.Guard.Options.Tokens.Count > 0, services.Node.Authorizer.IsEnabled,
             caller.OperationsOn(AclResourceType.Cluster, AdminCaller.ClusterName),
-            caller.Role == AdminRole.None ? null : services.ClusterId, services.Node.Config.NodeId),
+            caller.Role == AdminRole.None ? null : services.ClusterId, services.Node.Config.NodeId,
+            caller.Role == AdminRole.None ? null : services.Node.Config.GetString(OwnConfigs.ClusterName),
+            caller.Role == AdminRole.None ? null : Version),
         SecurityJson.Default.SessionData);
 
     private ValueTask<AdminResponse> Check(AdminCall call)

@@ -1,0 +1,41 @@
+using KRaftSharp.Broker;
+using KRaftSharp.Broker.Config;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>The warnings and the error of a server that has no logger yet. They wait until the format is known.
+/// </summary>
+internal sealed class EarlyOutput(TextWriter output, TimeProvider time)
+{
+    private const string Prefix = "kraftsharp server: ";
+
+    private readonly List<(string Prefix, string Text)> _warnings = [];
+
+    /// <summary>The value of kraftsharp.logging.format, as far as the config has been read.</summary>
+    public string? Format { get; set; }
+
+    public void Warn(string warning) => _warnings.Add((Prefix, warning));
+
+    /// <summary>Adds a warning that names its file, and so needs no prefix.</summary>
+    public void WarnOfFile(string warning) => _warnings.Add(("", warning));
+
+    /// <param name="failure">The reason why the server cannot start, or null.</param>
+    public void Write(string? failure = null)
+    {
+        if (!LineLoggerFactory.MeansJson(Format))
+        {
+            _warnings.ForEach(warning => output.WriteLine(warning.Prefix + warning.Text));
+            output.Write(failure is null ? "" : Prefix + failure + output.NewLine);
+            return;
+        }
+
+        using LineLoggerFactory loggers = new(output, new LogLevels(), time) { IsJson = true };
+        ILogger logger = loggers.CreateLogger(ServerRun.LoggerName);
+        _warnings.ForEach(warning => HostingLogMessages.ConfigWarning(logger, warning.Text));
+        if (failure is not null)
+        {
+            BrokerLogMessages.StartFailed(logger, failure);
+        }
+    }
+}

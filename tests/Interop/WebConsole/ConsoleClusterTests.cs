@@ -67,6 +67,39 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
     }
 
     [Fact]
+    public async Task Cluster_Page_NamesTheClusterAndEndsWithTheScans()
+    {
+        Require.All(Installed.Chromium);
+        await using ConsolePage page = await console.OpenAsync("cluster");
+
+        await page.ShowsAsync("Version ", "#about");
+        await page.ShowsAsync("Cluster id ", "main .cluster");
+        await page.ShowsAsync("Scans for damage", "main h2 >> nth=-1");
+    }
+
+    [Fact]
+    public async Task Fence_Dialog_CanForce()
+    {
+        Require.All(Installed.Chromium);
+        await using ConsolePage page = await console.OpenAsync("cluster/1");
+
+        await page.ClickAsync("Fence");
+        await page.Page.Locator("dialog [name=force]").CheckAsync();
+
+        await page.Expect("dialog details").ToContainTextAsync(":fence?force=true");
+    }
+
+    [Fact]
+    public async Task Topic_Unknown_OffersNothing()
+    {
+        Require.All(Installed.Chromium);
+        await using ConsolePage page = await console.OpenAsync("topics/no-such-topic/groups");
+
+        await page.ShowsAsync("This topic does not exist");
+        await page.Expect("main :is(button, .tabs):visible").ToHaveCountAsync(0);
+    }
+
+    [Fact]
     public async Task Lists_KeyboardOnly_FilterSortAndPage()
     {
         Require.All(Installed.Chromium);
@@ -175,6 +208,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
             await page.ShowsAsync("6 under-replicated");
             await page.GoAsync("cluster");
             await page.ShowsAsync($"Broker {victim} is down since", ".summary .note >> nth=0");
+            await page.ShowsAsync("replicas are offline", ".summary .note:has(a[href$=unhealthy]) ul");
             await page.ShowsAsync("Down", $".brokers [data-key='{victim}']");
             await page.ShowsAsync($"Broker {victim} is fenced", ".log");
             await page.ShowsAsync("is the active controller", ".log");

@@ -72,7 +72,8 @@ function show() {
   fill($('nav'), offered.map(([name, [title, d]]) =>
     h('a', { href: `#/${name}`, 'aria-current': name === current && 'page' },
     h('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' }, h('path', { d })), title)));
-  document.title = `${document.querySelector('h1').textContent} · KRaftSharp`;
+  document.title = [document.querySelector('h1').textContent, session.cluster_name, 'KRaftSharp']
+    .filter(Boolean).join(' · ');
 }
 
 // A browser allows six connections to a host, so hidden tabs give up their streams.
@@ -90,6 +91,9 @@ async function start() {
   fill($('health'));
   showOutage();
   root.classList.remove('disconnected');
+  fill($('about'), session.cluster_name && h('b', session.cluster_name), session.cluster_id && [
+    h('small.soft.wide', { title: 'The cluster id' }, session.cluster_id),
+    h('small.soft.wide', `Version ${session.version}`)]);
   fill($('identity'), h('span', { title: session.cluster_id }, `Node ${session.node}`),
     isLoggedIn() && session.login_required && h('span', session.principal ?? session.role),
     ['password', 'token'].includes(session.method) && button('Log out', logOut, 'plain'));

@@ -1,6 +1,6 @@
 // Actions on partitions, brokers and the quorum.
 import { h } from '../lib/dom.js';
-import { url } from '../lib/api.js';
+import { url, withQuery } from '../lib/api.js';
 import { firstOf, partitionName, plural } from '../lib/format.js';
 import { field, integer, list } from '../ui/forms.js';
 import { note, soft } from '../ui/widgets.js';
@@ -20,9 +20,12 @@ function partitionsDone(rows) {
   return `Changed ${plural(rows.length, 'partition')}.`;
 }
 
-export const healthReasons = health => health.reasons.map(({ status, message, examples, details }) =>
-  note(status === 'Red' ? 'bad' : 'warn', message, details ? details.map(line => h('div', soft(line)))
-    : soft(examples.length > 0 && ': ', examples.slice(0, 3).join(', '), examples.length > 3 && ', …')));
+export const reasonText = ({ message, examples, details }) => [message,
+  details ? details.map(line => h('div', soft(line)))
+    : soft(examples.length > 0 && ': ', examples.slice(0, 3).join(', '), examples.length > 3 && ', …')];
+
+export const healthReasons = health =>
+  health.reasons.map(reason => note(reason.status === 'Red' ? 'bad' : 'warn', reasonText(reason)));
 
 export const restartSafety = health => health.status === 'Green'
   ? note('good', 'Safe to stop: all partitions and the quorum stay available without this node.')
@@ -74,7 +77,8 @@ export const fence = id => ({
   title: `Fence broker ${id}`,
   about: 'It keeps replicating, but leads no partition until it is unfenced or restarted.',
   danger: true,
-  request: () => ['POST', url`/v1/brokers/${id}:fence`],
+  fields: [field('force', 'Fence even if partitions become unavailable (force=true)', { type: 'checkbox' })],
+  request: ({ force }) => ['POST', withQuery(url`/v1/brokers/${id}:fence`, { force })],
   preview: restartSafety,
   done: () => `Fenced broker ${id}.`,
 });

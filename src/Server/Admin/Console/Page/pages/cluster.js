@@ -1,5 +1,6 @@
 // The overview: health, brokers, quorum, events and history.
 import { h } from '../lib/dom.js';
+import { session } from '../lib/api.js';
 import { byteRate, bytes, count, dateTime, duration, exact, plural, rate, sum } from '../lib/format.js';
 import { live, overview } from '../lib/live.js';
 import { loadEvents } from '../lib/sentences.js';
@@ -10,7 +11,8 @@ import { showTour } from '../ui/tour.js';
 import {
   button, colour, dot, empty, figures, heading, hint, link, meter, nodeTag, note, pill, section, soft, table,
 } from '../ui/widgets.js';
-import { addVoter, healthReasons, removeVoter } from '../actions/cluster.js';
+import { addVoter, removeVoter } from '../actions/cluster.js';
+import { findings } from './findings.js';
 
 export const HEALTH = {
   Green: ['Healthy', 'good', 'All partitions are available and in sync.'],
@@ -32,6 +34,8 @@ export function clusterPage(view) {
   const sampled = render => view.panel(overview, render, { events: ['sample'] });
   return [
     heading('Cluster', null, button('Take the tour', () => showTour())),
+    h('p.soft.cluster', session.cluster_name && [h('b', session.cluster_name), ' · '],
+      `Cluster id ${session.cluster_id} · Node ${session.node} runs KRaftSharp ${session.version}`),
     h('div.summary', sampled(summary)),
     h('div.brokers', section('Brokers',
       hint('A broker leads some partitions and keeps replicas of others. A fenced broker leads none.'),
@@ -44,10 +48,10 @@ export function clusterPage(view) {
         return !events.length ? empty('No events yet.') : h('ol.log.short', { tabindex: 0, 'aria-label': 'Events' },
           events.map(event => h('li', h('time', dateTime(event.ms)), h(`span.${event.tone}`, event.text))));
       }, { events: ['committed', 'connected', 'noted'] }))),
+    historySection(view, '/v1/history', nodes => [withoutHistory(nodes), nodeHistory(nodes, events)]),
     section('Scans for damage',
       hint('Each broker checks its files in the background. The counts begin at its last start.'),
       sampled(now => scanTable(now.nodes))),
-    historySection(view, '/v1/history', nodes => [withoutHistory(nodes), nodeHistory(nodes, events)]),
   ];
 }
 
@@ -56,18 +60,13 @@ function summary({ partitions, brokers, nodes, health, controller }) {
   const share = (name, missing, total) =>
     [name, h(missing ? 'span.bad' : 'span', exact(total - missing)), `of ${exact(total)}`];
   const counted = (name, missing) => health.outage ? [name, soft('Unknown')] : share(name, missing, all);
-  const down = health.outage ? [] : brokers.filter(broker => broker.down_since_ms);
-  const isSaid = ({ code, examples }) => ['fenced-brokers', 'unreachable-nodes'].includes(code)
-    && examples.every(id => down.some(broker => `${broker.id}` === id));
   return [
-    h('div', down.map(({ id, down_since_ms: ms }) => note('bad', h('b', `Broker ${id} is down since ${dateTime(ms)}.`),
-      ` It ${health.unreachable?.find(lost => lost.node === id)?.cause}. Start it, or repair the network.`))),
     h('p.lead', dot(tone), health.outage
       ? [h('b', 'There is no active controller.'),
         ' Partitions cannot get new leaders, and changes are rejected.']
       : [h('b', sentence), ` ${plural(partitions.topics, 'topic')}, ${plural(all, 'partition')}. `,
         `Node ${controller} is the active controller.`]),
-    h('div', healthReasons({ reasons: health.reasons.filter(reason => !isSaid(reason)) })),
+    h('div', findings(health, brokers)),
     figures(share('Brokers online', brokers.filter(broker => broker.state !== 'alive').length, brokers.length),
       counted('Partitions online', partitions.offline), counted('Fully in sync', partitions.under_replicated),
       ['Records in', rate(sum(nodes, node => node.messages_in))],

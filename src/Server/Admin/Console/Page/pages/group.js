@@ -65,6 +65,7 @@ function progress({ lags, total_lag }, listed) {
   if (lags.every(row => row.current === null)) return 'The group has committed no offsets, so its lag is unknown.';
   const unknown = lags.filter(row => !isKnown(row)).length;
   return [total_lag ? `The group is ${plural(total_lag, 'record')} behind. ` : !unknown && 'The group has caught up.',
+    listed?.waiting_partitions > 0 && 'Some partitions stand still while their member reads the backlog of another. ',
     unknown > 0 && `The lag of ${plural(unknown, 'partition')} is unknown: no committed offset, or no leader.`];
 }
 

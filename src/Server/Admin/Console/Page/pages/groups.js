@@ -1,7 +1,7 @@
 // The list of all groups, or of those that read one topic.
 import { h } from '../lib/dom.js';
 import { url } from '../lib/api.js';
-import { exact, rate } from '../lib/format.js';
+import { exact, plural, rate } from '../lib/format.js';
 import { actionButton } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { heading, hint, link, pill, soft, toolbar, topicLink } from '../ui/widgets.js';
@@ -16,21 +16,27 @@ const TONES = { stuck: 'b.bad', no_progress: 'span.warn', falling_behind: 'span.
 
 export const progressOf = group => h(TONES[group.progress] ?? 'span.soft', group.progress_text);
 
+const leftOut = ({ lag, uncommitted_partitions: count }) => lag !== null && count > 0
+  && `Without ${plural(count, 'partition')} in which the group has not committed`;
+const lagOf = group => leftOut(group) ? h('span.term', { title: leftOut(group) }, exact(group.lag), '+')
+  : exact(group.lag);
+
 export const groupList = (view, topic) => [
   hint('The consumers of a group share the partitions. Lag counts the records after the committed offsets.'),
   toolbar(view.filter('Filter groups'), view.select('State', 'show', STATES)),
-  view.panel(() => loadPage(view, 'groups', { topic, state: view.query.show }), page => sortedTable(view, 'Groups', [
+  view.panel(() => loadPage(view, 'groups', { topic, state: view.query.show }), page => [sortedTable(view, 'Groups', [
     ['Name', group => link(url`#/groups/${group.id}`, group.id), 'grow', 'name'],
     ['State', groupState, 'wide'], ['Type', group => group.type.toLowerCase(), 'extra'],
     !topic && ['Topics', ({ topics }) =>
       [topics.slice(0, 1).map(topicLink), topics.length > 1 && soft(` +${topics.length - 1}`)], 'clip.extra'],
     ['Members', group => exact(group.members), 'num.wide'],
     ['Partitions', group => exact(group.partitions), 'num.extra', 'size'],
-    ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', group => exact(group.lag), 'num', 'lag'],
+    ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', lagOf, 'num', 'lag'],
     ['Progress', progressOf, 'num.phrase'],
     ['', group => !group.purpose && actionButton('Reset offsets', resetOffsets(group.id, topic)), 'wide'],
   ], page, topic ? 'No group has committed an offset in this topic.'
     : 'No groups yet. Start a consumer with a group.id.'),
+  page.items.some(leftOut) && h('p.caption', 'A lag with + leaves out partitions without a committed offset.')],
   { every: 2000, watch: LIST_QUERY }),
 ];
 

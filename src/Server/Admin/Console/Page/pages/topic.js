@@ -22,7 +22,8 @@ let lastPage = null;
 function summary(page) {
   lastPage = page;
   const [topic] = page.items;
-  return !topic ? note('warn', 'This topic does not exist, or you have no access to it.') : [figures(
+  return !topic ? note('warn', 'This topic does not exist, or you have no access to it. ',
+    link('#/topics', 'Show all topics')) : [figures(
     ['Records', exact(topic.records), topic.retention?.replace(/^\d/, 'up to $&')],
     ['Size', bytes(topic.size_bytes),
       topic.is_tiered ? `and ${bytes(topic.remote_bytes)} remote` : `${bytes(topic.disk_bytes)} total`],
@@ -48,10 +49,11 @@ const buttons = (name, topic) => [
   actionButton('Delete', deleteTopic(name, topic?.warning)),
 ];
 
-function head(view, name) {
+function head(view, name, tabs) {
   const row = h('div.row'), render = page => {
     view.isReadOnly = page.items[0]?.is_internal || !!page.items[0]?.read_only;
-    fill(row, buttons(name, page.items[0]));
+    fill(row, page.items.length > 0 && buttons(name, page.items[0]));
+    tabs.hidden = !page.items.length;
     return summary(page);
   };
   return [heading(name, link('#/topics', 'Topics'), row),
@@ -59,8 +61,14 @@ function head(view, name) {
       { every: 2000, initial: lastPage?.items[0]?.name === name ? render(lastPage) : null }))];
 }
 
-export const topicPage = (view, topic, tab, partition) => [
-  head(view, topic),
+export function topicPage(view, topic, tab, partition) {
+  // The head comes first, because it tells the tabs whether the topic is read-only.
+  const tabs = h('div'), top = head(view, topic, tabs);
+  fill(tabs, topicTabs(view, topic, tab, partition));
+  return [top, tabs];
+}
+
+const topicTabs = (view, topic, tab, partition) =>
   view.tabs(url`#/topics/${topic}`, tab, {
     Records: () => recordsTab(view, topic),
     Partitions: () => partition ? partitionDetail(view, topic, Number(partition)) : partitionsTab(view, topic),
@@ -73,5 +81,4 @@ export const topicPage = (view, topic, tab, partition) => [
       hint('The changes of configs, leaders and in-sync replicas that this node remembers, newest first.'),
       toolbar(view.filter('Filter the story')), recordLog(view, () => loadStory(topic)),
     ]),
-  }),
-];
+  });

@@ -11,7 +11,7 @@ const TERMS = new Map(Object.entries({
   Records: 'End offsets minus start offsets. Compaction and transactions make the real number lower.',
   Size: 'The local size of one replica, after compression. The total includes all replicas.',
   'High watermark': 'All in-sync replicas have the records below this offset. Consumers read up to it.',
-  Progress: 'From the current rates. Stuck: records have waited for a minute, and the offset has not moved.',
+  Progress: 'From the current rates. Stuck: records wait, and their member has stopped or has moved past them.',
   'Oldest unread': 'The age of the first record that the group has not read, by its timestamp.',
 }));
 

@@ -1,0 +1,35 @@
+// The findings of the health, each with its effects below it.
+import { h } from '../lib/dom.js';
+import { dateTime } from '../lib/format.js';
+import { link, note, soft } from '../ui/widgets.js';
+import { healthReasons, reasonText } from '../actions/cluster.js';
+
+/**
+ * @typedef {{ status: string, code: string, message: string, examples: string[], details?: string[], cause?: string }}
+ *   Reason
+ * @typedef {{ reasons: Reason[], outage?: object, unreachable?: { node: number, cause: string }[] }} Health
+ * @typedef {{ id: number, down_since_ms?: number }} Broker
+ */
+
+/** Names the lost nodes, if all are brokers that the cluster has given up.
+ *  @param {Health} health @param {Broker[]} brokers */
+function downBrokers({ outage, unreachable = [] }, brokers) {
+  const lines = unreachable.map(({ node, cause }) => {
+    const ms = brokers.find(broker => broker.id === node)?.down_since_ms;
+    return ms && h('div', h('b', `Broker ${node} is down since ${dateTime(ms)}.`),
+      ` It ${cause}. Start it, or repair the network.`);
+  });
+  return !outage && lines.length > 0 && lines.every(Boolean) ? lines : null;
+}
+
+/** @param {Health} health @param {Broker[]} brokers */
+export const findings = (health, brokers) => health.reasons.filter(reason => !reason.cause).map(reason => {
+  const down = reason.code === 'unreachable-nodes' ? downBrokers(health, brokers) : null;
+  const effects = health.reasons.filter(({ cause }) => cause === reason.code);
+  if (!down && !effects.length) return healthReasons({ reasons: [reason] });
+  const listed = effects.filter(({ code }) => !down || code !== 'fenced-brokers');
+  return note(down || effects.some(({ status }) => status === 'Red') ? 'bad' : 'warn', down ?? reasonText(reason),
+    listed.length > 0 && [h('div', 'As a result:'), h('ul', listed.map(effect => h('li', reasonText(effect))))],
+    h('div', link('#/topics?show=unhealthy', 'Show the affected topics'),
+      soft(' · In the manual: “A node is down” in docs/troubleshooting.md')));
+});

@@ -154,10 +154,16 @@ build_project() (
   show_progress "$build_log" >&2 &
   code=0
   # The compiler runs too briefly to gain from profile-guided optimization.
-  DOTNET_TieredPGO=0 retrying "build" dotnet build "$1" -c Release -p:RunAnalyzers=false -v m -tl:off --nologo || code=1
+  DOTNET_TieredPGO=0 retrying "build" build_whole "$1" || code=1
   wait
   [ "$code" = 0 ] || fail "the build failed"
 )
+
+# A build that gets SIGTERM exits with 0, and its old output would count as current. So its log must name the project.
+build_whole() {
+  dotnet build "$1" -c Release -p:RunAnalyzers=false -v m -tl:off --nologo &&
+    grep -qE -- " -> .*[/\\]${1##*/}[/\\]bin[/\\]" "$build_log"
+}
 
 # show_progress LOG: follows the output of a build until the file is removed.
 show_progress() {

@@ -26,7 +26,7 @@ internal sealed class DamageCluster
     private readonly ClusterSetup _setup;
     private readonly CheckedTopic[] _topics;
 
-    public DamageCluster(SimWorld world, int minIsr = 2)
+    public DamageCluster(SimWorld world, int minIsr = 2, long reserveBytes = 0)
     {
         _world = world;
         _setup = new ClusterSetup(world)
@@ -36,6 +36,7 @@ internal sealed class DamageCluster
             {
                 ["metadata.log.dir"] = ClusterSetup.Directory,
                 ["log.dirs"] = RecoveryCluster.LogDirectory,
+                ["kraftsharp.disk.reserve.bytes"] = $"{reserveBytes}",
                 ["kraftsharp.log.scan.interval.ms"] = "5000",
                 ["log.cleaner.backoff.ms"] = "1500",
                 ["log.retention.check.interval.ms"] = "1000",

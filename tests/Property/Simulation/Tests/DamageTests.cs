@@ -23,6 +23,7 @@ public sealed class DamageTests
 
     private readonly SimWorld _world = new(new Scenario(1, DamageCluster.NodeCount, 0, []), isVerbose: false);
     private int _minIsr = 2;
+    private long _reserveBytes;
 
     private DamageCluster Cluster => field ??= Filled();
 
@@ -186,6 +187,7 @@ public sealed class DamageTests
     [Fact]
     public void Disk_StaysBelowItsReserve_FetchesTheRecordsAgain()
     {
+        _reserveBytes = 1 << 30;
         SimDisk disk = Cluster.Machines[1].Disk;
         disk.ForeignBytes = disk.TotalBytes - (900L << 20);
         Cluster.Run(RetriedMs);
@@ -213,7 +215,7 @@ public sealed class DamageTests
 
     private DamageCluster Filled()
     {
-        DamageCluster cluster = new(_world, _minIsr);
+        DamageCluster cluster = new(_world, _minIsr, _reserveBytes);
         cluster.Run(4500);
         cluster.Settle();
         return cluster;

@@ -41,7 +41,9 @@ public sealed class LogFormatTests
     public void Text_ExceptionOrLastWords_KeepTheirLinesIndented()
     {
         string[] lines = Lines(Log(isJson: false, logger => logger.Log(
+#pragma warning disable CA1873 // The logger is enabled.
             LogLevel.Critical, 1, 0, new InvalidOperationException(Forged), (_, _) => Forged)));
+#pragma warning restore CA1873
 
         Assert.Equal("[ S ", string.Concat(lines.Select(line => line[0])));
     }

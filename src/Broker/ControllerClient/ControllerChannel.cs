@@ -1,4 +1,5 @@
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Responses;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Transport;
 
@@ -118,7 +119,8 @@ public sealed class ControllerChannel : IDisposable
         call.LastStatus = response.Status;
         bool isFinal = response.Status switch
         {
-            RpcStatus.Ok => ResponseErrors.TopLevel(response.Response!) != ErrorCode.NotController,
+            RpcStatus.Ok => ResponseResults.Of(response.Response)
+                is not [{ Place.IsItem: false, Error: ErrorCode.NotController }, ..],
             RpcStatus.UnsupportedVersion => true,
             _ => false,
         };

@@ -18,7 +18,8 @@ internal static class MessageEmitter
         code.Line("namespace KRaftSharp.Protocol.Messages;");
         code.Line("");
         string throttled = IsThrottled(message) ? ", IThrottledResponse" : "";
-        code.Open($"public sealed partial class {message.Name} : {InterfaceOf(message.Kind)}{throttled}");
+        string results = ResultsEmitter.InterfaceOf(message) is { } name ? $", {name}" : "";
+        code.Open($"public sealed partial class {message.Name} : {InterfaceOf(message.Kind)}{throttled}{results}");
         EmitIdentity(code, message);
         EmitMembers(code, message, message.Body);
         foreach (StructModel inner in message.Structs)
@@ -92,6 +93,7 @@ internal static class MessageEmitter
         WriteEmitter.Emit(code, context);
         SizeEmitter.Emit(code, context);
         JsonEmitter.Emit(code, context);
+        ResultsEmitter.Emit(code, context);
     }
 
     private static void EmitProperty(CodeWriter code, FieldModel field)

@@ -89,6 +89,12 @@ public static class OwnMessages
     public static readonly OwnMessage<byte[], byte[]> MirrorForward =
         new(ApiKey.DescribeCluster, 10_100, OwnRight.ClusterAction, Bytes, Bytes) { Prefix = 3 };
 
+    public static readonly OwnMessage<byte[], byte[]> ClusterActivity =
+        new(ApiKey.DescribeCluster, 10_200, OwnRight.OfCarrier, Bytes, Bytes) { Prefix = 1 };
+
+    public static readonly OwnMessage<byte[], byte[]> NodeActivity =
+        new(ApiKey.DescribeCluster, 10_200, OwnRight.ClusterAction, Bytes, Bytes) { Prefix = 2 };
+
     public static readonly OwnMessage<AcceptLossData, AcceptLossResultData> AcceptLoss =
         new(ApiKey.DescribeLogDirs, 10_101, OwnRight.Alter, Schema<AcceptLossData>(), Schema<AcceptLossResultData>());
 
@@ -129,7 +135,7 @@ public static class OwnMessages
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
-        CopyOrigin, CopiesOnly, Compare, .. Introductions,
+        CopyOrigin, CopiesOnly, Compare, ClusterActivity, NodeActivity, .. Introductions,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

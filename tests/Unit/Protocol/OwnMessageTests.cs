@@ -25,6 +25,7 @@ public sealed class OwnMessageTests
             + "FFFFFFFFFFFFFFFF020000000500"));
         Pin(OwnMessages.CommittedOffset, 258, "10000:0000000000000102");
         Pin(OwnMessages.Handover, new(), "10100:0000000100");
+        Pin(OwnMessages.Handover, new() { GivesUp = true }, "10100:0000000101000101");
         Pin(OwnMessages.DirReport, new() { ThrottleTimeMs = 7 }, "10001:00050000000700000100");
         Pin(
             OwnMessages.LogReports, new() { Reports = [new()] },
@@ -47,6 +48,8 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.Health, [], "10000:02");
         Pin(OwnMessages.NodeSample, [], "10000:03");
         Pin(OwnMessages.Health.Response, [123, 125], "10000:7B7D");
+        Pin(OwnMessages.ClusterActivity, [123, 125], "10200:017B7D");
+        Pin(OwnMessages.NodeActivity, [123, 125], "10200:027B7D");
         Pin(OwnMessages.MirrorStatus, [123, 125], "10100:017B7D");
         Pin(OwnMessages.MirrorCommand, [123, 125], "10100:027B7D");
         Pin(OwnMessages.MirrorForward, [123, 125], "10100:037B7D");

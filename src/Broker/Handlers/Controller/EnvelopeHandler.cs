@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Responses;
 using KRaftSharp.Quorum.Controller;
 using Microsoft.Extensions.Logging;
 
@@ -67,7 +68,7 @@ internal sealed class EnvelopeHandler(HandlerTable table, QuorumController contr
             return new EnvelopeResponse { ErrorCode = ErrorCode.UnknownServerError };
         }
 
-        if (ResponseErrors.HasNotController(response))
+        if (ResponseResults.Of(response).Exists(static result => result.Error == ErrorCode.NotController))
         {
             return new EnvelopeResponse { ErrorCode = ErrorCode.NotController };
         }

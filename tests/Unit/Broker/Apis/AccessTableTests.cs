@@ -82,8 +82,9 @@ public sealed partial class AccessTableTests
     {
         SampleRequests samples = new("secret", _secretId, "g");
 
-        // Every client may learn the time, and that the cluster has no controller.
-        Assert.All(OwnMessages.All.Except([OwnMessages.Outage, OwnMessages.Clock]), message =>
+        // Every client may learn the time, and that the cluster has no controller. Events are filtered one by one.
+        OwnMessage[] open = [OwnMessages.Outage, OwnMessages.Clock, OwnMessages.ClusterActivity];
+        Assert.All(OwnMessages.All.Except(open), message =>
         {
             short version = ApiTable.Get(message.Carrier)!.HighestVersion;
             IApiMessage request = samples.Create(message.Carrier, version);

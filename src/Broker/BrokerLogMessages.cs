@@ -140,10 +140,6 @@ internal static partial class BrokerLogMessages
     public static partial void RetentionDeleted(
         ILogger logger, TopicPartition partition, string kind, long first, long last, string reason);
 
-    [LoggerMessage(4171, LogLevel.Information,
-        "group {Group}: deleting {Count} committed offsets because of offsets.retention.minutes")]
-    public static partial void OffsetsExpired(ILogger logger, string group, int count);
-
     [LoggerMessage(4063, LogLevel.Information, "node {Node}: shut down")]
     public static partial void ServerStopped(ILogger logger, int node);
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Watching.Changes;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -12,7 +13,7 @@ namespace KRaftSharp.Broker.ControllerClient;
 /// <summary>Creates topics on demand. In the background, a name is in one request at a time. Thread-safe.</summary>
 internal sealed class TopicCreator(
     ControllerChannel controller, Forwarder forwarder, TopicDefaults defaults, TimeProvider time,
-    ConditionBoard conditions) : IDisposable
+    ConditionBoard conditions, ChangeWatch changes) : IDisposable
 {
     public static readonly ConditionKind TooFewBrokers = new(
         "too-few-brokers", "Clients wait for an internal topic, which needs more brokers",
@@ -135,8 +136,13 @@ internal sealed class TopicCreator(
             ClientId = client.Header.ClientId,
         };
         RequestContext own = new(client.Connection, header, RequestVersion, client.ReceivedAtMs, client.Batch);
+        PendingChanges? pending = changes.Begin(request, client.ClientId);
+        pending?.Why = client.Header.RequestApiKey == (short)ApiKey.Metadata
+            ? "a client has used the name, and auto.create.topics.enable is true"
+            : "a streams group needs it";
         if (await ForwardAsync(own, request) is CreateTopicsResponse response)
         {
+            pending?.End(response, client.Actor);
             onResponse?.Invoke(response);
         }
     }

@@ -14,6 +14,7 @@ internal static class ClassicDispatch
     public static CoordinatorDecision Join(
         GroupShard shard, JoinGroupRequest request, GroupClient client, DeferredResponse<JoinGroupResponse> deferred)
     {
+        shard.Stories.Hear(client.User, request.Reason);
         Group? found = shard.Find(request.GroupId);
         if (found is ConsumerGroup { IsEmpty: false } consumers)
         {
@@ -82,6 +83,7 @@ internal static class ClassicDispatch
     public static CoordinatorDecision Leave(
         GroupShard shard, LeaveGroupRequest request, DeferredResponse<LeaveGroupResponse> deferred)
     {
+        shard.Stories.Hear(null, request.Members.FirstOrDefault()?.Reason);
         Group? found = shard.Find(request.GroupId);
         if (found is ConsumerGroup consumers)
         {

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups.Classic;
 using KRaftSharp.Broker.Groups.Consumer;
 using KRaftSharp.Broker.Groups.Core;
@@ -9,7 +10,8 @@ namespace KRaftSharp.Broker.Groups;
 
 /// <summary>Routes consumer heartbeats to their group. Creates the group or upgrades a classic group if
 /// needed.</summary>
-internal sealed class ConsumerDispatch(GroupServices services, ConsumerHeartbeats heartbeats, ConsumerTimers timers)
+internal sealed class ConsumerDispatch(
+    GroupServices services, ConsumerHeartbeats heartbeats, ConsumerTimers timers, GroupStories stories)
 {
     /// <param name="request">A request that passed <see cref="HeartbeatChecks"/>.</param>
     public CoordinatorDecision Heartbeat(
@@ -56,6 +58,8 @@ internal sealed class ConsumerDispatch(GroupServices services, ConsumerHeartbeat
             return Reject(deferred, error!);
         }
 
+        stories.ExpectConversion();
+        stories.Blame(classic, null, GroupCauses.Joined, "the first member with the consumer protocol joined");
         CoordinatorDecision decision = heartbeats.Heartbeat(
             new ConsumerDraft(upgraded, before: records), request, client, deferred);
         return decision.HasWrites

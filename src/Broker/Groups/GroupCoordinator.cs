@@ -45,6 +45,15 @@ internal sealed class GroupCoordinator(
             : new CoordinatorResult<T>(AppendErrors.ForClients(result.Error), null);
     }
 
+    /// <summary>Runs an operation for a heartbeat, by which a member can also join or leave.</summary>
+    public Task<CoordinatorResult<T>> RunFor<T>(
+        GroupClient client, string groupId, Func<GroupShard, DeferredResponse<T>, CoordinatorDecision> operation)
+        where T : class => Run<T>(groupId, (shard, deferred) =>
+        {
+            shard.Stories.Hear(client.User);
+            return operation(shard, deferred);
+        });
+
     public async Task<JoinGroupResponse> JoinAsync(JoinGroupRequest request, GroupClient client)
     {
         ErrorCode rejection = request switch
@@ -126,8 +135,8 @@ internal sealed class GroupCoordinator(
             return new ConsumerGroupHeartbeatResponse { ErrorCode = rejection.Error, ErrorMessage = rejection.Message };
         }
 
-        CoordinatorResult<ConsumerGroupHeartbeatResponse> result = await Run<ConsumerGroupHeartbeatResponse>(
-            request.GroupId, (shard, deferred) => shard.Consumers.Heartbeat(
+        CoordinatorResult<ConsumerGroupHeartbeatResponse> result = await RunFor<ConsumerGroupHeartbeatResponse>(
+            client, request.GroupId, (shard, deferred) => shard.Consumers.Heartbeat(
                 shard.Find(request.GroupId), request, client, deferred));
         return result.Value ?? new ConsumerGroupHeartbeatResponse { ErrorCode = result.Error };
     }

@@ -30,13 +30,15 @@ internal sealed class GroupShard : ICoordinatorState
     private readonly Action<ShareGroup, ICoordinatorRecord, ICoordinatorRecord?> _replayShare;
     private readonly SortedDictionary<string, Group> _groups = new(StringComparer.Ordinal);
     private readonly ReplacedValues<Group> _deleted = new();
+    private bool _isLoaded;
 
     public GroupShard(GroupServices services, ShardTimers timers)
     {
         _services = services;
         _timers = timers;
         _replayShare = (group, key, value) => ShareRecords.Replay(group, key, value, services.WallClockMs);
-        Rebalances = new ClassicRebalances(services, timers);
+        Stories = new GroupStories(services, timers);
+        Rebalances = new ClassicRebalances(services, timers, Stories);
         Joins = new ClassicJoins(services, Rebalances);
         Requests = new ClassicRequests(Rebalances);
         Commits = new OffsetCommits(services);
@@ -45,14 +47,16 @@ internal sealed class GroupShard : ICoordinatorState
         _removals = new ConsumerRemovals(services, epochs, _consumerTimers, Rebalances, Adopt);
         ClassicMembers = new ClassicMemberRequests(services, epochs, _consumerTimers, _removals);
         Consumers = new ConsumerDispatch(
-            services, new ConsumerHeartbeats(services, epochs, _consumerTimers, _removals), _consumerTimers);
-        Streams = new StreamsRequests(services, timers, Find);
+            services, new ConsumerHeartbeats(services, epochs, _consumerTimers, _removals), _consumerTimers, Stories);
+        Streams = new StreamsRequests(services, timers, Find, Stories);
         Shares = new ShareHeartbeats(services, timers, Find);
     }
 
     public OffsetStore Offsets { get; } = new();
 
     public ExpirySchedule Expiry { get; } = new();
+
+    public GroupStories Stories { get; }
 
     public ClassicJoins Joins { get; }
 
@@ -186,6 +190,7 @@ internal sealed class GroupShard : ICoordinatorState
 
     public void Loaded()
     {
+        _isLoaded = true;
         Offsets.RestartProgress();
         foreach (ClassicGroup group in _groups.Values.OfType<ClassicGroup>())
         {
@@ -218,7 +223,11 @@ internal sealed class GroupShard : ICoordinatorState
         ScheduleExpiry();
     }
 
-    public void Committed(long highWatermark) => _deleted.Committed(highWatermark);
+    public void Committed(long highWatermark)
+    {
+        _deleted.Committed(highWatermark);
+        Stories.NextOperation();
+    }
 
     public void Unloaded()
     {
@@ -307,10 +316,15 @@ internal sealed class GroupShard : ICoordinatorState
         if (value is null && GroupDefinedBy(key) is not null)
         {
             _groups.Remove(groupId);
-            return;
         }
-
-        replay(group, key, value);
+        else if (_isLoaded)
+        {
+            RecordStories.Replay(Stories, group, key, value, replay);
+        }
+        else
+        {
+            replay(group, key, value);
+        }
     }
 
     private void Ensure(string groupId)
@@ -323,10 +337,13 @@ internal sealed class GroupShard : ICoordinatorState
 
     private void Adopt(ClassicGroup group) => _groups[group.Id] = group;
 
-    private CoordinatorDecision Fence(string groupId, string memberId) =>
-        Find(groupId) is ConsumerGroup group && group.Members.TryGetValue(memberId, out ConsumerMember? member)
+    private CoordinatorDecision Fence(string groupId, string memberId, bool isLate)
+    {
+        Stories.ExpectLate(isLate);
+        return Find(groupId) is ConsumerGroup group && group.Members.TryGetValue(memberId, out ConsumerMember? member)
             ? _removals.Remove(group, [member])
             : CoordinatorDecision.Nothing;
+    }
 
     private void ScheduleExpiry(long? delayMs = null) => _timers.Set(
         "expiry", delayMs ?? _services.Options.OffsetsRetentionCheckMs, () =>

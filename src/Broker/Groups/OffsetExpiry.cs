@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Groups.Offsets;
 using KRaftSharp.Protocol.Scheduling;
@@ -47,7 +48,8 @@ internal static class OffsetExpiry
 
             if (records.Count - before is > 0 and int expired)
             {
-                BrokerLogMessages.OffsetsExpired(services.Logger, group.Id, expired);
+                string what = $"deleting {expired} committed offsets because of offsets.retention.minutes";
+                services.Events.Add(NodeEvent.OfGroup(EventKinds.Group, group.Id, what));
             }
 
             if (isAllGone && group.IsEmpty && !shard.Offsets.HasPending(group.Id) && records.Count < MaxRecords)

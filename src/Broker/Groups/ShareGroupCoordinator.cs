@@ -22,8 +22,8 @@ internal sealed class ShareGroupCoordinator(
             return new ShareGroupHeartbeatResponse { ErrorCode = rejection.Error, ErrorMessage = rejection.Message };
         }
 
-        CoordinatorResult<ShareHeartbeatResult> result = await groups.Run<ShareHeartbeatResult>(
-            request.GroupId, (shard, deferred) => shard.Shares.Heartbeat(request, client, deferred));
+        CoordinatorResult<ShareHeartbeatResult> result = await groups.RunFor<ShareHeartbeatResult>(
+            client, request.GroupId, (shard, deferred) => shard.Shares.Heartbeat(request, client, deferred));
         if (result.Value is not { } response)
         {
             return new ShareGroupHeartbeatResponse { ErrorCode = result.Error };

@@ -32,8 +32,8 @@ internal sealed class StreamsCoordinator(GroupCoordinator coordinator, Func<Meta
             return StreamsHeartbeatResult.Failed(rejection.Error, rejection.Message);
         }
 
-        CoordinatorResult<StreamsHeartbeatResult> result = await coordinator.Run<StreamsHeartbeatResult>(
-            request.GroupId, (shard, deferred) => shard.Streams.Heartbeat(request, client, deferred));
+        CoordinatorResult<StreamsHeartbeatResult> result = await coordinator.RunFor<StreamsHeartbeatResult>(
+            client, request.GroupId, (shard, deferred) => shard.Streams.Heartbeat(request, client, deferred));
         return result.Value ?? StreamsHeartbeatResult.Failed(result.Error, null);
     }
 

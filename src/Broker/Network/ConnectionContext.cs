@@ -9,6 +9,8 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
     /// <summary>The user name of an unauthenticated connection.</summary>
     public const string Anonymous = "ANONYMOUS";
 
+    internal const string UnknownSoftware = "unknown";
+
     public long Id => id;
 
     public string ListenerName => listenerName;
@@ -51,9 +53,9 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
     public string? ClientId { get; set; }
 
     /// <summary>The software name that the client sent in ApiVersions (KIP-511).</summary>
-    public string ClientSoftwareName { get; set; } = "unknown";
+    public string ClientSoftwareName { get; set; } = UnknownSoftware;
 
-    public string ClientSoftwareVersion { get; set; } = "unknown";
+    public string ClientSoftwareVersion { get; set; } = UnknownSoftware;
 
     /// <summary>Null where memory is not limited, as in the simulator.</summary>
     internal ConnectionMemory? Memory { get; set; }

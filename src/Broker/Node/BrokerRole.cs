@@ -93,7 +93,8 @@ internal sealed class BrokerRole
         _transactions = new TransactionPart(core, _replicas, _groups.Coordinator);
         Forwarder forwarder = new(_forwarding, core.Loader, ForwardTimeout);
         Creator = new TopicCreator(
-            _forwarding, forwarder, new TopicDefaults(core.Config, core.Peers), environment.Time, core.Conditions);
+            _forwarding, forwarder, new TopicDefaults(core.Config, core.Peers), environment.Time, core.Conditions,
+            core.Watching.Changes);
         _shares = new SharePart(core, _replicas, _groups.Coordinator, Creator);
         _telemetry = new TelemetryPart(core);
         _quotas = new ClientQuotas(NodeOptionsFactory.ClientWindows(core.Config), environment.Time);
@@ -106,6 +107,8 @@ internal sealed class BrokerRole
             OnFatalError = environment.OnFatalError,
             ConnectionClosed = _shares.ConnectionClosed,
             Quotas = _quotas,
+            NewWatcher = core.Watching.NewWatcher,
+            LoginFailed = core.Watching.OnLoginFailed,
         };
     }
 

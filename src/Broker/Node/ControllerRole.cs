@@ -32,6 +32,8 @@ internal sealed class ControllerRole
                 controller.ConnectionClosed(connection.Id);
             },
             OnFatalError = core.Environment.OnFatalError,
+            NewWatcher = core.Watching.NewWatcher,
+            LoginFailed = core.Watching.OnLoginFailed,
         };
     }
 

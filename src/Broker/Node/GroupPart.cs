@@ -36,7 +36,8 @@ internal sealed class GroupPart : IBrokerPart
                 new GroupServices(options, environment.Time, RandomOf(seed, partition, environment.Time), _image)
                 {
                     Configs = _configs,
-                    Logger = core.Logger,
+                    Events = core.Watching.Events,
+                    Rebalances = core.Rebalances,
                 },
                 timers),
             Time = environment.Time,

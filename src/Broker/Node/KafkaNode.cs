@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Clocks;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Formatting;
+using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Liveness;
 using KRaftSharp.Broker.Network;
@@ -13,6 +14,7 @@ using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Broker.Subscription;
+using KRaftSharp.Broker.Watching;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
@@ -131,6 +133,10 @@ public sealed class KafkaNode
     internal Authorizer Authorizer => _core.Authorizer;
 
     internal ConditionBoard Conditions => _core.Conditions;
+
+    internal NodeWatch Watching => _core.Watching;
+
+    internal RebalanceCounts Rebalances => _core.Rebalances;
 
     internal UserRequests UserRequests { get; }
 
@@ -290,8 +296,13 @@ public sealed class KafkaNode
         new(new PeerNodes(Config, Environment.ControllerTransport, Environment.Transport), Quorum, Environment.Time)
         {
             Changed = _clocks is null ? null : _clocks.OnChanged,
-            Polled = _clocks is null ? null : _clocks.OnPolled,
+            Polled = () =>
+            {
+                _clocks?.OnPolled();
+                Watching.Events.Tick();
+            },
         };
+
     private SilenceDetector NewSilenceDetector(int timeoutMs, RaftDriver quorum)
     {
         NodeEnvironment environment = _core.TrackedEnvironment;

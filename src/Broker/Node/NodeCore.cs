@@ -2,11 +2,16 @@ using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Apis.Rules;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Handlers.Configs;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
+using KRaftSharp.Broker.Watching;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
@@ -41,6 +46,15 @@ internal sealed record NodeCore(
     public ILogger RequestLogger => Environment.Loggers.CreateLogger("kraftsharp.requests");
 
     public OwnHandlers OwnHandlers { get; } = new();
+
+    public NodeWatch Watching { get; } = new(
+        Config.NodeId,
+        new EventLog(Config.NodeId, Environment.Time, Environment.Loggers.CreateLogger(EventLog.Category)),
+        () => Loader.Current, new EffectiveConfigs(Config.Properties, Config.NodeId), Environment.Time, Conditions,
+        sender => Authorizer.For(new Caller(sender.Principal, sender.Connection.ClientAddress), "").Silent
+            .AllowsCluster(AclOperation.ClusterAction));
+
+    public RebalanceCounts Rebalances { get; } = new();
 
     public NodeApiServices NewApiServices() => new(
         Config, ClusterId, () => Loader.Current, Quorum, new NodeLoggers(Environment.LogLevels, Config.NodeId, Logger),

@@ -53,6 +53,7 @@ internal sealed class TransactionPart : IBrokerPart
         {
             Options = _options,
             Markers = _markers,
+            Events = core.Watching.Events,
             WallClockMs = environment.Time.WallClockMs,
             ExpiryClockMs = environment.Time.ExpiryClockMs,
             ServerVersion = () => core.Loader.Current.Features.LevelOf(VersionFeature),

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
@@ -29,7 +30,7 @@ internal sealed class TransactionCoordinator(
             ? leader
             : null;
 
-    public async Task<TransactionResult> InitializeAsync(TransactionalProducerId producer, int timeoutMs)
+    public async Task<TransactionResult> InitializeAsync(TransactionalProducerId producer, int timeoutMs, Actor sender)
     {
         if (timeoutMs <= 0 || timeoutMs > options.MaxTimeoutMs)
         {
@@ -37,7 +38,7 @@ internal sealed class TransactionCoordinator(
         }
 
         return await WithProducerIdAsync(producer.TransactionalId, (state, id, deferred) =>
-            state.Initialize(producer, timeoutMs, id, deferred));
+            state.Initialize(producer, timeoutMs, id, deferred, sender));
     }
 
     public Task<TransactionResult> EndAsync(TransactionalProducerId producer, bool isCommit, short clientVersion) =>

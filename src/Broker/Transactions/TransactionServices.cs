@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
 
 namespace KRaftSharp.Broker.Transactions;
 
@@ -8,6 +9,9 @@ internal sealed record TransactionServices
     public required TransactionOptions Options { get; init; }
 
     public required ITransactionMarkers Markers { get; init; }
+
+    /// <summary>Null where nobody reads them.</summary>
+    public EventLog? Events { get; init; }
 
     public required Func<long> WallClockMs { get; init; }
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
@@ -25,6 +26,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     private readonly Dictionary<object, TransactionMetadata> _decided = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _sending = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<DeferredResponse<TransactionResult>>> _awaiting = [];
+    private readonly TransactionStories? _stories = services.Events is { } events ? new(events) : null;
     private int _epoch = -1;
 
     public TransactionTable Known { get; } = new();
@@ -33,7 +35,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
 
     public CoordinatorDecision Initialize(
         TransactionalProducerId producer, int timeoutMs, long? newProducerId,
-        DeferredResponse<TransactionResult> deferred)
+        DeferredResponse<TransactionResult> deferred, Actor? sender = null)
     {
         TransactionMetadata? known = Find(producer.TransactionalId);
         TransactionTransition transition = TransactionRules.Initialize(
@@ -43,7 +45,12 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
             transition = TransactionTransition.Change(begun with { ProducerEpoch = services.Options.FirstEpoch });
         }
 
-        return Apply(transition, producer, deferred);
+        // A producer that names its id recovers from an error, and takes nothing from another one.
+        CoordinatorDecision decision = Apply(transition, producer, deferred);
+        return transition.Next is not null && sender is not null
+            && producer.ProducerId == TransactionMetadata.NoProducerId
+            ? decision with { Appended = () => _stories?.Taken(producer.TransactionalId, known, sender) }
+            : decision;
     }
 
     public CoordinatorDecision End(
@@ -170,16 +177,27 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
                 .Select(known => TransactionRules.Fence(known, services.ServerVersion(), now)),
         ];
         return aborted.Count == 0 ? CoordinatorDecision.Nothing
-            : Write(aborted, () => aborted.ForEach(SendMarkers), null) with { IsDivisible = true };
+            : Write(aborted, () => aborted.ForEach(SendMarkers), null) with
+            {
+                IsDivisible = true,
+                Appended = () => aborted.ForEach(one => _stories?.TimedOut(one)),
+            };
     }
 
     private CoordinatorDecision RemoveExpired()
     {
         timers.Set(ExpireTimer, services.Options.ExpireIntervalMs, RemoveExpired);
         long now = services.ExpiryClockMs();
-        CoordinatorDecision round = CoordinatorDecision.InBatches(Known.Ended
-            .TakeWhile(known => TransactionRules.IsExpired(known, services.Options.IdExpirationMs, now))
-            .Take(MaxExpiredPerRound).Select(known => CoordinatorRecord.Tombstone(KeyOf(known))));
+        List<TransactionMetadata> expired =
+        [
+            .. Known.Ended.TakeWhile(known => TransactionRules.IsExpired(known, services.Options.IdExpirationMs, now))
+                .Take(MaxExpiredPerRound),
+        ];
+        CoordinatorDecision round =
+            CoordinatorDecision.InBatches(expired.Select(known => CoordinatorRecord.Tombstone(KeyOf(known)))) with
+            {
+                Appended = () => expired.ForEach(known => _stories?.Expire(known.TransactionalId)),
+            };
         return round.Records.Count < MaxExpiredPerRound
             ? round
             : round with { Committed = () => timers.Set(ExpireTimer, ExpirePauseMs, RemoveExpired) };

@@ -15,8 +15,8 @@ internal sealed class GuardedHandler(ApiKey key, AccessRule rule, IRequestHandle
 
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
-        Permissions permissions =
-            services.Authorizer.For(new Caller(context.Principal, context.Connection.ClientAddress), _name);
+        Caller caller = new(context.Principal, context.Connection.ClientAddress);
+        Permissions permissions = services.Authorizer.For(caller, _name) with { Context = context };
         RequestAccess access = new(permissions, context, request, handler, services);
         if (!services.Authorizer.IsReadyFor(context.Principal))
         {

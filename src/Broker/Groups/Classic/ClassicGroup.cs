@@ -51,6 +51,12 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
 
     public int Count => _members.Count;
 
+    public override int MemberCount => Count;
+
+    public override MemberFacts? Awaited => (State == ClassicState.PreparingRebalance
+        ? Members.FirstOrDefault(static member => !member.IsAwaitingJoin)
+        : Member(LeaderId ?? ""))?.Facts;
+
     public int AwaitingJoinCount => _waiting.Count;
 
     public IReadOnlyCollection<string> PendingSync => _pendingSync;
@@ -64,6 +70,8 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
     public bool HaveAllSynced => _pendingSync.Count == 0;
 
     public ClassicMember? Member(string memberId) => _members.GetValueOrDefault(memberId);
+
+    public override MemberFacts? FactsOf(string memberId) => Member(memberId)?.Facts;
 
     public string? StaticMemberId(string? instanceId) =>
         instanceId is null ? null : _static.GetValueOrDefault(instanceId);

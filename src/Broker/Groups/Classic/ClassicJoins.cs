@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -116,8 +117,31 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
             return CoordinatorDecision.Nothing;
         }
 
+        TellRejoin(joining, member);
         Update(joining, member);
         return rebalances.Begin(group);
+    }
+
+    // The metadata also holds the owned partitions, which the cooperative assignors change in each rebalance.
+    private void TellRejoin(JoinContext joining, ClassicMember member)
+    {
+        ClassicGroup group = joining.Group;
+        if (group.State == ClassicState.PreparingRebalance)
+        {
+            rebalances.Stories.Progressed(group, member.Facts);
+        }
+        else if (group.ProtocolType != ClassicGroup.ConsumerType || TopicsOf(member.Protocols).SetEquals(
+            TopicsOf(joining.Protocols)))
+        {
+            rebalances.Stories.Blame(group, member.Facts, GroupCauses.Requested, "asked for a rebalance");
+        }
+        else
+        {
+            rebalances.Stories.Blame(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
+        }
+
+        static HashSet<string> TopicsOf(IReadOnlyList<ClassicProtocol> protocols) =>
+            [.. protocols.Take(1).SelectMany(static one => ConsumerSubscriptions.TopicsOf(one.Metadata) ?? [])];
     }
 
     private CoordinatorDecision Add(JoinContext joining, string memberId)
@@ -139,6 +163,7 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         ClassicRebalances.RespondToJoin(old, ClassicResponses.JoinError(ErrorCode.FencedInstanceId, old.Id));
         ClassicRebalances.RespondToSync(old, ClassicResponses.SyncError(ErrorCode.FencedInstanceId));
         group.Replace(old, member);
+        rebalances.Stories.Replaced(group, old.Facts, member.Facts);
         rebalances.RenewSession(group, member);
         if (group.State != ClassicState.Stable || group.SelectProtocol() != group.ProtocolName)
         {

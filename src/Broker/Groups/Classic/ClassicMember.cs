@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Groups.Classic;
@@ -61,6 +62,8 @@ internal sealed class ClassicMember(string id, string? instanceId, string client
     public DeferredResponse<SyncGroupResponse>? Sync { get; set; }
 
     public bool IsAwaitingJoin => Join is not null;
+
+    public MemberFacts Facts => new(id, clientId, clientHost, instanceId) { IsClassic = true };
 
     public ReadOnlyMemory<byte> MetadataFor(string? protocol) =>
         Protocols.FirstOrDefault(offered => offered.Name == protocol)?.Metadata ?? default;

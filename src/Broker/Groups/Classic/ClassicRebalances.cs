@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -6,10 +7,12 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Broker.Groups.Classic;
 
 /// <summary>Starts and completes rebalances of classic groups, and expires their members.</summary>
-internal sealed class ClassicRebalances(GroupServices services, ShardTimers timers)
+internal sealed class ClassicRebalances(GroupServices services, ShardTimers timers, GroupStories stories)
 {
     /// <summary>The session timeout of a new member while its first JoinGroup is parked.</summary>
     private const int NewMemberJoinTimeoutMs = 5 * 60 * 1000;
+
+    public GroupStories Stories => stories;
 
     /// <summary>Starts a rebalance, or tries to complete the one in progress.</summary>
     public CoordinatorDecision Begin(ClassicGroup group) =>
@@ -33,6 +36,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         group.Add(member);
+        stories.Joined(group, member.Facts);
         StartSessionTimer(group, member.Id, NewMemberJoinTimeoutMs);
     }
 
@@ -51,6 +55,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         RespondToJoin(member, ClassicResponses.JoinError(error, member.Id));
         RespondToSync(member, ClassicResponses.SyncError(error));
         group.Remove(member.Id);
+        stories.Removed(group, member.Facts);
     }
 
     public void CancelSessionTimer(ClassicGroup group, string memberId) =>
@@ -86,6 +91,8 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         timers.Cancel(SyncKey(group.Id));
+        stories.Blame(group, null, GroupCauses.Coordinator, "the coordinator could not keep the assignment");
+        stories.Begin(group);
         bool isFirst = group.IsEmpty;
         group.TransitionTo(ClassicState.PreparingRebalance, services.WallClockMs);
         if (!isFirst)
@@ -120,6 +127,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         group.TransitionTo(ClassicState.Stable, services.WallClockMs);
+        stories.End(group);
         foreach (ClassicMember member in group.Members)
         {
             member.Assignment = assignments.GetValueOrDefault(member.Id);
@@ -215,6 +223,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         foreach (ClassicMember absent in
             group.Members.Where(member => !member.IsAwaitingJoin && member.InstanceId is null).ToArray())
         {
+            stories.ExpectLate();
             Remove(group, absent);
         }
 
@@ -225,8 +234,10 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         group.NextGeneration(services.WallClockMs);
+        stories.Progressed(group, null);
         if (group.IsEmpty)
         {
+            stories.End(group);
             return new CoordinatorDecision([group.Record()]) { IsReplayed = false };
         }
 
@@ -251,6 +262,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
             return CoordinatorDecision.Nothing;
         }
 
+        stories.ExpectLate();
         foreach (string memberId in group.PendingSync.ToArray())
         {
             if (group.Member(memberId) is { } member)

@@ -46,6 +46,15 @@ internal sealed class ConsumerGroup(string id) : AssignedGroup(id)
 
     public override bool IsEmpty => _members.Count == 0;
 
+    public override int MemberCount => _members.Count;
+
+    // The others wait for the partitions that such a member still holds.
+    public override MemberFacts? Awaited => (
+        _members.Values.FirstOrDefault(static member => member.State == MemberState.UnrevokedPartitions)
+        ?? _members.Values.FirstOrDefault(member => member.Epoch != TargetEpoch)) is { } late
+        ? FactsOf(late.Id)
+        : null;
+
     /// <summary>The topic names and ACLs with which each regular expression was last resolved. Not persisted.</summary>
     public Dictionary<string, (object Names, object Acls)> CheckedRegexes => field ??= [];
 
@@ -61,6 +70,14 @@ internal sealed class ConsumerGroup(string id) : AssignedGroup(id)
 
     /// <summary>The resolved topics of each regular expression.</summary>
     public IReadOnlyDictionary<string, ImmutableSortedSet<string>> Regexes => _regexes;
+
+    public override MemberFacts? FactsOf(string memberId) => _members.GetValueOrDefault(memberId) is { } member
+        ? new(memberId, member.ClientId, member.ClientHost, member.InstanceId)
+        {
+            IsClassic = member.IsClassic,
+            IsWaiting = member.State == MemberState.UnreleasedPartitions,
+        }
+        : null;
 
     public string? StaticMemberId(string? instanceId) =>
         instanceId is null ? null : _static.GetValueOrDefault(instanceId);

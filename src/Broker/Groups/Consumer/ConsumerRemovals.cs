@@ -50,6 +50,7 @@ internal sealed class ConsumerRemovals(
         ConsumerDraft draft, IReadOnlyCollection<ConsumerMember> leaving, bool needsRebalance, Action? committed)
     {
         ConsumerGroup group = draft.Group;
+        rebalances.Stories.ExpectConversion();
         ClassicGroup classic = GroupConversion.Downgrade(
             group, leaving, needsRebalance, services.Image().Topics, services.WallClockMs);
         return new CoordinatorDecision([.. draft.Records, .. group.Tombstones(), classic.Record()])

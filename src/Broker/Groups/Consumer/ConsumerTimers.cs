@@ -4,16 +4,17 @@ using KRaftSharp.Broker.Groups.Core;
 namespace KRaftSharp.Broker.Groups.Consumer;
 
 /// <summary>The session, rebalance, join and sync timers that fence consumer group members.</summary>
-/// <param name="fence">Removes a member, given the group id and the member id.</param>
+/// <param name="fence">Removes a member, given the group id, the member id, and true if it is late for a rebalance.
+/// </param>
 internal sealed class ConsumerTimers(
-    GroupServices services, ShardTimers timers, Func<string, string, CoordinatorDecision> fence)
+    GroupServices services, ShardTimers timers, Func<string, string, bool, CoordinatorDecision> fence)
 {
     private const string SessionTimeout = "consumer.session.timeout.ms";
 
     /// <summary>Restarts the member's session timer.</summary>
     public void RenewSession(string groupId, ConsumerMember member) => FenceAfter(
         SessionKey(groupId, member.Id), groupId, member.Id,
-        member.Classic?.SessionTimeoutMs ?? services.Configs.Int(groupId, SessionTimeout));
+        member.Classic?.SessionTimeoutMs ?? services.Configs.Int(groupId, SessionTimeout), isLate: false);
 
     /// <summary>Starts the rebalance timer if a non-classic member must revoke partitions, otherwise cancels
     /// it.</summary>
@@ -70,6 +71,6 @@ internal sealed class ConsumerTimers(
 
     private static string SyncKey(string groupId, string memberId) => $"consumer sync {groupId} {memberId}";
 
-    private void FenceAfter(string key, string groupId, string memberId, int timeoutMs) =>
-        timers.Set(key, timeoutMs, () => fence(groupId, memberId), retryOnFailure: true);
+    private void FenceAfter(string key, string groupId, string memberId, int timeoutMs, bool isLate = true) =>
+        timers.Set(key, timeoutMs, () => fence(groupId, memberId, isLate), retryOnFailure: true);
 }

@@ -21,8 +21,18 @@ internal abstract class Group(string id)
 
     public abstract bool IsEmpty { get; }
 
+    public abstract int MemberCount { get; }
+
+    /// <summary>True if each member has its part of the newest assignment.</summary>
+    public virtual bool IsSettled => StateName is "Stable" or "Empty";
+
+    /// <summary>A member for which a rebalance waits, or null.</summary>
+    public abstract MemberFacts? Awaited { get; }
+
     /// <summary>True if the group is deleted once it has no members and no offsets.</summary>
     public virtual bool MayExpire => true;
+
+    public abstract MemberFacts? FactsOf(string memberId);
 
     /// <summary>Validates the sender of an offset commit.</summary>
     public abstract ErrorCode CheckCommit(in CommitOrigin origin);

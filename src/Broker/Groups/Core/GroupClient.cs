@@ -7,4 +7,5 @@ namespace KRaftSharp.Broker.Groups.Core;
 /// <param name="Connection">The connection id, which changes on every reconnect.</param>
 /// <param name="MayDescribe">Restricts the topics of a regular expression. Null without an authorizer.</param>
 internal readonly record struct GroupClient(
-    string Id, string Host, short Version, long Connection = 0, TopicFilter? MayDescribe = null);
+    string Id, string Host, short Version, long Connection = 0, TopicFilter? MayDescribe = null,
+    string? User = null);

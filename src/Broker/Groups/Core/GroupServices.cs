@@ -1,9 +1,8 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Broker.Groups.Core;
 
@@ -14,7 +13,9 @@ internal sealed record GroupServices(
     /// <summary>Reads the dynamic per-group configs.</summary>
     public GroupConfigReader Configs { get; init; } = GroupConfigReader.OfDefaults(Image);
 
-    public ILogger Logger { get; init; } = NullLogger.Instance;
+    public EventLog Events { get; init; } = EventLog.Detached(Time);
+
+    public RebalanceCounts Rebalances { get; init; } = new();
 
     public TopicHashes Hashes { get; } = new();
 

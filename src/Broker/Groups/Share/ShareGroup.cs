@@ -21,6 +21,13 @@ internal sealed class ShareGroup(string id) : AssignedGroup(id)
 
     public override bool IsEmpty => _members.Count == 0;
 
+    public override int MemberCount => _members.Count;
+
+    public override bool IsSettled => Awaited is null;
+
+    public override MemberFacts? Awaited =>
+        _members.Values.FirstOrDefault(member => member.Epoch != Epoch) is { } late ? FactsOf(late.Id) : null;
+
     /// <summary>A share group exists until it is deleted, because offset expiry does not cover its state.</summary>
     public override bool MayExpire => false;
 
@@ -40,6 +47,9 @@ internal sealed class ShareGroup(string id) : AssignedGroup(id)
         return States.Initialized.Any(topic => subscribed.Contains(topic.Value.Name)
             && topic.Value.Partitions.Any(index => !assigned.Contains(new TopicIdPartition(topic.Key, index))));
     }
+
+    public override MemberFacts? FactsOf(string memberId) =>
+        _members.GetValueOrDefault(memberId) is { } member ? new(memberId, member.ClientId, member.ClientHost) : null;
 
     /// <summary>All collections are immutable, so the copy shares them.</summary>
     public ShareGroup Copy() => (ShareGroup)MemberwiseClone();

@@ -46,6 +46,14 @@ internal sealed class StreamsGroup(string id) : Group(id)
 
     public override bool IsEmpty => _members.Count == 0;
 
+    public override int MemberCount => _members.Count;
+
+    public override MemberFacts? Awaited => (
+        _members.Values.FirstOrDefault(static member => member.State == StreamsMemberState.UnrevokedTasks)
+        ?? _members.Values.FirstOrDefault(member => member.Epoch != TargetEpoch)) is { } late
+        ? FactsOf(late.Id)
+        : null;
+
     /// <summary>The group epoch. Starts at 1 and grows with each change of members, topology, topics or
     /// configs.</summary>
     public int Epoch { get; private set; } = 1;
@@ -136,6 +144,13 @@ internal sealed class StreamsGroup(string id) : Group(id)
             Soft.Forget(memberId, isLast: IsEmpty);
         }
     }
+
+    public override MemberFacts? FactsOf(string memberId) => _members.GetValueOrDefault(memberId) is { } member
+        ? new(memberId, member.ClientId, member.ClientHost, member.InstanceId)
+        {
+            IsWaiting = member.State == StreamsMemberState.UnreleasedTasks,
+        }
+        : null;
 
     public override ErrorCode CheckCommit(in CommitOrigin origin)
     {

@@ -8,7 +8,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Groups.Streams;
 
 /// <summary>Handles StreamsGroupHeartbeat: membership, assignment and reconciliation (KIP-1071).</summary>
-internal sealed class StreamsHeartbeats(GroupServices services, ShardTimers timers, Func<string, StreamsGroup?> find)
+internal sealed class StreamsHeartbeats(
+    GroupServices services, ShardTimers timers, Func<string, StreamsGroup?> find, GroupStories stories)
 {
     /// <summary>The connection on which each member last received its tasks. A reconnect or coordinator change can lose
     /// that response, so the tasks are sent again. Kafka does not resend them, which can leave tasks idle.</summary>
@@ -354,14 +355,17 @@ internal sealed class StreamsHeartbeats(GroupServices services, ShardTimers time
     }
 
     /// <param name="epoch">Fences the member only if it is still in this epoch. Null matches any epoch.</param>
-    private CoordinatorDecision Fence(string groupId, string memberId, int? epoch) =>
-        find(groupId) is { } group && group.Members.TryGetValue(memberId, out StreamsMember? member)
+    private CoordinatorDecision Fence(string groupId, string memberId, int? epoch)
+    {
+        stories.ExpectLate(epoch is not null);
+        return find(groupId) is { } group && group.Members.TryGetValue(memberId, out StreamsMember? member)
             && (epoch is null || member.Epoch == epoch)
                 ? new CoordinatorDecision(StreamsMembers.Removal(group, member))
                 {
                     Appended = () => Forget(groupId, memberId),
                 }
                 : CoordinatorDecision.Nothing;
+    }
 
     private void Forget(string groupId, string memberId)
     {

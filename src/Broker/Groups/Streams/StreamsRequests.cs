@@ -7,9 +7,10 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Broker.Groups.Streams;
 
 /// <summary>Routes a shard's streams requests to their group, and creates the group if needed.</summary>
-internal sealed class StreamsRequests(GroupServices services, ShardTimers timers, Func<string, Group?> find)
+internal sealed class StreamsRequests(
+    GroupServices services, ShardTimers timers, Func<string, Group?> find, GroupStories stories)
 {
-    private readonly StreamsHeartbeats _heartbeats = new(services, timers, id => find(id) as StreamsGroup);
+    private readonly StreamsHeartbeats _heartbeats = new(services, timers, id => find(id) as StreamsGroup, stories);
 
     /// <summary>Handles a heartbeat that passed <see cref="StreamsHeartbeatChecks"/>.</summary>
     public CoordinatorDecision Heartbeat(

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Watching.Changes;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
@@ -16,9 +17,6 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
 {
     private const short WithTopicIds = 10;
     private const short LastWithRetention = 4;
-
-    /// <summary>The start of the default id of Java's admin client, which Kafka's tools use.</summary>
-    private const string AdminClientId = "adminclient-";
 
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
@@ -91,8 +89,7 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         RequestContext context, OffsetCommitRequest commit, List<PartitionCommit> commits,
         List<OffsetCommitResponse.OffsetCommitResponsePartition> open)
     {
-        bool isReset = commit.GenerationIdOrMemberEpoch < 0 && (OwnMessages.OffsetReset.Read(commit.UnknownTags) is true
-            || context.ClientId.StartsWith(AdminClientId, StringComparison.Ordinal));
+        bool isReset = OffsetChanges.IsReset(commit, context.ClientId);
         CommitOrigin origin = new(
             commit.MemberId, commit.GroupInstanceId, commit.GenerationIdOrMemberEpoch, false, context.Version, isReset)
         {

@@ -76,7 +76,7 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             await operation.Completion;
             foreach (PartitionAppend append in operation.Appends)
             {
-                Report(append, slots[append.Slot].Item2);
+                Report(context, append, slots[append.Slot].Item2);
             }
         }
 
@@ -223,9 +223,15 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             : ErrorCode.None;
     }
 
-    private static void Report(PartitionAppend append, ProduceResponse.PartitionProduceResponse response)
+    private static void Report(
+        RequestContext context, PartitionAppend append, ProduceResponse.PartitionProduceResponse response)
     {
         LogAppendResult result = append.Result;
+        if ((result.RecordErrors is [var first, ..] ? first.Message : result.ErrorMessage) is { } cause)
+        {
+            context.NewNote().Causes[append.Partition.TopicPartition] = cause;
+        }
+
         response.ErrorCode = append.Error;
         response.BaseOffset = result.BaseOffset;
         response.LogAppendTimeMs = result.LogAppendTimeMs;
@@ -287,6 +293,7 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             context.CloseConnection();
         }
 
+        context.NewNote().Unsent = response;
         return null;
     }
 }

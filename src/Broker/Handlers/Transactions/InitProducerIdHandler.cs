@@ -17,7 +17,7 @@ internal sealed class InitProducerIdHandler(ProducerIdSource ids, TransactionCoo
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var init = (InitProducerIdRequest)request;
-        TransactionResult response = await RespondAsync(init, context.Version);
+        TransactionResult response = await RespondAsync(init, context);
         return new InitProducerIdResponse
         {
             ErrorCode = response.Error == ErrorCode.ProducerFenced && context.Version < FirstVersionWithFenced
@@ -28,9 +28,9 @@ internal sealed class InitProducerIdHandler(ProducerIdSource ids, TransactionCoo
         };
     }
 
-    private async Task<TransactionResult> RespondAsync(InitProducerIdRequest init, short version)
+    private async Task<TransactionResult> RespondAsync(InitProducerIdRequest init, RequestContext context)
     {
-        bool hasHalf = version >= FirstVersionWithProducer
+        bool hasHalf = context.Version >= FirstVersionWithProducer
             && (init.ProducerId == NoProducer) != (init.ProducerEpoch == NoProducer);
         if (hasHalf)
         {
@@ -48,6 +48,6 @@ internal sealed class InitProducerIdHandler(ProducerIdSource ids, TransactionCoo
             ? new TransactionResult(ErrorCode.InvalidRequest)
             : await transactions.InitializeAsync(
                 new TransactionalProducerId(transactionalId, init.ProducerId, init.ProducerEpoch),
-                init.TransactionTimeoutMs);
+                init.TransactionTimeoutMs, context.Actor);
     }
 }

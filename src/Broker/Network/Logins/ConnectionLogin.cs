@@ -13,6 +13,7 @@ internal sealed class ConnectionLogin : IDisposable
 {
     private readonly ListenerLogins _logins;
     private readonly ConnectionContext _connection;
+    private readonly RequestProcessor _processor;
     private readonly ISaslSession? _session;
     private readonly TlsStream? _tls;
     private readonly ThreadSwitch _loginThread;
@@ -26,7 +27,7 @@ internal sealed class ConnectionLogin : IDisposable
     public ConnectionLogin(
         ListenerLogins logins, IConnectionStream socket, ConnectionContext connection, RequestProcessor processor)
     {
-        (_logins, _connection) = (logins, connection);
+        (_logins, _connection, _processor) = (logins, connection, processor);
         _session = logins.Security.NewSession(connection, processor, logins.Counts);
         _loginThread = logins.Services.Scheduler.NewLoginSwitch();
         if (logins.Security.Protocol is ListenerProtocol.Ssl or ListenerProtocol.SaslSsl)
@@ -202,6 +203,7 @@ internal sealed class ConnectionLogin : IDisposable
             AuthenticationCounts counts = _logins.Counts;
             Interlocked.Increment(ref IsPending ? ref counts.Failed : ref counts.FailedReauthentications);
             _logins.LogFailure(_connection, IsPending ? "authentication" : "re-authentication", reason);
+            _processor.LoginFailed?.Invoke(_connection, reason);
         }
     }
 }

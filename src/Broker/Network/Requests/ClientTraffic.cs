@@ -24,7 +24,7 @@ internal sealed class ClientTraffic
         }
     }
 
-    private static bool IsNode(string clientId) => clientId.StartsWith(NodePrefix, StringComparison.Ordinal)
+    public static bool IsNode(string clientId) => clientId.StartsWith(NodePrefix, StringComparison.Ordinal)
         && !clientId.AsSpan(NodePrefix.Length).ContainsAnyExceptInRange('0', '9');
 
     private static bool HasRecords(IApiMessage? response) => response switch

@@ -55,6 +55,10 @@ internal sealed class PendingRequest(
     /// <summary>Returns the handler's response, or rethrows its exception.</summary>
     public IApiMessage? TakeResponse() => _handling is null ? _responseBody : _handling.GetAwaiter().GetResult();
 
+    /// <inheritdoc cref="IRequestWatcher.OnResponse"/>
+    public void Watch(IApiMessage? response, bool hasFailed) =>
+        pipeline.Watcher?.OnResponse(context, body, response, hasFailed);
+
     public void Finish(OutgoingResponse? response)
     {
         _times.Completed = pipeline.Clock.GetTimestamp();
@@ -69,6 +73,7 @@ internal sealed class PendingRequest(
     {
         try
         {
+            pipeline.Watcher?.OnRequest(context, body);
             return pipeline.Intercept(context, body, entry.Handler);
         }
         catch (Exception error) when (error is not InvariantViolationException)

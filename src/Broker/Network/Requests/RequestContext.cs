@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -96,6 +97,13 @@ public sealed class RequestContext(
 
     /// <summary>True if authorization rejected the whole request.</summary>
     internal bool IsDenied { get; set; }
+
+    /// <summary>Null until somebody has made a note.</summary>
+    internal RequestNotes? Notes { get; private set; }
+
+    internal Actor Actor => new(Principal, ClientHost, ClientId);
+
+    internal RequestNotes NewNote() => Notes ??= new();
 
     /// <summary>Authorizes the topics of a session, a regular expression or a topology, which only the handler
     /// knows. Null if all are allowed.</summary>

@@ -40,6 +40,7 @@ public sealed class RequestPipeline
         _processor = processor;
         _sink = sink;
         Connection = connection;
+        Watcher = processor.NewWatcher?.Invoke();
         _strand = new Strand { OnFatalError = processor.OnFatalError };
         _throttle = new PipelineThrottle(processor.Clock, () => _strand.Post(OnThrottleDue));
         processor.Pipelines.Add(this);
@@ -49,6 +50,8 @@ public sealed class RequestPipeline
 
     /// <summary>Null where there is only one thread, as in the simulator.</summary>
     internal NodeScheduler? Scheduler { get; init; }
+
+    internal IRequestWatcher? Watcher { get; }
 
     internal TimeProvider Clock => _processor.Clock;
 
@@ -348,6 +351,7 @@ public sealed class RequestPipeline
         }
 
         Pump();
+        Watcher?.OnClosed();
         _processor.ConnectionClosed?.Invoke(Connection);
     }
 

@@ -29,6 +29,12 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
 
     public Action<ConnectionContext>? ConnectionClosed { get; init; }
 
+    /// <summary>Creates the watcher of a connection. Null where nobody watches.</summary>
+    internal Func<IRequestWatcher>? NewWatcher { get; init; }
+
+    /// <summary>Receives the reason of a failed login, which no pipeline sees.</summary>
+    internal Action<ConnectionContext, string>? LoginFailed { get; init; }
+
     /// <summary>Null if no client quotas apply.</summary>
     public IRequestQuotas? Quotas { get; init; }
 
@@ -101,6 +107,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         try
         {
             IApiMessage? result = request.TakeResponse();
+            request.Watch(result, hasFailed: false);
             request.ThrottleMs = Quotas?.Throttle(
                 request.Context, request.Entry.Key, result, request.FrameBytes, request.Handling) ?? 0;
             ClientTraffic.Add(request.Context.ClientId, request.Entry.Key, result);
@@ -119,6 +126,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         catch (Exception error) when (error is not InvariantViolationException)
         {
             BrokerLogMessages.HandlerFailed(logger, request.Entry.Key, request.Context.Version, error);
+            request.Watch(null, hasFailed: true);
             return false;
         }
     }

@@ -1,8 +1,8 @@
 using System.Net;
-using System.Text.Json;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Acls;
 using Microsoft.Extensions.Logging;
+using static KRaftSharp.Broker.Events.EventText;
 
 namespace KRaftSharp.Broker.Security.Authorization;
 
@@ -34,8 +34,6 @@ internal static partial class AuditLogMessages
         $"(acl=StandardAcl[resourceType={NameOf(rule.ResourceType)}, resourceName={rule.ResourceName}, "
         + $"patternType={NameOf(rule.PatternType)}, principal={rule.Principal}, host={rule.Host}, "
         + $"operation={NameOf(rule.Operation)}, permissionType={NameOf(rule.Permission)}])";
-
-    private static string NameOf(Enum value) => JsonNamingPolicy.SnakeCaseUpper.ConvertName(value.ToString());
 
     /// <summary>Formats an address as Java does: IPv6 with all eight groups.</summary>
     private static string JavaText(IPAddress address) =>

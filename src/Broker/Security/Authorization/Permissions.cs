@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Broker.Security.Authorization;
@@ -9,8 +10,19 @@ internal readonly record struct Permissions(Authorizer Authorizer, Caller Caller
     /// <summary>Decisions that are logged at TRACE only, because a denial is no error.</summary>
     internal Permissions Silent => this with { IsSilent = true };
 
-    public bool Allows(AclOperation operation, AclResourceType type, string name, int count = 1) =>
-        Authorizer.Decide(this, new AclAction(operation, type, name, count));
+    /// <summary>The request that gets a note of each denial, if there is one.</summary>
+    public RequestContext? Context { get; init; }
+
+    public bool Allows(AclOperation operation, AclResourceType type, string name, int count = 1)
+    {
+        bool isAllowed = Authorizer.Decide(this, new AclAction(operation, type, name, count));
+        if (!isAllowed && !IsSilent)
+        {
+            Context?.NewNote().Denied[type] = operation;
+        }
+
+        return isAllowed;
+    }
 
     public bool AllowsCluster(AclOperation operation) =>
         Allows(operation, AclResourceType.Cluster, AclRule.ClusterName);

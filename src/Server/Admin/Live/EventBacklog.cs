@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
-using KRaftSharp.Server.Admin.Services;
+using KRaftSharp.Broker.Events;
 
 namespace KRaftSharp.Server.Admin.Live;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace KRaftSharp.Server.Admin.Services;
+namespace KRaftSharp.Broker.Events;
 
 /// <summary>A queue that drops its oldest items to stay within a count and a size. Not thread-safe.</summary>
 internal sealed class NewestItems<T>(int maxCount, long maxBytes)
@@ -11,13 +11,16 @@ internal sealed class NewestItems<T>(int maxCount, long maxBytes)
     /// <summary>The items, oldest first.</summary>
     public IEnumerable<T> Items => _items.Select(static one => one.Item);
 
+    /// <summary>True once an item had to make room.</summary>
+    public bool HasDropped { get; private set; }
+
     public void Add(T item, long bytes)
     {
         _items.Enqueue((item, bytes));
         _bytes += bytes;
         while (_items.Count > maxCount || _bytes > maxBytes)
         {
-            _ = TryTake(out _);
+            HasDropped = TryTake(out _);
         }
     }
 

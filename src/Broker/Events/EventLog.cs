@@ -1,0 +1,127 @@
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Scheduling;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace KRaftSharp.Broker.Events;
+
+/// <summary>The events of a node. Each is one line of the log output, and stays in a bounded history. Thread-safe.
+/// </summary>
+/// <remarks>Each kind has a history of its own, so that a flood of refusals cannot push out a deletion.</remarks>
+internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger logger)
+{
+    public const string Category = "kraftsharp.events";
+    public const int MaxNameLength = 255;
+
+    private const int MaxEventsOfAKind = 2000;
+    private const int MaxBytesOfAKind = 2 << 20;
+    private const int MaxTextLength = 2000;
+    private const int FixedBytes = 400;
+    private const int IdsPerMs = 1000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, NewestItems<NodeEvent>> _histories = [];
+    private readonly Repeats _repeats = new();
+    private readonly long _startMs = time.WallClockMs();
+    private long _lastId;
+
+    /// <summary>Returns a log for a part that runs without a node.</summary>
+    public static EventLog Detached(TimeProvider time) => new(-1, time, NullLogger.Instance);
+
+    public static string? Cut(string? text, int length = MaxNameLength) =>
+        text?.Length > length ? string.Concat(text.AsSpan(0, length - 3), "...") : text;
+
+    /// <summary>Limits the texts of an event, and gives it this node and the time.</summary>
+    public NodeEvent Stamp(NodeEvent one) => one with
+    {
+        Node = nodeId,
+        TimeMs = time.WallClockMs(),
+        Subject = Cut(one.Subject, 2 * MaxNameLength)!,
+        What = Cut(one.What, MaxTextLength)!,
+        Why = Cut(one.Why, MaxTextLength),
+        User = Cut(one.User),
+        Client = Cut(one.Client),
+        Topic = Cut(one.Topic),
+        Group = Cut(one.Group),
+        TransactionalId = Cut(one.TransactionalId),
+        WaitedFor = Cut(one.WaitedFor),
+    };
+
+    /// <summary>Tells an event that clients cannot repeat at will.</summary>
+    public void Add(NodeEvent one) => Tell(Stamp(one), isLogged: true);
+
+    /// <summary>Tells the first events with a key, and counts the rest.</summary>
+    public void Add(NodeEvent one, EventPace pace, string key)
+    {
+        NodeEvent stamped = Stamp(one);
+        bool isDue;
+        lock (_lock)
+        {
+            isDue = _repeats.Admits(stamped, pace, Cut(key, 4 * MaxNameLength)!, time.MonotonicMs());
+        }
+
+        if (isDue)
+        {
+            Tell(stamped, pace.IsLogged);
+        }
+    }
+
+    /// <summary>Tells the counts that are due. The node calls it every few seconds.</summary>
+    public void Tick()
+    {
+        List<(NodeEvent Event, bool IsLogged)> due;
+        lock (_lock)
+        {
+            due = _repeats.TakeDue(time.MonotonicMs());
+        }
+
+        due.ForEach(one => Tell(one.Event, one.IsLogged));
+    }
+
+    /// <summary>Returns the events in the order of their ids, and the time from which none is missing.</summary>
+    /// <param name="kinds">The kinds to read. None means all.</param>
+    public (List<NodeEvent> Events, long SinceMs) Read(params IReadOnlyList<string> kinds)
+    {
+        lock (_lock)
+        {
+            NewestItems<NodeEvent>[] read =
+                [.. from one in _histories where kinds.Count == 0 || kinds.Contains(one.Key) select one.Value];
+            return (
+                [.. read.SelectMany(static history => history.Items).OrderBy(static one => one.Id)],
+                read.Where(static history => history.HasDropped)
+                    .Select(static history => history.Items.First().TimeMs).Append(_startMs).Max());
+        }
+    }
+
+    private void Tell(NodeEvent one, bool isLogged)
+    {
+        string line = one.Line();
+        lock (_lock)
+        {
+            _lastId = Math.Max(_lastId + 1, one.TimeMs * IdsPerMs);
+            if (!_histories.TryGetValue(one.Kind, out NewestItems<NodeEvent>? history))
+            {
+                _histories[one.Kind] = history = new(MaxEventsOfAKind, MaxBytesOfAKind);
+            }
+
+            // The names occur twice: in a field and in a text.
+            history.Add(one with { Id = _lastId }, FixedBytes + (2 * sizeof(char) * line.Length));
+        }
+
+        if (isLogged && logger.IsEnabled(LogLevel.Information))
+        {
+            line = ForeignText.OneLine(line, int.MaxValue, '?');
+            Told(
+                logger, line, one.Kind, one.Subject, one.What, one.Why, one.User, one.Host, one.Client, one.Topic,
+                one.Group, one.TransactionalId, one.Error, one.Cause, one.DurationMs, one.WaitedFor, one.Count);
+        }
+    }
+
+#pragma warning disable SYSLIB1015 // The fields are in the line already, and are properties of a JSON line too.
+    [LoggerMessage(4200, LogLevel.Information, "{Line}")]
+    private static partial void Told(
+        ILogger logger, string line, string kind, string subject, string what, string? why, string? user, string? host,
+        string? client, string? topic, string? group, string? transactionalId, string? error, string? cause,
+        long? durationMs, string? waitedFor, int count);
+#pragma warning restore SYSLIB1015
+}

@@ -1,0 +1,91 @@
+namespace KRaftSharp.Broker.Events;
+
+/// <summary>How often events with one key are told. Declare it in a static field beside their source.</summary>
+/// <param name="perPeriod">The events of a key that are told in full. The rest becomes one count.</param>
+/// <param name="maxKeys">Clients choose the keys. Beyond this number, events share the key of their error or cause.
+/// </param>
+internal sealed class EventPace(int perPeriod, int maxKeys)
+{
+    public int PerPeriod => perPeriod;
+
+    public int MaxKeys => maxKeys;
+
+    public long PeriodMs { get; init; } = 60_000;
+
+    /// <summary>False if the number of repetitions is of no interest.</summary>
+    public bool IsCounted { get; init; } = true;
+
+    /// <summary>False if the log output has a line of Kafka's for it already.</summary>
+    public bool IsLogged { get; init; } = true;
+}
+
+/// <summary>Decides which of the events that repeat are told, and counts the others. Not thread-safe.</summary>
+internal sealed class Repeats
+{
+    private readonly OrderedDictionary<EventPace, Dictionary<string, Run>> _runs = [];
+
+    public bool Admits(NodeEvent one, EventPace pace, string key, long nowMs)
+    {
+        if (!_runs.TryGetValue(pace, out Dictionary<string, Run>? runs))
+        {
+            _runs[pace] = runs = [];
+        }
+
+        if (runs.Count >= pace.MaxKeys && !runs.ContainsKey(key))
+        {
+            key = $"\0{one.Error}{one.Cause}";
+        }
+
+        if (!runs.TryGetValue(key, out Run? run))
+        {
+            runs[key] = run = new Run { SinceMs = nowMs };
+        }
+
+        if (run.Told < pace.PerPeriod)
+        {
+            run.Told++;
+            return true;
+        }
+
+        (run.Last, run.Untold) = (one, run.Untold + 1);
+        return false;
+    }
+
+    /// <summary>Ends the periods that are over, and returns the last event of each with its count.</summary>
+    public List<(NodeEvent Event, bool IsLogged)> TakeDue(long nowMs)
+    {
+        List<(NodeEvent, bool)> due = [];
+        foreach ((EventPace pace, Dictionary<string, Run> runs) in _runs)
+        {
+            foreach ((string key, Run run) in runs.Where(one => nowMs - one.Value.SinceMs >= pace.PeriodMs))
+            {
+                if (run.Last is not { } last)
+                {
+                    runs.Remove(key);
+                    continue;
+                }
+
+                if (pace.IsCounted)
+                {
+                    due.Add((last with { Count = run.Untold }, pace.IsLogged));
+                }
+
+                // The count takes the place of the first event of the next period.
+                (run.SinceMs, run.Told, run.Last, run.Untold) = (nowMs, 1, null, 0);
+            }
+        }
+
+        return due;
+    }
+
+    private sealed class Run
+    {
+        public long SinceMs { get; set; }
+
+        public int Told { get; set; }
+
+        public int Untold { get; set; }
+
+        public NodeEvent? Last { get; set; }
+    }
+}

@@ -1,0 +1,202 @@
+using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Groups.Core;
+
+/// <summary>Tells what happens to the members of a shard's groups, and each rebalance with its cause, its duration and
+/// the member for which it has waited. It changes no group. Runs on the shard's strand.</summary>
+internal sealed class GroupStories(GroupServices services, ShardTimers timers)
+{
+    // Longer than the two heartbeats that a rebalance of the consumer protocol takes.
+    private const int SlowMs = 15_000;
+    private const int NoticeableMs = 100;
+
+    // Java's reason when max.poll.interval.ms has passed.
+    private const string PollTimeoutReason = "poll timeout";
+
+    private static readonly EventPace MemberPace = new(perPeriod: 10, maxKeys: 300);
+    private static readonly EventPace RebalancePace = new(perPeriod: 20, maxKeys: 300);
+
+    private readonly Dictionary<string, Rebalance> _open = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Group, string Member), string> _users = [];
+    private Operation _now;
+
+    /// <summary>Forgets what was noted for the previous operation of the shard.</summary>
+    public void NextOperation() => _now = default;
+
+    /// <summary>Notes that the operation serves a member's request, and is no timer.</summary>
+    /// <param name="reason">The reason that the client has sent (KIP-800).</param>
+    public void Hear(string? user, string? reason = null) =>
+        _now = _now with { IsRequest = true, User = user, Reason = string.IsNullOrEmpty(reason) ? null : reason };
+
+    /// <summary>Notes that the operation removes members which are too slow for a rebalance.</summary>
+    public void ExpectLate(bool isLate = true) => _now.IsLate = isLate;
+
+    /// <summary>Notes that the operation changes the group's protocol, which moves its classic members.</summary>
+    public void ExpectConversion() => _now.IsConversion = true;
+
+    public void Joined(Group group, MemberFacts member)
+    {
+        if (_now.User is { } user)
+        {
+            _users[(group.Id, member.Id)] = user;
+        }
+
+        Tell(group, member, GroupCauses.Joined, "joined");
+    }
+
+    /// <summary>Tells that a static member has come back under a new id.</summary>
+    public void Replaced(Group group, MemberFacts old, MemberFacts member)
+    {
+        _users.Remove((group.Id, old.Id));
+        Progressed(group, member);
+        Joined(group, member);
+    }
+
+    public void Removed(Group group, MemberFacts member)
+    {
+        (string cause, string what) = _now switch
+        {
+            { IsLate: true } => (GroupCauses.RebalanceTimeout,
+                "was removed, because it did not take part in a rebalance within max.poll.interval.ms"),
+            { IsRequest: false } =>
+                (GroupCauses.SessionTimeout, "was removed, because it sent no heartbeat within its session timeout"),
+            _ when _now.Reason?.Contains(PollTimeoutReason, StringComparison.Ordinal) == true =>
+                (GroupCauses.PollTimeout, "left, because it did not poll within max.poll.interval.ms"),
+            _ => (GroupCauses.Left, "left"),
+        };
+        Progressed(group, member);
+        Tell(group, member, cause, what);
+        _users.Remove((group.Id, member.Id));
+    }
+
+    /// <summary>Notes the cause of a rebalance that this operation may begin. The first cause counts.</summary>
+    public void Blame(Group group, MemberFacts? member, string cause, string what) => _now.Trigger ??= new Trigger(
+        cause, (member is null ? what : $"{EventLog.Cut(member.Name)} {what}") + Quoted(),
+        member is null ? null : ActorOf(group, member));
+
+    /// <summary>Begins a rebalance, or adds a cause to the one that runs.</summary>
+    public void Begin(Group group)
+    {
+        Blame(group, null, GroupCauses.Topics, "the partitions to assign have changed");
+        Count(group, isEnd: false);
+        if (_open.TryGetValue(group.Id, out Rebalance? running))
+        {
+            running.FurtherCauses++;
+            return;
+        }
+
+        Rebalance rebalance = _open[group.Id] = new Rebalance(_now.Trigger!, services.Time.MonotonicMs());
+        timers.Set(TimerOf(group.Id), SlowMs, () =>
+        {
+            TellSlow(rebalance, group);
+            return CoordinatorDecision.Nothing;
+        });
+    }
+
+    /// <summary>Notes a step of a rebalance. The longest pause before a step shows for whom the group has waited.
+    /// </summary>
+    /// <param name="member">Null for a step that has waited for nobody.</param>
+    public void Progressed(Group group, MemberFacts? member)
+    {
+        if (member is not { IsWaiting: true } && _open.TryGetValue(group.Id, out Rebalance? rebalance))
+        {
+            long nowMs = services.Time.MonotonicMs();
+            long waitMs = nowMs - rebalance.StepMs + (member?.Id == rebalance.Slowest?.Id ? rebalance.WaitMs : 0);
+            if (member is not null && waitMs > rebalance.WaitMs)
+            {
+                (rebalance.Slowest, rebalance.WaitMs) = (member, waitMs);
+            }
+
+            rebalance.StepMs = nowMs;
+        }
+    }
+
+    public void End(Group group)
+    {
+        if (!_open.Remove(group.Id, out Rebalance? done))
+        {
+            return;
+        }
+
+        timers.Cancel(TimerOf(group.Id));
+        Count(group, isEnd: true);
+        NodeEvent told = done.EventOf(group, "became empty") with { Cause = done.Trigger.Cause };
+        if (group.MemberCount > 0)
+        {
+            long tookMs = services.Time.MonotonicMs() - done.StartMs;
+            string wait = done.Slowest is { } one ? $", {EventText.Seconds(done.WaitMs)} of it for {one.Name}" : "";
+            told = told with
+            {
+                What = $"rebalanced to {EventText.Count(group.MemberCount, "member")} in {EventText.Seconds(tookMs)}"
+                    + wait,
+                DurationMs = tookMs,
+                WaitedFor = done.Slowest?.Name,
+            };
+        }
+
+        services.Events.Add(told, RebalancePace, group.Id);
+    }
+
+    private static string TimerOf(string groupId) => $"story {groupId}";
+
+    // Kafka counts the ends of classic rebalances, and each new epoch of the other groups.
+    private void Count(Group group, bool isEnd)
+    {
+        if (group.Type == "classic" ? isEnd && !group.IsEmpty : !isEnd)
+        {
+            services.Rebalances.Add(group.Type);
+        }
+    }
+
+    private string Quoted() => _now.Reason is { } reason ? $" (its reason: \"{EventLog.Cut(reason)}\")" : "";
+
+    private Actor ActorOf(Group group, MemberFacts member) =>
+        new(_users.GetValueOrDefault((group.Id, member.Id)), member.Host.TrimStart('/'), member.ClientId);
+
+    private void Tell(Group group, MemberFacts member, string cause, string what)
+    {
+        if (!(_now.IsConversion && member.IsClassic))
+        {
+            Blame(group, member, cause, what);
+            NodeEvent told =
+                NodeEvent.OfGroup(EventKinds.Group, group.Id, $"{EventLog.Cut(member.Name)} {what}{Quoted()}");
+            services.Events.Add(
+                told.By(ActorOf(group, member)) with { Cause = cause }, MemberPace, $"{cause} {group.Id}");
+        }
+    }
+
+    private void TellSlow(Rebalance rebalance, Group group)
+    {
+        if (group.Awaited is { } member)
+        {
+            string what = $"has been rebalancing for {EventText.Seconds(SlowMs)}, and waits for {member.Name}";
+            services.Events.Add(
+                rebalance.EventOf(group, what) with { WaitedFor = member.Name }, RebalancePace, group.Id);
+        }
+    }
+
+    private sealed record Trigger(string Cause, string Text, Actor? Author);
+
+    private record struct Operation(
+        bool IsRequest, bool IsLate, bool IsConversion, string? User, string? Reason, Trigger? Trigger);
+
+    private sealed record Rebalance(Trigger Trigger, long StartMs)
+    {
+        public int FurtherCauses { get; set; }
+
+        public long StepMs { get; set; } = StartMs;
+
+        public long WaitMs { get; set; } = NoticeableMs;
+
+        public MemberFacts? Slowest { get; set; }
+
+        public NodeEvent EventOf(Group group, string what) =>
+            NodeEvent.OfGroup(EventKinds.Rebalance, group.Id, what).By(Trigger.Author) with
+            {
+                Why = Trigger.Text
+                    + (FurtherCauses > 0 ? $", and {EventText.Count(FurtherCauses, "later cause")}" : ""),
+            };
+    }
+}

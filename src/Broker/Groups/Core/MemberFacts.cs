@@ -1,0 +1,14 @@
+namespace KRaftSharp.Broker.Groups.Core;
+
+/// <summary>What the story of a group says about a member of any protocol.</summary>
+/// <param name="Host">The address with a leading slash, as Kafka stores it.</param>
+internal sealed record MemberFacts(string Id, string ClientId, string Host, string? InstanceId = null)
+{
+    public bool IsClassic { get; init; }
+
+    /// <summary>True while it waits for partitions that another member still holds.</summary>
+    public bool IsWaiting { get; init; }
+
+    /// <summary>The name by which people know it. A member id is random.</summary>
+    public string Name => InstanceId ?? (ClientId.Length > 0 ? ClientId : Id);
+}

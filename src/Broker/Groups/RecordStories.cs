@@ -1,0 +1,74 @@
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Groups.Core;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Broker.Groups;
+
+/// <summary>Derives the story of a consumer, share or streams group from the records that its coordinator writes. So
+/// no way to change such a group can forget to tell it.</summary>
+internal static class RecordStories
+{
+    /// <summary>Applies one record, and tells what it has changed.</summary>
+    public static void Replay<T>(
+        GroupStories stories, T group, ICoordinatorRecord key, ICoordinatorRecord? value,
+        Action<T, ICoordinatorRecord, ICoordinatorRecord?> replay)
+        where T : Group
+    {
+        string? defined = MemberDefinedBy(key);
+        MemberFacts? before = defined is null ? null : group.FactsOf(defined);
+        replay(group, key, value);
+        if (defined is not null)
+        {
+            TellMember(stories, group, before, group.FactsOf(defined));
+        }
+        else if (key is ConsumerGroupMetadataKey or ShareGroupMetadataKey or StreamsGroupMetadataKey)
+        {
+            stories.Begin(group);
+            if (group.IsEmpty)
+            {
+                stories.End(group);
+            }
+        }
+        else if (value is not null && MemberAssignedBy(key) is { } assigned)
+        {
+            stories.Progressed(group, group.FactsOf(assigned));
+            if (group.IsSettled)
+            {
+                stories.End(group);
+            }
+        }
+    }
+
+    private static void TellMember(GroupStories stories, Group group, MemberFacts? before, MemberFacts? after)
+    {
+        if (before is null && after is not null)
+        {
+            stories.Joined(group, after);
+        }
+        else if (after is not null)
+        {
+            stories.Blame(group, after, GroupCauses.Subscription, "changed its subscription or its settings");
+        }
+        else if (before is not null)
+        {
+            stories.Removed(group, before);
+        }
+    }
+
+    private static string? MemberDefinedBy(ICoordinatorRecord key) => key switch
+    {
+        ConsumerGroupMemberMetadataKey consumer => consumer.MemberId,
+        ShareGroupMemberMetadataKey share => share.MemberId,
+        StreamsGroupMemberMetadataKey streams => streams.MemberId,
+        _ => null,
+    };
+
+    private static string? MemberAssignedBy(ICoordinatorRecord key) => key switch
+    {
+        ConsumerGroupCurrentMemberAssignmentKey consumer => consumer.MemberId,
+        ShareGroupCurrentMemberAssignmentKey share => share.MemberId,
+        StreamsGroupCurrentMemberAssignmentKey streams => streams.MemberId,
+        _ => null,
+    };
+}

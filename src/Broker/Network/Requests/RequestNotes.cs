@@ -1,0 +1,19 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Quorum.Acls;
+
+namespace KRaftSharp.Broker.Network.Requests;
+
+/// <summary>What a handler knows about a refusal, and Kafka's response has no place for. Events show it.</summary>
+internal sealed class RequestNotes
+{
+    public Dictionary<TopicPartition, string> Causes => field ??= [];
+
+    /// <summary>The last operation that the ACLs have denied, for each type of resource. A fetch checks the topics of
+    /// its session on other threads.</summary>
+    public ConcurrentDictionary<AclResourceType, AclOperation> Denied => field ??= new(1, 1);
+
+    /// <summary>The response that a producer with acks=0 does not get.</summary>
+    public IApiMessage? Unsent { get; set; }
+}

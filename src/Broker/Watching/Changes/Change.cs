@@ -1,0 +1,35 @@
+using KRaftSharp.Broker.Events;
+
+namespace KRaftSharp.Broker.Watching.Changes;
+
+/// <summary>One item that a request asks to change.</summary>
+/// <param name="About">The event's object. Its kind and its text follow from the result.</param>
+/// <param name="Key">The name under which the response has its result; null if only the whole request has one.</param>
+/// <param name="Detail">Follows the verb. Items with the same object, verb and result share one event.</param>
+internal sealed record Change(NodeEvent About, ChangeVerb Verb, string? Key, string? Detail = null)
+{
+    public int? Partition { get; init; }
+
+    /// <summary>True if a success changes nothing, as when a config has that value already.</summary>
+    public bool IsIdle { get; init; }
+
+    /// <summary>Returns the key of a result that has no name, and is known by its position.</summary>
+    public static string KeyAt(int index) => $"\0{index}";
+
+    public static NodeEvent Of(string subject) => new(EventKinds.Change, subject, "");
+
+    public static NodeEvent OfTopic(string topic) => NodeEvent.OfTopic(EventKinds.Change, topic, "");
+
+    public static NodeEvent OfGroup(string group, string? topic = null) =>
+        NodeEvent.OfGroup(EventKinds.Change, group, "") with { Topic = topic };
+}
+
+/// <summary>The words for a change that was made, and for one that was only asked for.</summary>
+internal sealed record ChangeVerb(string Done, string Asked)
+{
+    public static ChangeVerb Create { get; } = new("created", "create it");
+
+    public static ChangeVerb Delete { get; } = new("deleted", "delete it");
+
+    public static ChangeVerb Alter { get; } = new("changed", "change");
+}

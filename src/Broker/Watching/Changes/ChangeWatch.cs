@@ -1,0 +1,41 @@
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Broker.Watching.Changes;
+
+/// <summary>Turns administrative requests into events. Thread-safe.</summary>
+/// <remarks>The node that a client has asked tells the change, and not the controller. Only that node sees all
+/// refusals, and it does so under a controller of Apache Kafka too.</remarks>
+internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, EffectiveConfigs configs)
+{
+    // Twice what the controller takes in one request. Anybody can send more, and the memory must stay bounded.
+    private const int MaxChanges = 20_000;
+
+    /// <summary>Notes what a request asks for, with the old values. Returns null if it changes nothing.</summary>
+    public PendingChanges? Begin(IApiMessage request, string clientId)
+    {
+        if (request.Key is ApiKey.Produce or ApiKey.Fetch)
+        {
+            return null;
+        }
+
+        MetadataImage before = image();
+        IEnumerable<Change>? asked = OffsetChanges.Of(request, before.Topics, clientId)
+            ?? TopicChanges.Of(request, before.Topics) ?? ConfigChanges.Of(request, before, configs)
+            ?? ClusterChanges.Of(request, before.Features);
+        if (asked?.Take(MaxChanges + 1).ToList() is not { } changes)
+        {
+            return null;
+        }
+
+        if (changes.Count > MaxChanges)
+        {
+            changes[^1] = new Change(
+                Change.Of("cluster"), new("got", "take"), null, $"more items of {request.Key}, which have no events");
+        }
+
+        return new PendingChanges(events, before.Topics, changes);
+    }
+}

@@ -1,0 +1,70 @@
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Broker.Watching.Changes;
+
+/// <summary>Words the requests that change groups and their offsets from outside.</summary>
+internal static class OffsetChanges
+{
+    /// <summary>The start of the default id of Java's admin client, which Kafka's tools use.</summary>
+    private const string AdminClientId = "adminclient-";
+
+    private static readonly ChangeVerb Reset = new("reset the offsets", "reset the offsets");
+    private static readonly ChangeVerb Delete = new("deleted the offsets", "delete the offsets");
+    private static readonly ChangeVerb Remove = new("removed the instance", "remove the instance");
+
+    /// <summary>A commit that may be a reset, or the progress of a consumer that assigns partitions itself.</summary>
+    public static ChangeVerb Commit { get; } = new("set the offsets, without being a member,", "set the offsets");
+
+    /// <summary>True for a commit that is known to be no consumption.</summary>
+    public static bool IsReset(OffsetCommitRequest commit, string clientId) => commit.GenerationIdOrMemberEpoch < 0
+        && (OwnMessages.OffsetReset.Read(commit.UnknownTags) is true
+            || clientId.StartsWith(AdminClientId, StringComparison.Ordinal));
+
+    /// <summary>Returns null for any other request.</summary>
+    public static IEnumerable<Change>? Of(IApiMessage request, TopicsImage topics, string clientId) => request switch
+    {
+        OffsetCommitRequest { GenerationIdOrMemberEpoch: < 0 } commit => Commits(commit, topics, clientId),
+        OffsetDeleteRequest delete =>
+            from topic in delete.Topics
+            from one in topic.Partitions
+            select Item(delete.GroupId, topic.Name, one.PartitionIndex, Delete, ""),
+        AlterShareGroupOffsetsRequest alter =>
+            from topic in alter.Topics
+            from one in topic.Partitions
+            select Item(alter.GroupId, topic.TopicName, one.PartitionIndex, Reset, $" to {one.StartOffset}"),
+        DeleteShareGroupOffsetsRequest delete => delete.Topics.Select(topic => new Change(
+            Change.OfGroup(delete.GroupId, topic.TopicName), Delete, topic.TopicName, $"of {topic.TopicName}")),
+        DeleteGroupsRequest delete =>
+            delete.GroupsNames.Select(static id => new Change(Change.OfGroup(id), ChangeVerb.Delete, id)),
+
+        // A member that leaves knows its id. A tool knows only the instance.
+        LeaveGroupRequest { Members: [{ MemberId: "", GroupInstanceId: not null }, ..] } leave =>
+            leave.Members.Select((one, index) => new Change(
+                Change.OfGroup(leave.GroupId), Remove, Change.KeyAt(index), EventLog.Cut(one.GroupInstanceId))),
+        _ => null,
+    };
+
+    private static IEnumerable<Change>? Commits(OffsetCommitRequest commit, TopicsImage topics, string clientId)
+    {
+        // A leader epoch comes from a fetched record.
+        bool isReset = IsReset(commit, clientId);
+        if (OwnMessages.OffsetCopy.Read(commit.UnknownTags) is true || (!isReset && commit.Topics.Exists(
+            static topic => topic.Partitions.Exists(static one => one.CommittedLeaderEpoch >= 0))))
+        {
+            return null;
+        }
+
+        return
+            from topic in commit.Topics
+            let name = topic.Name.Length > 0 ? topic.Name : TopicChanges.NameOf(topic.TopicId, topics)
+            from one in topic.Partitions
+            select Item(
+                commit.GroupId, name, one.PartitionIndex, isReset ? Reset : Commit, $" to {one.CommittedOffset}");
+    }
+
+    private static Change Item(string group, string topic, int partition, ChangeVerb verb, string rest) =>
+        new(Change.OfGroup(group, topic), verb, topic, $"of {topic}-{partition}{rest}") { Partition = partition };
+}

@@ -1,0 +1,136 @@
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Responses;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Broker.Watching.Changes;
+
+/// <summary>The changes of one request, which become events when their results are known.</summary>
+internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<Change> asked)
+{
+    private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
+
+    // Flink commits like a tool, at each checkpoint.
+    private static readonly EventPace CommitPace = new(perPeriod: 1, maxKeys: 200)
+    {
+        PeriodMs = 600_000,
+        IsCounted = false,
+    };
+
+    /// <summary>The reason of a change that the client has not asked for by itself.</summary>
+    public string? Why { get; set; }
+
+    /// <summary>Tells the events, and returns the last refusal among them.</summary>
+    /// <param name="response">Null if there is none, so that the results are unknown.</param>
+    public NodeEvent? End(IApiMessage? response, Actor author, RequestNotes? notes = null)
+    {
+        Dictionary<(string?, int?), ResponseResult> errors = ErrorsOf(response);
+        List<(Change Change, ResponseResult Result)> results = [.. asked.Select(one => (one, ResultOf(one, errors)))];
+        if (response is DeleteAclsResponse removal)
+        {
+            results.AddRange(ClusterChanges.Removed(removal).Select(static one => (one, default(ResponseResult))));
+        }
+
+        Dictionary<string, string> sizes = SizesOf(response);
+        NodeEvent? refusal = null;
+        foreach (var same in results.Where(IsNews).GroupBy(
+            static one => (one.Change.About, one.Change.Verb, one.Result.Error)))
+        {
+            (NodeEvent about, ChangeVerb verb, ErrorCode error) = same.Key;
+            string[] details = [.. same.Select(static one => one.Change.Detail).OfType<string>()];
+            string rest = details.Length > 0 ? $" {EventText.List(details)}" : "";
+            if (error == ErrorCode.None)
+            {
+                rest = verb == ChangeVerb.Create ? sizes.GetValueOrDefault(about.Topic!, "") : rest;
+                TellSuccess(about.By(author) with { What = verb.Done + rest, Why = Why }, verb);
+            }
+            else
+            {
+                refusal = TellFailure(about.By(author), verb.Asked + rest, same.First().Result, notes) ?? refusal;
+            }
+        }
+
+        return refusal;
+    }
+
+    private static bool IsNews((Change Change, ResponseResult Result) one) => one.Result.Error switch
+    {
+        ErrorCode.None => !one.Change.IsIdle,
+        _ when one.Change.Verb == ConfigChanges.Begin => false,
+        ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.RequestTimedOut
+            or ErrorCode.PreferredLeaderNotAvailable or ErrorCode.EligibleLeadersNotAvailable => true,
+        var error => !ErrorCodes.IsRetriable(error),
+    };
+
+    private static Dictionary<string, string> SizesOf(IApiMessage? response) =>
+        ((response as CreateTopicsResponse)?.Topics ?? []).Where(static one => one.NumPartitions > 0)
+        .DistinctBy(static one => one.Name).ToDictionary(
+            static one => one.Name,
+            static one => $" with {EventText.Count(one.NumPartitions, "partition")} and replication factor "
+                + $"{one.ReplicationFactor}");
+
+    private static ResponseResult ResultOf(Change change, Dictionary<(string?, int?), ResponseResult> errors) =>
+        errors.TryGetValue((null, null), out ResponseResult result)
+        || errors.TryGetValue((change.Key, null), out result)
+        || errors.TryGetValue((change.Key, change.Partition), out result)
+            ? result
+            : default;
+
+    private Dictionary<(string?, int?), ResponseResult> ErrorsOf(IApiMessage? response)
+    {
+        Dictionary<(string?, int?), ResponseResult> errors = [];
+        int unnamed = 0;
+        foreach (ResponseResult result in response is null
+            ? [new(default, ErrorCode.RequestTimedOut, null)]
+            : ResponseResults.Of(response))
+        {
+            string? key = result.Place switch
+            {
+                { IsItem: false } => null,
+                { Topic: { Length: > 0 } topic } => topic,
+                { TopicId: var id } when id != default => TopicChanges.NameOf(id, topics),
+                { Name: { } name, ResourceType: not 0 and var type } => ConfigChanges.KeyOf(type, name),
+                var other => other.Topic ?? other.Name ?? other.Group ?? Change.KeyAt(unnamed++),
+            };
+            if (result.Error != ErrorCode.None)
+            {
+                errors.TryAdd((key, result.Place.Partition), result);
+            }
+        }
+
+        return errors;
+    }
+
+    private void TellSuccess(NodeEvent done, ChangeVerb verb)
+    {
+        if (verb == OffsetChanges.Commit)
+        {
+            string key = $"{done.Topic} {done.Client} {done.Host} {done.Group}";
+            events.Add(done with { Kind = EventKinds.Group }, CommitPace, key);
+        }
+        else
+        {
+            events.Add(done);
+        }
+    }
+
+    private NodeEvent? TellFailure(NodeEvent about, string wish, ResponseResult result, RequestNotes? notes)
+    {
+        // Clients that use a new topic at the same time all ask for it.
+        if (Why is not null && result.Error == ErrorCode.TopicAlreadyExists)
+        {
+            return null;
+        }
+
+        bool isUnknown = result.Error == ErrorCode.RequestTimedOut;
+        NodeEvent told = Refusals.Of(about, result.Error, result.Message, notes) with
+        {
+            Kind = isUnknown ? EventKinds.Change : EventKinds.Refusal,
+            What = isUnknown ? $"was asked to {wish}, and the result is unknown" : $"refused to {wish}",
+        };
+        events.Add(told, RefusalPace, $"{told.Error} {told.User} {told.Client} {told.Subject} {told.What}");
+        return told;
+    }
+}

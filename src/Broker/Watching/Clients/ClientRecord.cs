@@ -1,0 +1,101 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Broker.Watching.Clients;
+
+internal enum UseKind
+{
+    Write,
+    Read,
+    Group,
+}
+
+/// <summary>The activity of one client on one node. Times are monotonic. Thread-safe.</summary>
+internal sealed class ClientRecord(Actor actor)
+{
+    private const int MaxUses = 200;
+    private const long KeptMs = 60_000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<(UseKind Kind, string? Name, Uuid Id), long> _uses = [];
+    private long _lastSeenMs;
+    private long _nextSearchMs = long.MinValue;
+    private long _errors;
+    private volatile NodeEvent? _lastError;
+
+    public Actor Actor => actor;
+
+    /// <summary>Belongs to the table's lock, like <see cref="Idle"/>.</summary>
+    public int Connections { get; set; }
+
+    /// <summary>Its place among the clients that have left.</summary>
+    public LinkedListNode<ClientRecord>? Idle { get; set; }
+
+    public string Software { get; set; } = "";
+
+    public void Touch(long nowMs) => Volatile.Write(ref _lastSeenMs, nowMs);
+
+    /// <param name="name">Empty or null for a topic that the request names by its id.</param>
+    public void Use(UseKind kind, string? name, Uuid id, long nowMs)
+    {
+        (UseKind, string?, Uuid) key =
+            string.IsNullOrEmpty(name) ? (kind, null, id) : (kind, EventLog.Cut(name), default);
+        lock (_lock)
+        {
+            ref long known = ref CollectionsMarshal.GetValueRefOrNullRef(_uses, key);
+            if (!Unsafe.IsNullRef(ref known))
+            {
+                known = nowMs;
+            }
+            else if (_uses.Count < MaxUses || TryMakeRoom(nowMs))
+            {
+                _uses[key] = nowMs;
+            }
+        }
+    }
+
+    public void NoteError(NodeEvent refusal)
+    {
+        Interlocked.Increment(ref _errors);
+        _lastError = refusal;
+    }
+
+    /// <param name="wallBaseMs">The wall clock minus the monotonic clock.</param>
+    public ClientReport Report(TopicsImage topics, long wallBaseMs)
+    {
+        ILookup<UseKind, ClientUse> uses;
+        lock (_lock)
+        {
+            uses = (
+                from use in _uses
+                let name = use.Key.Name ?? (topics.TryGet(use.Key.Id, out TopicImage? topic) ? topic.Name : null)
+                where name is not null
+                select (use.Key.Kind, Use: new ClientUse(name, wallBaseMs + use.Value)))
+                .ToLookup(static one => one.Kind, static one => one.Use);
+        }
+
+        return new ClientReport(
+            actor.Client, actor.User, actor.Host, Software, Connections, wallBaseMs + Volatile.Read(ref _lastSeenMs),
+            [.. uses[UseKind.Write]], [.. uses[UseKind.Read]], [.. uses[UseKind.Group]], Interlocked.Read(ref _errors),
+            _lastError);
+    }
+
+    /// <summary>Forgets what is older than a minute. A client with more topics in use would search at each request, so
+    /// it tries only once in that time.</summary>
+    private bool TryMakeRoom(long nowMs)
+    {
+        if (nowMs >= _nextSearchMs)
+        {
+            _nextSearchMs = nowMs + KeptMs;
+            foreach (var use in _uses.Where(one => nowMs - one.Value > KeptMs))
+            {
+                _uses.Remove(use.Key);
+            }
+        }
+
+        return _uses.Count < MaxUses;
+    }
+}

@@ -1,0 +1,16 @@
+using KRaftSharp.Broker.Events;
+
+namespace KRaftSharp.Broker.Watching.Clients;
+
+/// <summary>What is known about the connections with one user, host and client id.</summary>
+/// <param name="User">Null for a reader who may not see it, like <paramref name="Host"/>.</param>
+/// <param name="Software">The library and its version, as the client has named them (KIP-511).</param>
+/// <param name="Connections">0 for a client that has left.</param>
+/// <param name="Errors">The errors that were news, without those that a client handles by itself.</param>
+public sealed record ClientReport(
+    string Client, string? User, string? Host, string Software, int Connections, long LastSeenMs,
+    IReadOnlyList<ClientUse> Writes, IReadOnlyList<ClientUse> Reads, IReadOnlyList<ClientUse> Groups, long Errors,
+    NodeEvent? LastError);
+
+/// <summary>A topic or a group, and the time of the client's last successful request to it.</summary>
+public sealed record ClientUse(string Name, long LastMs);

@@ -1,0 +1,157 @@
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Network;
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Watching.Changes;
+using KRaftSharp.Broker.Watching.Clients;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Responses;
+
+namespace KRaftSharp.Broker.Watching;
+
+/// <summary>The one place that sees each result of one connection. It feeds the events, the table of clients, the
+/// counts of errors and the health. A success allocates nothing.</summary>
+internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IResultVisitor
+{
+    private const int MaxRefusalsOfARequest = 10;
+
+    private readonly ErrorNews _news = new();
+    private (string Client, string Principal)? _sender;
+    private ClientRecord? _client;
+    private bool _isNode;
+    private bool _isClosed;
+
+    // No other request runs beside a change.
+    private PendingChanges? _changes;
+    private Exchange _now;
+
+    public void OnRequest(RequestContext context, IApiMessage request)
+    {
+        // The handshake comes before the login, and brings the name of the software.
+        if (request.Key != ApiKey.ApiVersions && _sender != (context.ClientId, context.Principal) && !_isClosed)
+        {
+            Identify(context);
+        }
+
+        // A node asks a broker only for a caller of its admin endpoint, and tells that change itself.
+        bool isTold = _isNode && context.Connection.Kind == ListenerKind.Broker;
+        _changes = isTold ? null : watch.Changes.Begin(request, context.ClientId);
+        _changes?.Why = _isNode ? "the cluster needs it" : null;
+    }
+
+    public void OnResponse(RequestContext context, IApiMessage request, IApiMessage? response, bool hasFailed)
+    {
+        PendingChanges? changes = _changes;
+        _changes = null;
+        if (changes?.End(response, context.Actor, context.Notes) is { } refusal)
+        {
+            _client?.NoteError(watch.Events.Stamp(refusal));
+        }
+
+        if (_client is null)
+        {
+            return;
+        }
+
+        // Only another broker is exempt from quotas. Those of Apache Kafka show in this way alone.
+        if (context.IsExemptFromQuotas && !_isClosed)
+        {
+            watch.Clients.Leave(_client, isClient: false);
+            _client = null;
+            return;
+        }
+
+        _now = new Exchange(context, request, hasFailed) { Refusals = changes is null ? 0 : MaxRefusalsOfARequest };
+        _client.Touch(context.ReceivedAtMs);
+        response = hasFailed ? Failure(request, context.Version) : response ?? context.Notes?.Unsent;
+        (response as IApiResponse)?.VisitResults(this, (request as IOwnedRequest)?.Owner ?? default);
+        _now = default;
+    }
+
+    public void OnClosed()
+    {
+        if (!_isClosed && _client is { } client)
+        {
+            watch.Clients.Leave(client);
+        }
+
+        _isClosed = true;
+    }
+
+    public void Visit(in ResultPlace place, ErrorCode errorCode, string? message)
+    {
+        ApiKey api = _now.Request.Key;
+        long nowMs = _now.Context.ReceivedAtMs;
+        if (errorCode == ErrorCode.None)
+        {
+            NoteUse(api, place, nowMs);
+            _news.OnSuccess(api, place);
+            watch.Failures.OnSuccess(api, place, nowMs);
+            return;
+        }
+
+        watch.CountError(api, errorCode);
+        watch.Failures.OnError(_now.Request, place, errorCode, _now.HasFailed);
+        if (_now.Refusals < MaxRefusalsOfARequest && _news.IsNews(api, place, errorCode, nowMs))
+        {
+            _now.Refusals++;
+            _client!.NoteError(watch.TellRefusal(_now.Context, _now.Request, new(place, errorCode, message)));
+        }
+    }
+
+    private static IApiMessage? Failure(IApiMessage request, short version)
+    {
+        try
+        {
+            return ErrorResponses.Create(request, ErrorCode.UnknownServerError, version: version);
+        }
+        catch (NotSupportedException)
+        {
+            return null;
+        }
+    }
+
+    private void NoteUse(ApiKey api, in ResultPlace place, long nowMs)
+    {
+        if (api is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch && place.Partition is not null)
+        {
+            // The partitions of a topic follow each other.
+            if (!ReferenceEquals(place.Topic, _now.Topic) || place.TopicId != _now.TopicId)
+            {
+                (_now.Topic, _now.TopicId) = (place.Topic, place.TopicId);
+                _client!.Use(api == ApiKey.Produce ? UseKind.Write : UseKind.Read, place.Topic, place.TopicId, nowMs);
+            }
+        }
+        else if (api is ApiKey.Heartbeat or ApiKey.SyncGroup or ApiKey.ConsumerGroupHeartbeat
+            or ApiKey.ShareGroupHeartbeat or ApiKey.StreamsGroupHeartbeat)
+        {
+            _client!.Use(UseKind.Group, place.Group, default, nowMs);
+        }
+    }
+
+    private void Identify(RequestContext context)
+    {
+        ConnectionContext connection = context.Connection;
+        _sender = (context.ClientId, context.Principal);
+        _isNode = watch.IsNode(context);
+        ClientRecord? before = _client;
+        _client = _isNode || connection.Kind != ListenerKind.Broker
+            ? null
+            : watch.Clients.Enter(context.Actor with { Client = EventLog.Cut(context.ClientId)! });
+        _client?.Software = connection.ClientSoftwareName == ConnectionContext.UnknownSoftware
+            ? ConnectionContext.UnknownSoftware
+            : EventLog.Cut($"{connection.ClientSoftwareName} {connection.ClientSoftwareVersion}")!;
+        if (before is not null)
+        {
+            watch.Clients.Leave(before);
+        }
+    }
+
+    private record struct Exchange(RequestContext Context, IApiMessage Request, bool HasFailed)
+    {
+        public int Refusals { get; set; }
+
+        public string? Topic { get; set; }
+
+        public Uuid TopicId { get; set; }
+    }
+}

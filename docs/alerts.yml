@@ -138,6 +138,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.consumergroup }} has members and unread records in {{ $labels.topic }}, but commits nothing in partition {{ $labels.partition }}. Check its handlers."
+      - alert: KafkaGroupKeepsRebalancing
+        expr: kraftsharp_consumergroup_recent_rebalances >= 4
+        for: 16m # longer than the metric's window, so that one deployment does not count
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.consumergroup }} rebalances again and again. 'kraftsharp groups describe' says why."
       - alert: KafkaMirrorBehind
         expr: >-
           kraftsharp_mirror_state{state=~"stopped|unreachable"} == 1

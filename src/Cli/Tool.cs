@@ -1,4 +1,5 @@
 using System.CommandLine;
+using KRaftSharp.Cli.Activity;
 using KRaftSharp.Cli.Backups;
 using KRaftSharp.Cli.Balance;
 using KRaftSharp.Cli.Cluster;
@@ -46,6 +47,8 @@ internal static class Tool
             ConsumeCommand.Create(options),
             SearchCommand.Create(options),
             GroupsCommand.Create(options),
+            EventsCommand.Create(options),
+            ClientsCommand.Create(options),
             SchemasCommand.Create(options),
             DeadLettersCommand.Create(options),
             BackupCommand.Create(options),

@@ -17,7 +17,10 @@ internal static class GroupsDescribeCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         AdminEndpoints endpoints = new();
-        Command command = new("describe", "Show the members, offsets and lag of groups") { ids, endpoints.Urls };
+        Command command = new("describe", "Show the members, lag and last rebalances of groups")
+        {
+            ids, endpoints.Urls,
+        };
         ids.CompleteWith(Completions.Groups(options));
         command.Run(options, async (context, cancellation) =>
         {
@@ -30,6 +33,9 @@ internal static class GroupsDescribeCommand
             GroupProgress progress = context.Outage.Current is null && found.Values.Any(result => result.IsOk)
                 ? await GroupProgress.ReadAsync(context, endpoints, wanted, cancellation)
                 : new();
+            GroupRebalances rebalances = found.Values.Any(result => result.IsOk)
+                ? await GroupRebalances.ReadAsync(context, admin, wanted, cancellation)
+                : new(null);
             List<Page> pages = [];
             foreach (string id in wanted.Distinct())
             {
@@ -46,6 +52,7 @@ internal static class GroupsDescribeCommand
                 }
 
                 Page page = Describe(result.Value, await GroupLags.OfAsync(admin, result.Value, cancellation));
+                rebalances.AddTo(page, id);
                 pages.Add(progress.IsEmpty ? page : page.Fact("progress", progress.StateOf(id))
                     .Fact("last commit", progress.LastCommitOf(id)).Fact("oldest unread", progress.OldestUnreadOf(id)));
             }

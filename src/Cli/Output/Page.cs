@@ -11,6 +11,9 @@ internal sealed class Page(string kind, Cell name)
     private readonly List<(string Name, IReadOnlyList<KeyValuePair<string, string?>> Pairs)> _pairs = [];
     private readonly List<(string Name, Report Report)> _reports = [];
 
+    /// <summary>A sentence that follows the tables, with its name in JSON.</summary>
+    public (string Name, string Text)? Remark { get; private set; }
+
     public IReadOnlyList<(string Name, Report Report)> Reports => _reports;
 
     public IEnumerable<KeyValuePair<string, string?>> Pairs => _pairs.SelectMany(pairs => pairs.Pairs);
@@ -30,6 +33,12 @@ internal sealed class Page(string kind, Cell name)
     public Page Fact(string factName, Cell value)
     {
         _facts.Add((factName, value));
+        return this;
+    }
+
+    public Page Note(string noteName, string text)
+    {
+        Remark = (noteName, text);
         return this;
     }
 
@@ -69,6 +78,11 @@ internal sealed class Page(string kind, Cell name)
         {
             json.WritePropertyName(partName);
             report.WriteTo(json);
+        }
+
+        if (Remark is var (noteName, text))
+        {
+            json.WriteString(noteName, text);
         }
 
         json.WriteEndObject();

@@ -17,6 +17,9 @@ internal sealed class Report(params string[] columns)
     /// <summary>The columns that a terminal leaves out, to have room for the others.</summary>
     public string[] Minor { get; init; } = [];
 
+    /// <summary>The lines that a terminal shows in a page instead, for rows with sentences that fit no table.</summary>
+    public IReadOnlyList<string>? Prose { get; init; }
+
     public Report WithoutMinor()
     {
         int[] kept = [.. Enumerable.Range(0, columns.Length).Where(i => !Minor.Contains(columns[i]))];

@@ -11,7 +11,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
 
     public bool IsTsv => format == OutputFormat.Tsv;
 
-    private bool IsTerminal => configuration.IsOutputTerminal;
+    public bool IsTerminal => configuration.IsOutputTerminal;
 
     public void Show(Report report)
     {
@@ -130,7 +130,19 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
                 configuration.Output.WriteLine($"{name}:");
             }
 
-            Print(report);
+            if (IsTerminal && report.Prose is { } lines)
+            {
+                lines.ToList().ForEach(line => PrintNote($"  {line}"));
+            }
+            else
+            {
+                Print(report);
+            }
+        }
+
+        if (page.Remark is var (noteName, text))
+        {
+            PrintNote($"{noteName}: {text}");
         }
     }
 

@@ -25,7 +25,8 @@ internal sealed class AdminHost : IAsyncDisposable
         AdminServices services, IReadOnlyList<IMetricsSource> metrics,
         IReadOnlyList<AdminListener> listeners, AdminOptions options, NodeHistory history, ILogger logger)
     {
-        AdminDispatcher dispatcher = new(services.Guard, services.Budget, services.Node.Config.NodeId, logger);
+        AdminDispatcher dispatcher =
+            new(services.Guard, services.Budget, services.Node.Config.NodeId, services.Node.Watching.Events, logger);
         _hub = new EventHub(services);
         WebApplicationBuilder builder = KestrelSetup.NewBuilder(
             listeners, MaxConnections, services.Budget,

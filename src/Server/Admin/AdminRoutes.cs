@@ -1,3 +1,4 @@
+using KRaftSharp.Server.Admin.Activity;
 using KRaftSharp.Server.Admin.Console;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Live;
@@ -62,6 +63,7 @@ internal static class AdminRoutes
             .. new QuotaRoutes(services).Routes,
             .. new HistoryRoutes(services).Routes,
             .. new EventRoutes(services, hub).Routes,
+            .. new ActivityRoutes(services).Routes,
             .. RegistryExchange.Routes(services.Registry),
             .. ConsoleRoutes.Routes,
         ];

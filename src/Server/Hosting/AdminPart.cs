@@ -10,6 +10,7 @@ using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin;
+using KRaftSharp.Server.Admin.Activity;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
@@ -83,6 +84,7 @@ internal sealed class AdminPart(
             own.Serve(ListenerKind.Broker, one, (json, context) => _mirrors.RespondAsync(one, json, context));
         }
 
+        new ClusterActivity(node, TimeProvider.System).Serve(own);
         StartAdmin();
         RegistryEndpoint endpoint = new(node, _registry, options, logins, budget, logger);
         _registryServer = new(node.Config, endpoint, logger);

@@ -18,7 +18,8 @@ public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFi
     [
         "/v3/clusters", "~", "~/brokers", "~/brokers/1", "~/brokers/1/partition-replicas", "~/topics",
         "~/topics/-/configs", "~/consumer-groups", "/v1/topics", "/v1/groups", "/v1/transactions", "/v1/config-schema",
-        "/v1/tokens", "/v1/lists/topics", "/v1/lists/groups", "/v1/config-value",
+        "/v1/tokens", "/v1/lists/topics", "/v1/lists/groups", "/v1/config-value", "/v1/activity/events",
+        "/v1/activity/clients",
     ];
 
     private TestSecurity Security => node.Cluster.Security;

@@ -29,6 +29,7 @@ tests:
       - {series: 'kraftsharp_backup_newest_point_timestamp_seconds', values: -5900+0x41}
       - {series: 'kraftsharp_backup_newest_point_lost_offsets', values: 0+0x20 3+0x20}
       - {series: 'kraftsharp_backup_newest_point_missing_topics', values: 0+0x20 1+0x20}
+      - {series: 'kraftsharp_consumergroup_recent_rebalances', values: 3+0x20 4+0x20}
       - {series: 'kafka_consumergroup_lag', values: 0+0x20 5+0x20}
       - {series: 'kafka_consumergroup_current_offset', values: 7+0x20 7+0x20}
       - {series: 'kafka_consumergroup_members', values: 1+0x20 1+0x20}
@@ -39,7 +40,7 @@ tests:
       - {expr: ALERTS, eval_time: 20m, exp_samples: []}
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 40m
-        exp_samples: [{labels: '{}', value: 26}]
+        exp_samples: [{labels: '{}', value: 27}]
   # A point has each topic, but not all of one.
   - interval: 1m
     input_series:

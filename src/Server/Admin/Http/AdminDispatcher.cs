@@ -1,4 +1,5 @@
 using System.Text.Json;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Json;
@@ -8,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>Authenticates and authorizes each request, runs its route, and writes the response.</summary>
-internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int nodeId, ILogger logger)
+internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int nodeId, EventLog events, ILogger logger)
 {
     /// <summary>The header with the id of the node that another node's call is meant for.</summary>
     public const string NodeHeader = "KRaftSharp-Node";
@@ -44,7 +45,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
             {
                 IsLoggedIn = guard.IsLoggedInAsync,
             };
-            await ServeAsync(route, call);
+            await ServeAndTellAsync(route, call);
         }
         catch (BudgetException error)
         {
@@ -82,22 +83,37 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
     {
         guard.CheckOrigin(http, route.IsChange);
         AdminCaller caller = route.Role == AdminRole.None ? AdminCaller.Unknown : await guard.AuthenticateAsync(http);
-        if (caller.Role < route.Role)
-        {
-            throw caller.Role == AdminRole.None
-                ? new AdminHttpException(401, 40101, guard.Options.HasUsers
-                    ? "A login is required: a user of the cluster (curl -u), a client certificate or an admin token"
-                    : "A valid token is required: Authorization: Bearer ...")
-                : new AdminHttpException(
-                    403, 40301, $"The role {route.Role} is required, but the token has {caller.Role}");
-        }
+        return caller.Role == AdminRole.None && route.Role != AdminRole.None
+            ? throw new AdminHttpException(401, 40101, guard.Options.HasUsers
+                ? "A login is required: a user of the cluster (curl -u), a client certificate or an admin token"
+                : "A valid token is required: Authorization: Bearer ...")
+            : caller;
+    }
 
-        return caller;
+    private async Task ServeAndTellAsync(AdminRoute route, AdminCall call)
+    {
+        HttpChange? change = HttpChange.Enter(route, call, events);
+        try
+        {
+            await ServeAsync(route, call);
+            change?.End(null);
+        }
+        catch (AdminHttpException refusal)
+        {
+            change?.End(refusal);
+            throw;
+        }
     }
 
     private async Task ServeAsync(AdminRoute route, AdminCall call)
     {
         HttpContext http = call.Http;
+        if (call.Caller.Role < route.Role)
+        {
+            throw new AdminHttpException(
+                403, 40301, $"The role {route.Role} is required, but the token has {call.Caller.Role}");
+        }
+
         CheckNode(http.Request);
         call.Admit();
         route.Right.Check(call);

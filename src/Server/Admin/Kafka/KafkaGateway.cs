@@ -1,5 +1,8 @@
 using KRaftSharp.Broker.Apis;
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Watching.Changes;
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -16,7 +19,7 @@ namespace KRaftSharp.Server.Admin.Kafka;
 /// <param name="nodeId">This node. It is preferred when any broker can serve a request.</param>
 internal sealed class KafkaGateway(
     BrokerConnections peers, TimeProvider time, int nodeId, UserRequests users, ReachabilityCheck watch,
-    ControllerDryRun dryRun)
+    ControllerDryRun dryRun, ChangeWatch changes)
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
@@ -71,9 +74,17 @@ internal sealed class KafkaGateway(
         IRpcChannel channel = peers.ChannelTo(broker, LaneOf(request))
             ?? throw AdminHttpException.Of(ErrorCode.BrokerNotAvailable, $"Broker {broker} is not available");
         TimeSpan timeout = Image.Cluster.Broker(broker) is { IsFenced: false } ? RequestTimeout : FencedTimeout;
+        Actor author = HttpChange.Current?.Actor ?? new(null, null, ClientTraffic.IdOf(nodeId));
+        PendingChanges? pending = changes.Begin(request, author.Client);
         using RpcResult response = await (AdminCaller.CurrentUser is { } user
             ? users.SendAsync(user, channel, request, maxVersion, timeout)
             : channel.SendAsync(request, maxVersion, timeout));
+        if (pending is not null)
+        {
+            pending.End(response.Response, author);
+            HttpChange.Current?.HasTold = true;
+        }
+
         return response.Status switch
         {
             RpcStatus.Ok => read((TResponse)response.Response!),

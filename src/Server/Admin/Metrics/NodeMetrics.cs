@@ -23,6 +23,7 @@ internal static class NodeMetrics
         new ConditionMetrics(services.Node.Conditions, services.Logins.Security.Renewal),
         new BalanceMetrics(services.Node, services.Balancer),
         new ExporterMetrics(services.Node), new ElectionMetrics(services.Node),
+        new ActivityMetrics(services.Node, services.Time),
         new IdleMetrics(services.Time, IdleMetrics.ReadProcess), new HttpMetrics(services.Budget, services.Registry),
     ];
 }

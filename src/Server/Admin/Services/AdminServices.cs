@@ -39,7 +39,8 @@ internal sealed class AdminServices : IDisposable
         Time = time;
         Kafka = new KafkaGateway(
             node.Peers, time, node.Config.NodeId, node.UserRequests, Watch,
-            new ControllerDryRun(NodeOptionsFactory.Controller(node.Config, node.ClusterId, []), time.WallClockMs));
+            new ControllerDryRun(NodeOptionsFactory.Controller(node.Config, node.ClusterId, []), time.WallClockMs),
+            node.Watching.Changes);
         Effective = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId);
         Configs = new ConfigCalls(Kafka);
         Topics = new TopicCalls(Kafka);

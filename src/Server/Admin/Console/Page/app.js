@@ -21,11 +21,16 @@ import { transactionsPage } from './pages/transactions.js';
 const mirrorsPage = (view, name) => [heading(name ?? 'Mirrors', name && link('#/mirrors', 'Mirrors')),
   view.lazy(async () => (await import('./pages/mirrors.js')).mirrorsPage(view, name))];
 
+const activityPage = (view, title, page) =>
+  [heading(title), view.lazy(async () => (await import('./pages/activity.js'))[page](view))];
+
 // The title, the icon, the page, and the page of one item.
 const PAGES = new Map(Object.entries({
   cluster: ['Cluster', 'M2 2h12v5H2zM2 9h12v5H2zM4.5 4.5h1M4.5 11.5h1', clusterPage, brokerPage],
   topics: ['Topics', 'M2 4h12M2 8h8M2 12h10', topicsPage, topicPage],
   groups: ['Groups', 'M6 2h4v4H6zM2 10h4v4H2zM10 10h4v4h-4zM4 10l4-4 4 4', groupsPage, groupPage],
+  clients: ['Clients', 'M3 3h10v7H3zM1 13h14', view => activityPage(view, 'Clients', 'clientsPage')],
+  events: ['Events', 'M1 8h3l2-5 4 10 2-5h3', view => activityPage(view, 'Events', 'eventsPage')],
   schemas: ['Schemas', 'M6 2H4v4L2 8l2 2v4h2M10 2h2v4l2 2-2 2v4h-2', schemasPage, subjectPage],
   transactions: ['Transactions', 'M2 5h12l-3-3M14 11H2l3 3', transactionsPage],
   mirrors: ['Mirrors', 'M8 1v14M5 4v8l-4-4zM11 4v8l4-4z', mirrorsPage],

@@ -20,8 +20,9 @@ export function groupPage(view, id) {
   const load = () => Promise.all([get(url`/v1/groups/${id}`), get(url`/v1/lists/groups?name=${id}`),
     get(url`/v1/groups/${id}/ages`).catch(() => ({ partitions: [] }))]);
   const reset = h('span', actionButton('Reset offsets', resetOffsets(id)));
-  const charts = h('div',
-    seriesSection(view, url`/v1/groups/${id}/history`, [['Lag', 'lag', count], ['Consume rate', 'rate', rate]]));
+  const rebalances = [];
+  const charts = h('div', seriesSection(view, url`/v1/groups/${id}/history`,
+    [['Lag', 'lag', count], ['Consume rate', 'rate', rate]], rebalances));
   return [
     heading(id, link('#/groups', 'Groups'), h('div.row', reset, actionButton('Delete', deleteGroup(id)))),
     view.panel(load, ([group, { items: [listed] }, ages]) => {
@@ -43,6 +44,7 @@ export function groupPage(view, id) {
           offsetTable(view, group, members, new Map(ages.partitions.map(row => [partitionName(row), row])))),
       ];
     }, { every: 2000, watch: ['page'] }),
+    view.lazy(async () => (await import('./activity.js')).rebalanceSection(view, id, rebalances)),
     charts,
   ];
 }

@@ -73,12 +73,18 @@ const topicTabs = (view, topic, tab, partition) =>
     Records: () => recordsTab(view, topic),
     Partitions: () => partition ? partitionDetail(view, topic, Number(partition)) : partitionsTab(view, topic),
     Groups: () => groupList(view, topic),
+    Clients: () => [hint('The recent writers and readers of this topic, and the clients that it has refused.'),
+      view.lazy(async () => (await import('./activity.js')).clientList(view, topic))],
     Configs: () => configsTab(view, 'topic', topic),
     Tiering: () => view.lazy(async () => (await import('./tiering.js')).tieringTab(view, topic)),
     Charts: () => seriesSection(view, url`/v1/topics/${topic}/history`, [['Records in', 'records_in', rate],
       ['Size', 'size_bytes', bytes], ['Bytes in', 'bytes_in', byteRate], ['Bytes out', 'bytes_out', byteRate]]),
-    Story: allows('DESCRIBE') && (() => [
-      hint('The changes of configs, leaders and in-sync replicas that this node remembers, newest first.'),
-      toolbar(view.filter('Filter the story')), recordLog(view, () => loadStory(topic)),
-    ]),
+    Story: () => [
+      hint('Who has changed this topic, and whom it has refused. The metadata has its leaders and in-sync replicas.'),
+      toolbar(view.filter('Filter the story'), allows('DESCRIBE')
+        && h('a', { href: url`#/topics/${topic}/story` + (view.query.log ? '' : '?log=metadata') },
+          view.query.log ? 'Show the events' : 'Show the metadata')),
+      view.query.log ? recordLog(view, () => loadStory(topic))
+        : view.lazy(async () => (await import('./activity.js')).eventList(view, { topic })),
+    ],
   });

@@ -11,14 +11,14 @@ const MIN_POINTS = 13;
 export const historySection = (view, path, render) => section(['History', view.select('Time range', 'minutes', RANGES)],
   hint('Each broker keeps 24 hours in memory: its own figures, and those of its 100 busiest topics and groups.'),
   view.panel(() => get(`${path}?minutes=${Number(view.query.minutes) || 60}`), render,
-    { every: 10_000, watch: ['minutes'] }));
+    { every: 10_000, watch: ['minutes'], events: ['marks'] }));
 
 /** The charts of one topic or group, each given as [title, series, format]. */
-export const seriesSection = (view, path, charts) => historySection(view, path, history => [
+export const seriesSection = (view, path, charts, events) => historySection(view, path, history => [
   incomplete(history),
   Object.keys(history.series).length === 0 ? empty('No history yet. Each broker records its 100 busiest.')
     : h('div.charts', charts.map(([title, name, format]) =>
-      chart(title, format, timeAxis([history]), [{ tone: 'c0', series: [history.series[name] ?? []] }]))),
+      chart(title, format, timeAxis([history]), [{ tone: 'c0', series: [history.series[name] ?? []] }], events))),
 ]);
 
 /** The common axis of several charts. It starts at the first value of any series. */

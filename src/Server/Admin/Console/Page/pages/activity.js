@@ -1,0 +1,145 @@
+// The events and the clients of all nodes, as pages and as parts of a topic's and a group's page.
+import { emit, get, url, withQuery } from '../lib/api.js';
+import { h } from '../lib/dom.js';
+import { dateTime, duration, exact, firstOf } from '../lib/format.js';
+import { LIST_QUERY, PAGE_SIZE, noRows, offsetOf, pagedTable, pager } from '../ui/lists.js';
+import { empty, hint, link, note, pill, section, soft, table, toolbar, topicLink } from '../ui/widgets.js';
+
+/** @typedef {import('../ui/view.js').View} View */
+/** @typedef {{ kind: string, subject: string, what: string, why: string | null, node: number, id: number,
+ *   time_ms: number, user: string | null, host: string | null, client: string | null, topic: string | null,
+ *   group: string | null, cause: string | null, duration_ms: number | null, waited_for: string | null,
+ *   count: number }} NodeEvent */
+/** @typedef {{ name: string, last_ms: number }} Use */
+/** @typedef {{ client: string, user: string | null, host: string | null, software: string, connections: number,
+ *   last_seen_ms: number, writes: Use[], reads: Use[], groups: Use[], last_error: NodeEvent | null }} Client */
+/** @typedef {{ node: number, since_ms: number | null, problem: string | null }} Source */
+/** @typedef {{ events: NodeEvent[], omitted: number, verdicts: { text: string, remedy: string }[],
+ *   nodes: Source[] }} Events */
+
+const KINDS = [['', 'All kinds'], ['change', 'Changes'], ['refusal', 'Refusals'], ['rebalance', 'Rebalances'],
+  ['group', 'Members and offsets'], ['transaction', 'Transactions']];
+const MAX_EVENTS = 1000, MAX_REBALANCES = 8, MAX_LINKS = 4;
+
+/** @param {View} view */
+const queryOf = view => /** @type {Record<string, string | undefined>} */ (view.query);
+
+/** @param {View} view @param {() => Promise<any>} load @param {(data: any) => unknown} render */
+const polled = (view, load, render) =>
+  view.panel(load, render, /** @type {any} */ ({ every: 2000, watch: LIST_QUERY }));
+
+/** @param {number} ms */
+const ago = ms => `${duration(Math.max(1, Math.round((Date.now() - ms) / 1000)) * 1000)} ago`;
+
+/** @param {NodeEvent} event */
+const storyOf = ({ what, why, count }) =>
+  `${what}${why ? `: ${why}` : ''}${count > 1 ? ` (the last of ${exact(count)} like it in a minute)` : ''}`;
+
+/** @param {{ user: string | null, host: string | null }} author */
+const originOf = ({ user, host }) => [user, host].filter(Boolean).join(' at ');
+
+/** @param {Source[]} nodes @param {string} things */
+const missing = (nodes, things) => h('div', nodes.filter(node => node.problem)
+  .map(node => note('warn', `The ${things} of node ${node.node} are missing: it ${node.problem}.`)));
+
+/** @param {NodeEvent} event */
+function subjectOf({ subject, topic, group }) {
+  if (group !== null && subject === `group ${group}`) return link(url`#/groups/${group}`, subject);
+  return topic !== null && subject === `topic ${topic}` ? link(url`#/topics/${topic}/story`, subject) : subject;
+}
+
+/** @param {NodeEvent} event */
+const eventRow = event => h('li', { 'data-key': `${event.node} ${event.id}` },
+  h('time', dateTime(event.time_ms)),
+  h('div.story-line', h('b', subjectOf(event)), ': ',
+    event.kind === 'refusal' ? h('span.warn', storyOf(event)) : storyOf(event),
+    event.client !== null && h('small.author', link(withQuery('#/clients', { filter: event.client }), event.client),
+      ' ', soft(originOf(event)))));
+
+/** Lists events, newest first.
+ * @param {View} view @param {{ topic?: string }} filter */
+export const eventList = (view, filter) => polled(view,
+  () => get(withQuery('/v1/activity/events', { ...filter, kind: queryOf(view).show, limit: MAX_EVENTS }), view.signal),
+  (/** @type {Events} */ { events, omitted, nodes }) => {
+    const rows = events.filter(event =>
+      view.matches(`${event.subject} ${storyOf(event)} ${event.client ?? ''} ${originOf(event)}`)).reverse();
+    const offset = offsetOf(view), since = Math.max(0, ...nodes.map(node => node.since_ms ?? 0));
+    return [missing(nodes, 'events'),
+      !rows.length ? noRows(view, 'No events yet.') : h('ol.log', rows.slice(offset, offset + PAGE_SIZE).map(eventRow)),
+      pager(view, rows.length),
+      h('p', h('small', soft(omitted > 0 ? `These are the newest ${exact(MAX_EVENTS)}. The tool shows more.`
+        : `All events since ${dateTime(since)}. The log output of the nodes has the earlier ones.`)))];
+  });
+
+/** @param {View} view */
+export const eventsPage = view => [
+  hint('What has happened on all nodes, why, and who did it.'),
+  toolbar(view.filter('Filter the events'), view.select('Kind', 'show', KINDS)), eventList(view, {}),
+];
+
+/** @param {Use[]} uses @param {(name: string) => Element} linkOf */
+function links(uses, linkOf) {
+  const names = uses.map(use => use.name).sort();
+  return !names.length ? soft('–') : h('span', { title: firstOf(names, 50) },
+    names.slice(0, MAX_LINKS).map((name, i) => [i > 0 && ', ', linkOf(name)]),
+    names.length > MAX_LINKS && ` and ${names.length - MAX_LINKS} more`);
+}
+
+/** @param {Use[]} uses @param {string} topic */
+function lastUse(uses, topic) {
+  const use = uses.find(one => one.name === topic);
+  return use ? ago(use.last_ms) : soft('–');
+}
+
+/** Lists all clients, or the recent writers and readers of a topic.
+ * @param {View} view @param {string} [topic] */
+export const clientList = (view, topic) => polled(view,
+  () => get(withQuery('/v1/activity/clients', { topic }), view.signal),
+  (/** @type {{ clients: Client[], nodes: Source[] }} */ { clients, nodes }) => {
+    /** @type {[string, (client: Client) => unknown, string?][]} */
+    const columns = [
+      ['Client', one => [h('b', one.client || soft('No id')), h('small.author', soft(originOf(one)))], 'wrap'],
+      ['Library', one => one.software, 'wide'],
+      ['Seen', one => one.connections > 0 ? pill('Connected', 'good') : ago(one.last_seen_ms), 'wide'],
+      ['Writes', one => topic ? lastUse(one.writes, topic) : links(one.writes, topicLink), 'wrap'],
+      ['Reads', one => topic ? lastUse(one.reads, topic) : links(one.reads, topicLink), 'wrap'],
+      ['Groups', one => links(one.groups, id => link(url`#/groups/${id}`, id)), 'wrap.wide'],
+      ['Last error', ({ last_error: error }) => !error ? soft('–')
+        : [h('span.warn', `${error.subject}: ${storyOf(error)}`), ' ', soft(ago(error.time_ms))], 'wrap.grow'],
+    ];
+    const rows = clients.filter(one => view.matches([one.client, originOf(one), one.software,
+      ...[...one.writes, ...one.reads, ...one.groups].map(use => use.name)].join(' ')));
+    return [missing(nodes, 'clients'), pagedTable(view, 'Clients', columns, rows, 'No client is known.',
+      (/** @type {Client} */ one) => `${one.client} ${originOf(one)}`)];
+  });
+
+/** @param {View} view */
+export const clientsPage = view => [
+  hint('The applications that are connected, and the last ones that have left.'),
+  toolbar(view.filter('Filter by id, user, host or topic')), clientList(view),
+];
+
+/** @type {[string, (event: NodeEvent) => unknown, string?][]} */
+const REBALANCE_COLUMNS = [
+  ['Time', event => dateTime(event.time_ms)],
+  ['Took', event => event.cause ? duration(event.duration_ms) : pill('Not finished', 'warn'), 'num'],
+  ['Waited for', event => event.waited_for ?? soft('–'), 'clip.wide'], ['Why', event => event.why, 'wrap.grow'],
+];
+
+/** The last rebalances of a group, and the verdict on them.
+ * @param {View} view @param {string} group @param {{ ms: number, text: string, tone: string }[]} marks
+ *   Receives all of them, for the charts. */
+export const rebalanceSection = (view, group, marks) => section(
+  ['Rebalances', link(withQuery('#/events', { filter: `group ${group} ` }), 'All events')],
+  hint('A group rebalances when a member joins or leaves. Its members can stop reading meanwhile.'),
+  polled(view, () => get(withQuery('/v1/activity/events', { group, kind: 'group,rebalance', limit: 0 }), view.signal),
+    (/** @type {Events} */ { events, verdicts, nodes }) => {
+      const all = events.filter(event => event.kind === 'rebalance');
+      const newest = marks.at(-1)?.ms;
+      marks.splice(0, Infinity, ...all.filter(event => event.cause)
+        .map(event => ({ ms: event.time_ms, text: `Rebalance: ${event.why}`, tone: 'bad' })));
+      if (marks.at(-1)?.ms !== newest) emit('marks', null);
+      return [missing(nodes, 'events'), h('div', verdicts.map(one => note('warn', `${one.text} ${one.remedy}`))),
+        !all.length ? empty('No rebalance is known.')
+          : table('Rebalances', REBALANCE_COLUMNS, all.slice(-MAX_REBALANCES).reverse())];
+    }));

@@ -1,0 +1,79 @@
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Protocol.Primitives;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>An administrative HTTP request as the author of events. The Kafka requests that it sends tell their changes
+/// in its name. If it sends none, it is an event itself.</summary>
+internal sealed class HttpChange(AdminCall call, EventLog events)
+{
+    private static readonly AsyncLocal<HttpChange?> Ambient = new();
+    private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
+
+    // The log output has a ChangeLine for it.
+    private static readonly EventPace ChangePace = new(perPeriod: 100, maxKeys: 100) { IsLogged = false };
+
+    /// <summary>The request for which the current code runs, or null.</summary>
+    public static HttpChange? Current => Ambient.Value;
+
+    /// <summary>The User-Agent stands for the client id.</summary>
+    public Actor Actor { get; } = new(
+        call.Caller.User?.Principal
+            ?? (call.Caller.Method == "open" ? AdminCaller.Anonymous : $"Token:{call.Caller.Role}"),
+        UserLogins.AddressOf(call.Http).ToString(), ClientOf(call.Http.Request.Headers.UserAgent.ToString()));
+
+    /// <summary>True once a Kafka request has told a change for it.</summary>
+    public bool HasTold { get; set; }
+
+    /// <summary>Returns null for a request that reads, writes records, or logs in.</summary>
+    public static HttpChange? Enter(AdminRoute route, AdminCall call, EventLog events)
+    {
+        Right[] others = [Right.Open, Right.OfRegistry, Right.WriteTopic, Right.ReadTopic];
+        return Ambient.Value =
+            route.IsChange && !others.Contains(route.Right) && !call.IsDryRun ? new(call, events) : null;
+    }
+
+    /// <param name="refusal">Null for a success.</param>
+    public void End(AdminHttpException? refusal)
+    {
+        if (HasTold)
+        {
+            return;
+        }
+
+        string? topic = Named("topic_name"), group = Named("group_id") ?? Named("consumer_group_id");
+        string subject = (topic, group) switch
+        {
+            (not null, _) => $"topic {topic}",
+            (_, not null) => $"group {group}",
+            _ => "cluster",
+        };
+        string request = $"{call.Http.Request.Method} {call.Http.Request.Path}";
+        NodeEvent told = new NodeEvent(EventKinds.Change, subject, $"accepted {request}")
+        {
+            Topic = topic,
+            Group = group,
+            NeedsCluster = true,
+        }.By(Actor);
+        if (refusal is null)
+        {
+            events.Add(told, ChangePace, request);
+            return;
+        }
+
+        // Any other message can repeat a part of the body, such as a password.
+        told = told with
+        {
+            Kind = EventKinds.Refusal,
+            What = $"refused {request}",
+            Why = $"HTTP {refusal.Status}" + (refusal.Status == 403 ? $": {refusal.Message}" : ""),
+        };
+        events.Add(told, RefusalPace, $"{refusal.Status} {Actor.User} {Actor.Host} {request}");
+    }
+
+    private static string ClientOf(string agent) => agent.StartsWith("Mozilla/", StringComparison.Ordinal)
+        ? "console"
+        : $"HTTP {ForeignText.OneLine(agent, EventLog.MaxNameLength)}".TrimEnd();
+
+    private string? Named(string key) => call.Http.Request.RouteValues.ContainsKey(key) ? call.Route(key) : null;
+}

@@ -1,0 +1,58 @@
+using System.Text.Json.Serialization;
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Watching.Clients;
+
+namespace KRaftSharp.Server.Admin.Json;
+
+/// <summary>A question for events or clients. The tool, the routes and the nodes share it.</summary>
+/// <param name="Kinds">None means all.</param>
+/// <param name="Limit">The number of the newest events. 0 means all.</param>
+internal sealed record ActivityQuery(
+    bool WantsClients = false, string? Topic = null, string? Group = null, string? Client = null,
+    string[]? Kinds = null,
+    long SinceMs = 0, int Limit = 0, NodeCursor[]? After = null)
+{
+    public bool Matches(NodeEvent one) => one.TimeMs >= SinceMs
+        && Is(Topic, one.Topic) && Is(Group, one.Group) && (Is(Client, one.Client) || Is(Client, one.WaitedFor))
+        && !(After ?? []).Any(cursor => cursor.Node == one.Node && cursor.Id >= one.Id);
+
+    // A client that is refused has never used the topic, and is the one that the reader looks for.
+    public bool Matches(ClientReport one) => one.LastSeenMs >= SinceMs && Is(Client, one.Client)
+        && (Is(Topic, one.LastError?.Topic) || one.Writes.Concat(one.Reads).Any(use => use.Name == Topic))
+        && (Is(Group, one.LastError?.Group) || one.Groups.Any(use => Is(Group, use.Name)));
+
+    private static bool Is(string? wanted, string? name) => wanted is null || EventLog.Cut(wanted) == name;
+}
+
+/// <summary>The last event of a node that a reader has.</summary>
+internal sealed record NodeCursor(int Node, long Id);
+
+/// <summary>One node's answer to an <see cref="ActivityQuery"/>, before any reader's rights apply.</summary>
+internal sealed record NodeActivity(
+    long SinceMs, IReadOnlyList<NodeEvent> Events, IReadOnlyList<ClientReport> Clients);
+
+/// <summary>What a node has contributed to a report.</summary>
+/// <param name="SinceMs">The time from which its history is complete.</param>
+/// <param name="Problem">Why it has contributed nothing, or null.</param>
+internal sealed record ActivitySource(int Node, long? SinceMs, string? Problem);
+
+/// <summary>The judgement of a group that rebalances again and again.</summary>
+/// <param name="Cause">One of <see cref="GroupCauses"/>.</param>
+internal sealed record GroupVerdict(string Group, string Cause, string Text, string Remedy);
+
+/// <summary>The events of all nodes, oldest first.</summary>
+/// <param name="Omitted">The older events that the limit has left out, at least.</param>
+internal sealed record EventsData(
+    IReadOnlyList<NodeEvent> Events, int Omitted, IReadOnlyList<GroupVerdict> Verdicts,
+    IReadOnlyList<ActivitySource> Nodes);
+
+/// <summary>The clients of all nodes.</summary>
+internal sealed record ClientsData(IReadOnlyList<ClientReport> Clients, IReadOnlyList<ActivitySource> Nodes);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(ActivityQuery))]
+[JsonSerializable(typeof(NodeActivity))]
+[JsonSerializable(typeof(NodeEvent[]))]
+[JsonSerializable(typeof(EventsData))]
+[JsonSerializable(typeof(ClientsData))]
+internal sealed partial class ActivityJson : JsonSerializerContext;

@@ -1,0 +1,44 @@
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Server.Admin.Activity;
+
+namespace KRaftSharp.Server.Admin.Metrics;
+
+/// <summary>The rebalances on this node, and the errors that its clients have got.</summary>
+internal sealed class ActivityMetrics(KafkaNode node, TimeProvider time) : IMetricsSource
+{
+    private static readonly (string Type, string Name)[] Rebalances =
+    [
+        ("classic", "kafka_server_group_coordinator_metrics_group_completed_rebalance_count"),
+        ("consumer", "kafka_server_group_coordinator_metrics_consumer_group_rebalance_count"),
+        ("share", "kafka_server_group_coordinator_metrics_share_group_rebalance_count"),
+        ("streams", "kafka_server_group_coordinator_metrics_streams_group_rebalance_count"),
+    ];
+
+    public void Write(MetricsSink sink)
+    {
+        foreach ((string type, string name) in Rebalances)
+        {
+            sink.Counter(name, $"The rebalances of {type} groups.", node.Rebalances.Of(type));
+        }
+
+        const string Recent = "kraftsharp_consumergroup_recent_rebalances";
+        sink.Metric(
+            Recent, "gauge", $"The rebalances of a group in the last {RebalanceVerdicts.WindowMinutes} minutes.");
+        long startMs = RebalanceVerdicts.WindowStartMs(time.WallClockMs());
+        foreach (IGrouping<string, NodeEvent> group in node.Watching.Events.Read(EventKinds.Rebalance).Events
+            .Where(one => one.TimeMs >= startMs).GroupBy(static one => one.Group!))
+        {
+            sink.Sample(Recent, RebalanceVerdicts.Count(group), "consumergroup", group.Key);
+        }
+
+        const string Errors = "kafka_network_requestmetrics_errors_total";
+        sink.Metric(Errors, "counter", "The errors in responses to clients.");
+        foreach (((ApiKey api, ErrorCode error), long count) in node.Watching.Errors)
+        {
+            sink.Sample(Errors, count, "request", api.ToString(), "error", ErrorCodes.KafkaName(error));
+        }
+    }
+}

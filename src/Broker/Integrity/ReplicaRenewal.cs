@@ -70,7 +70,10 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
     {
         ReplicaView view = partition.View;
         int[] others = [.. view.Isr.Where(id => id != BrokerId)];
-        if (others.Length == 0 || _log.Damage.FirstOrDefault(static range => range.IsOfSegment) is not { } damage)
+
+        // It needs the room that its copy frees, and so must be within the part of the reserve that it may use.
+        if (others.Length == 0 || !partition.Space.HasRoom(SpaceUse.Upkeep)
+            || _log.Damage.FirstOrDefault(static range => range.IsOfSegment) is not { } damage)
         {
             return false;
         }
@@ -98,22 +101,30 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
             return Difference is null || view.IsMajority(all.Sums.Count) ? Clear() : "too few replicas are in sync";
         }
 
-        if (view.IsMajority(all.Agreeing(BrokerId).Count))
+        List<int> confirmed = all.Confirmed(view);
+        if (confirmed.Contains(BrokerId))
         {
             return Clear();
         }
 
-        // A replica that has a reason of its own to doubt its copy needs no majority against it.
         _log.NoteDifference(first, end);
-        List<int> rivals = all.Agreeing(yieldsToLeader && others.Contains(view.LeaderId)
+        if (confirmed.Count > 0 && !view.IsLeader && !confirmed.Contains(view.LeaderId))
+        {
+            Release();
+            return "the leader differs too, and is repaired first";
+        }
+
+        int rival = yieldsToLeader && others.Contains(view.LeaderId)
             ? view.LeaderId
-            : others.MaxBy(id => all.Agreeing(id).Count));
-        bool isOverruled = view.IsMajority(rivals.Count) || (yieldsToLeader && rivals.Contains(view.LeaderId))
+            : others.MaxBy(id => all.Agreeing(id).Count);
+        List<int> rivals = confirmed.Count > 0 ? confirmed : all.Agreeing(rival);
+
+        // A replica that has a reason of its own to doubt its copy needs no majority against it.
+        bool isOverruled = confirmed.Count > 0 || (yieldsToLeader && rivals.Contains(view.LeaderId))
             || (_log.Doubt is not null && rivals.Count == others.Length);
         if (isOverruled && !rivals.Contains(BrokerId))
         {
-            string reason = $"they differ from those of broker {rivals[0]}";
-            return await RenewAsync(all, rivals, first, reason, yieldsToLeader);
+            return await RenewAsync(all, rivals, first, $"they differ from those of broker {rivals[0]}");
         }
 
         if (yieldsToLeader && rivals.Contains(BrokerId))
@@ -147,15 +158,13 @@ internal sealed class ReplicaRenewal(Partition partition, RepairServices service
         };
     }
 
-    /// <param name="isAccepted">True if an operator has agreed, so that the copy may go without a majority.</param>
-    private async Task<string?> RenewAsync(
-        Comparison proof, IReadOnlyList<int> intact, long offset, string reason, bool isAccepted = false)
+    private async Task<string?> RenewAsync(Comparison proof, IReadOnlyList<int> intact, long offset, string reason)
     {
         // In a compacted log, the earlier records depend on the later ones.
         long from = proof.IsByKey ? 0 : offset;
         long bytes = _log.LocalBytesFrom(Math.Max(from, _log.LocalStartOffset));
         bool keeps = _hasOwnRecords && partition.Space.HasRoom(SpaceUse.NewData, 2 * bytes);
-        if (_hasOwnRecords && !keeps && !isAccepted && !partition.View.IsMajority(intact.Count))
+        if (_hasOwnRecords && !keeps && !partition.View.IsMajority(intact.Count))
         {
             return $"the disk lacks {2 * bytes} free bytes to keep this copy, and no majority has an intact one";
         }

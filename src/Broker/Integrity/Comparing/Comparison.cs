@@ -61,6 +61,14 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
     public List<int> Agreeing(int broker) =>
         [.. Sums.Where(other => other.Value.AsSpan().SequenceEqual(Sums[broker])).Select(static other => other.Key)];
 
+    /// <summary>Returns the replicas that have the digest of a majority in each part. They are equal, because
+    /// majorities overlap. But they need not be a majority: the others can be wrong at different offsets.</summary>
+    public List<int> Confirmed(ReplicaView view) =>
+    [
+        .. Sums.Keys.Where(broker => Enumerable.Range(0, parts).All(
+            part => view.IsMajority(Sums.Values.Count(other => other[part] == Sums[broker][part])))),
+    ];
+
     /// <summary>Returns the offsets among which a replica differs from any other, or null.</summary>
     public (long First, long End)? DifferenceOf(int broker)
     {

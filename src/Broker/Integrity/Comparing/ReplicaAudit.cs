@@ -62,8 +62,7 @@ internal sealed class ReplicaAudit(DigestClient client, Partition partition, Act
                 };
                 Report(broker, FindingKind.Uncompared, $"broker {broker} was not compared, because {cause}");
             }
-            else if (!_view.IsMajority(done.Agreeing(broker).Count)
-                && done.DifferenceOf(broker) is (long first, long end))
+            else if (!done.Confirmed(_view).Contains(broker) && done.DifferenceOf(broker) is (long first, long end))
             {
                 await client.SendAsync(
                     broker, partition, CompareStep.Doubt, new() { FromOffset = first, ToOffset = end });

@@ -87,6 +87,20 @@ public sealed class DamageTests
         Assert.All(Cluster.Machines, machine => Assert.Equal(machine.Id == node ? 1 : 0, StraysOf(machine).Count));
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 0)]
+    [InlineData(1, 2)]
+    public void Replicas_TwoDifferAtDifferentOffsets_AreBothOutvoted(int early, int late)
+    {
+        Forge(early, offset: 1);
+        Forge(late, offset: 6);
+        Cluster.Run(3 * RetriedMs);
+
+        AssertWhole();
+        Assert.Empty(StraysOf(Cluster.Machines[3 - early - late]));
+    }
+
     [Fact]
     public void Replicas_DifferWithoutAMajority_DeleteNothingUntilTheThirdReturns()
     {

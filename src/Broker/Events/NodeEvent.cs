@@ -52,7 +52,7 @@ public sealed record NodeEvent(string Kind, string Subject, string What)
 
     /// <summary>Returns what happened and why.</summary>
     public string Story() =>
-        What + (Why is null ? "" : $": {Why}") + (Count > 1 ? $" (the last of {Count} like it in a minute)" : "");
+        What + (Why is null ? "" : $": {Why}") + (Count > 1 ? $" (the last of {Count} like it)" : "");
 
     /// <summary>Returns the whole event, as the log output and the tool show it.</summary>
     public string Line() => $"{Subject}: {Story()}" + (Client is null

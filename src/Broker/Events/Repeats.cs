@@ -12,10 +12,7 @@ internal sealed class EventPace(int perPeriod, int maxKeys)
 
     public long PeriodMs { get; init; } = 60_000;
 
-    /// <summary>False if the number of repetitions is of no interest.</summary>
-    public bool IsCounted { get; init; } = true;
-
-    /// <summary>False if the log output has a line of Kafka's for it already.</summary>
+    /// <summary>False if the log output has another line for it already.</summary>
     public bool IsLogged { get; init; } = true;
 }
 
@@ -65,10 +62,7 @@ internal sealed class Repeats
                     continue;
                 }
 
-                if (pace.IsCounted)
-                {
-                    due.Add((last with { Count = run.Untold }, pace.IsLogged));
-                }
+                due.Add((last with { Count = run.Untold }, pace.IsLogged));
 
                 // The count takes the place of the first event of the next period.
                 (run.SinceMs, run.Told, run.Last, run.Untold) = (nowMs, 1, null, 0);

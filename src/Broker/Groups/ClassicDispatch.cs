@@ -83,7 +83,6 @@ internal static class ClassicDispatch
     public static CoordinatorDecision Leave(
         GroupShard shard, LeaveGroupRequest request, DeferredResponse<LeaveGroupResponse> deferred)
     {
-        shard.Stories.Hear(null, request.Members.FirstOrDefault()?.Reason);
         Group? found = shard.Find(request.GroupId);
         if (found is ConsumerGroup consumers)
         {

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups.Classic;
 using KRaftSharp.Broker.Groups.Consumer;
 using KRaftSharp.Broker.Groups.Core;
@@ -106,7 +107,7 @@ internal sealed class GroupCoordinator(
             : result.Value?.ErrorCode ?? result.Error;
     }
 
-    public async Task<LeaveGroupResponse> LeaveAsync(LeaveGroupRequest request)
+    public async Task<LeaveGroupResponse> LeaveAsync(LeaveGroupRequest request, Actor sender)
     {
         if (request.GroupId.Length == 0)
         {
@@ -114,7 +115,11 @@ internal sealed class GroupCoordinator(
         }
 
         CoordinatorResult<LeaveGroupResponse> result = await Run<LeaveGroupResponse>(
-            request.GroupId, (shard, deferred) => ClassicDispatch.Leave(shard, request, deferred));
+            request.GroupId, (shard, deferred) =>
+            {
+                shard.Stories.HearLeave(sender, request.Members.FirstOrDefault()?.Reason);
+                return ClassicDispatch.Leave(shard, request, deferred);
+            });
         return result.Value ?? new LeaveGroupResponse { ErrorCode = result.Error };
     }
 

@@ -25,6 +25,23 @@ public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFi
     private TestSecurity Security => node.Cluster.Security;
 
     [Fact]
+    public async Task Events_OfAWrongPasswordAndADeniedDeletion_AreSeenOnlyWithTheRight()
+    {
+        var login = await Security.CreateUserAsync("curious");
+        using HttpClient user = node.Connect(login), admin = node.Connect(Security.Admin), stranger = node.Connect();
+        stranger.DefaultRequestHeaders.Authorization = new("Bearer", "wrong");
+        await node.ExpectAsync(401, stranger, "GET /v1/topics");
+        await node.ExpectAsync(403, user, "DELETE ~/topics/classified");
+
+        string seen = await node.ExpectAsync(200, admin, "GET /v1/activity/events?kind=refusal");
+
+        Assert.Contains("refused a login", seen, StringComparison.Ordinal);
+        Assert.Contains("User:curious needs DELETE on Topic classified", seen, StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "refused", await node.ExpectAsync(200, user, "GET /v1/activity/events"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task EveryRoute_NoLoginOrNoAcl_RevealsAndChangesNothing()
     {
         using HttpClient stranger = node.Connect(), user = node.Connect(await Security.CreateUserAsync("empty"));

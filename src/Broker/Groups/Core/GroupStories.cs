@@ -30,6 +30,13 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
     public void Hear(string? user, string? reason = null) =>
         _now = _now with { IsRequest = true, User = user, Reason = string.IsNullOrEmpty(reason) ? null : reason };
 
+    /// <summary>Notes a request to leave, which a tool can send for any member.</summary>
+    public void HearLeave(Actor sender, string? reason)
+    {
+        Hear(sender.User, reason);
+        _now.Remover = sender;
+    }
+
     /// <summary>Notes that the operation removes members which are too slow for a rebalance.</summary>
     public void ExpectLate(bool isLate = true) => _now.IsLate = isLate;
 
@@ -62,6 +69,8 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
                 "was removed, because it did not take part in a rebalance within max.poll.interval.ms"),
             { IsRequest: false } =>
                 (GroupCauses.SessionTimeout, "was removed, because it sent no heartbeat within its session timeout"),
+            { Remover: { } remover } when remover.Client != member.ClientId =>
+                (GroupCauses.Left, "was removed at the request of another client"),
             _ when _now.Reason?.Contains(PollTimeoutReason, StringComparison.Ordinal) == true =>
                 (GroupCauses.PollTimeout, "left, because it did not poll within max.poll.interval.ms"),
             _ => (GroupCauses.Left, "left"),
@@ -150,10 +159,10 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
         }
     }
 
-    private string Quoted() => _now.Reason is { } reason ? $" (its reason: \"{EventLog.Cut(reason)}\")" : "";
+    private string Quoted() => _now.Reason is { } reason ? $" (reason: \"{EventLog.Cut(reason)}\")" : "";
 
-    private Actor ActorOf(Group group, MemberFacts member) =>
-        new(_users.GetValueOrDefault((group.Id, member.Id)), member.Host.TrimStart('/'), member.ClientId);
+    private Actor ActorOf(Group group, MemberFacts member) => _now.Remover
+        ?? new(_users.GetValueOrDefault((group.Id, member.Id)), member.Host.TrimStart('/'), member.ClientId);
 
     private void Tell(Group group, MemberFacts member, string cause, string what)
     {
@@ -180,7 +189,7 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
     private sealed record Trigger(string Cause, string Text, Actor? Author);
 
     private record struct Operation(
-        bool IsRequest, bool IsLate, bool IsConversion, string? User, string? Reason, Trigger? Trigger);
+        bool IsRequest, bool IsLate, bool IsConversion, string? User, string? Reason, Actor? Remover, Trigger? Trigger);
 
     private sealed record Rebalance(Trigger Trigger, long StartMs)
     {

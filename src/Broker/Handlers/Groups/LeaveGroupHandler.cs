@@ -19,7 +19,7 @@ internal sealed class LeaveGroupHandler(GroupCoordinator groups) : IRequestHandl
             leave.Members = [new LeaveGroupRequest.MemberIdentity { MemberId = leave.MemberId }];
         }
 
-        LeaveGroupResponse response = await groups.LeaveAsync(leave);
+        LeaveGroupResponse response = await groups.LeaveAsync(leave, context.Actor);
         if (isSingle && response.Members.Count > 0)
         {
             response.ErrorCode = response.Members[0].ErrorCode;

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Events;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -36,6 +37,13 @@ internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, Ef
                 Change.Of("cluster"), new("got", "take"), null, $"more items of {request.Key}, which have no events");
         }
 
-        return new PendingChanges(events, before.Topics, changes);
+        // Tools check a change before they make it, so the check is what gets refused.
+        return new PendingChanges(
+            events, before.Topics, IsCheck(request) ? changes.ConvertAll(one => one with { IsIdle = true }) : changes);
     }
+
+    private static bool IsCheck(IApiMessage request) => request is CreateTopicsRequest { ValidateOnly: true }
+        or CreatePartitionsRequest { ValidateOnly: true } or AlterConfigsRequest { ValidateOnly: true }
+        or IncrementalAlterConfigsRequest { ValidateOnly: true } or AlterClientQuotasRequest { ValidateOnly: true }
+        or UpdateFeaturesRequest { ValidateOnly: true };
 }

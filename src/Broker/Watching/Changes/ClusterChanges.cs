@@ -34,7 +34,7 @@ internal static class ClusterChanges
             .. users.Upsertions.Select(static one => Password(one.Name, SetPassword, one.Mechanism)),
             .. users.Deletions.Select(static one => Password(one.Name, RemovePassword, one.Mechanism)),
         ],
-        UpdateFeaturesRequest { ValidateOnly: false } update => update.FeatureUpdates.Select(one => new Change(
+        UpdateFeaturesRequest update => update.FeatureUpdates.Select(one => new Change(
             Change.Of($"feature {one.Feature}"), ChangeVerb.Alter, one.Feature,
             $"the level from {features.LevelOf(one.Feature)} to {one.MaxVersionLevel}")),
         UnregisterBrokerRequest one => [new(Change.Of($"broker {one.BrokerId}"), Unregister, null)],

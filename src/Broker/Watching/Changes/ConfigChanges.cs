@@ -23,14 +23,14 @@ internal static class ConfigChanges
     public static IEnumerable<Change>? Of(IApiMessage request, MetadataImage image, EffectiveConfigs effective) =>
         request switch
         {
-            IncrementalAlterConfigsRequest { ValidateOnly: false } alter =>
+            IncrementalAlterConfigsRequest alter =>
                 from resource in alter.Resources
                 let edit = new Edit(new((ConfigResourceType)resource.ResourceType, resource.ResourceName), image)
                 from config in resource.Configs
                 select edit.Of(config.Name, config.ConfigOperation, config.Value, effective),
-            AlterConfigsRequest { ValidateOnly: false } replace =>
+            AlterConfigsRequest replace =>
                 replace.Resources.SelectMany(resource => Replacement(resource, image, effective)),
-            AlterClientQuotasRequest { ValidateOnly: false } quotas =>
+            AlterClientQuotasRequest quotas =>
                 from entry in quotas.Entries.Index()
                 from operation in entry.Item.Ops
                 select Quota(entry.Item, Change.KeyAt(entry.Index), operation, image),

@@ -43,7 +43,10 @@ internal static class OffsetChanges
         // A member that leaves knows its id. A tool knows only the instance.
         LeaveGroupRequest { Members: [{ MemberId: "", GroupInstanceId: not null }, ..] } leave =>
             leave.Members.Select((one, index) => new Change(
-                Change.OfGroup(leave.GroupId), Remove, Change.KeyAt(index), EventLog.Cut(one.GroupInstanceId))),
+                Change.OfGroup(leave.GroupId), Remove, Change.KeyAt(index), EventLog.Cut(one.GroupInstanceId))
+            {
+                IsIdle = true, // the story of the group tells a success
+            }),
         _ => null,
     };
 

@@ -13,11 +13,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
     private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
 
     // Flink commits like a tool, at each checkpoint.
-    private static readonly EventPace CommitPace = new(perPeriod: 1, maxKeys: 200)
-    {
-        PeriodMs = 600_000,
-        IsCounted = false,
-    };
+    private static readonly EventPace CommitPace = new(perPeriod: 5, maxKeys: 200) { PeriodMs = 600_000 };
 
     /// <summary>The reason of a change that the client has not asked for by itself.</summary>
     public string? Why { get; set; }
@@ -43,7 +39,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
             string rest = details.Length > 0 ? $" {EventText.List(details)}" : "";
             if (error == ErrorCode.None)
             {
-                rest = verb == ChangeVerb.Create ? sizes.GetValueOrDefault(about.Topic!, "") : rest;
+                rest = verb == ChangeVerb.Create ? sizes.GetValueOrDefault(about.Topic!, rest) : rest;
                 TellSuccess(about.By(author) with { What = verb.Done + rest, Why = Why }, verb);
             }
             else
@@ -67,9 +63,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
     private static Dictionary<string, string> SizesOf(IApiMessage? response) =>
         ((response as CreateTopicsResponse)?.Topics ?? []).Where(static one => one.NumPartitions > 0)
         .DistinctBy(static one => one.Name).ToDictionary(
-            static one => one.Name,
-            static one => $" with {EventText.Count(one.NumPartitions, "partition")} and replication factor "
-                + $"{one.ReplicationFactor}");
+            static one => one.Name, static one => $" {TopicChanges.Size(one.NumPartitions, one.ReplicationFactor)}");
 
     private static ResponseResult ResultOf(Change change, Dictionary<(string?, int?), ResponseResult> errors) =>
         errors.TryGetValue((null, null), out ResponseResult result)

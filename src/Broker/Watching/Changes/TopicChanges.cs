@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
@@ -17,10 +18,10 @@ internal static class TopicChanges
     /// <summary>Returns null for any other request.</summary>
     public static IEnumerable<Change>? Of(IApiMessage request, TopicsImage topics) => request switch
     {
-        CreateTopicsRequest { ValidateOnly: false } create => create.Topics.SelectMany(Creation),
+        CreateTopicsRequest create => create.Topics.SelectMany(Creation),
         DeleteTopicsRequest delete => delete.TopicNames.Concat(delete.Topics.Select(one => one.Name ?? NameOf(
             one.TopicId, topics))).Select(name => new Change(Change.OfTopic(name), ChangeVerb.Delete, name)),
-        CreatePartitionsRequest { ValidateOnly: false } grow =>
+        CreatePartitionsRequest grow =>
             from topic in grow.Topics
             let before = topics.TryGet(topic.Name, out TopicImage? known) ? $"from {known.Partitions.Count} " : ""
             select new Change(Change.OfTopic(topic.Name), Grow, topic.Name, $"{before}to {topic.Count}"),
@@ -52,12 +53,20 @@ internal static class TopicChanges
     public static string NameOf(Uuid id, TopicsImage topics) =>
         topics.TryGet(id, out TopicImage? topic) ? topic.Name : id.ToString();
 
+    /// <summary>Returns null if the cluster chooses the number of partitions.</summary>
+    public static string? Size(int partitions, int replicas) => partitions <= 0
+        ? null
+        : $"with {EventText.Count(partitions, "partition")}"
+            + (replicas > 0 ? $" and replication factor {replicas}" : "");
+
     private static Change Item(string topic, int partition, ChangeVerb verb, string detail) =>
         new(Change.OfTopic(topic), verb, topic, detail) { Partition = partition };
 
     private static IEnumerable<Change> Creation(CreateTopicsRequest.CreatableTopic topic)
     {
-        yield return new Change(Change.OfTopic(topic.Name), ChangeVerb.Create, topic.Name);
+        yield return new Change(
+            Change.OfTopic(topic.Name), ChangeVerb.Create, topic.Name,
+            Size(topic.NumPartitions, topic.ReplicationFactor));
 
         // An event of their own, because reading them needs a further right.
         foreach (CreateTopicsRequest.CreatableTopicConfig config in topic.Configs)

@@ -53,6 +53,11 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         }
         catch (AdminHttpException problem)
         {
+            if (problem.Status == StatusCodes.Status401Unauthorized)
+            {
+                HttpChange.TellFailedLogin(http, route, events);
+            }
+
             // A Basic challenge would open the browser's own dialog over the console's login form.
             bool isBrowser = http.Request.Headers.ContainsKey("Sec-Fetch-Mode");
             await RejectAsync(http, problem, guard.Options.HasUsers && UserLogins.IsPrivate(http) && !isBrowser);

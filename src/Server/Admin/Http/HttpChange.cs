@@ -1,5 +1,5 @@
 using KRaftSharp.Broker.Events;
-using KRaftSharp.Protocol.Primitives;
+using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Server.Admin.Http;
 
@@ -16,11 +16,8 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
     /// <summary>The request for which the current code runs, or null.</summary>
     public static HttpChange? Current => Ambient.Value;
 
-    /// <summary>The User-Agent stands for the client id.</summary>
-    public Actor Actor { get; } = new(
-        call.Caller.User?.Principal
-            ?? (call.Caller.Method == "open" ? AdminCaller.Anonymous : $"Token:{call.Caller.Role}"),
-        UserLogins.AddressOf(call.Http).ToString(), ClientOf(call.Http.Request.Headers.UserAgent.ToString()));
+    public Actor Actor { get; } = ActorOf(call.Http, call.Caller.User?.Principal
+        ?? (call.Caller.Method == "open" ? AdminCaller.Anonymous : $"Token:{call.Caller.Role}"));
 
     /// <summary>True once a Kafka request has told a change for it.</summary>
     public bool HasTold { get; set; }
@@ -33,10 +30,24 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
             route.IsChange && !others.Contains(route.Right) && !call.IsDryRun ? new(call, events) : null;
     }
 
+    /// <summary>Tells that a password or a token was wrong. A request without either has tried nothing.</summary>
+    public static void TellFailedLogin(HttpContext http, AdminRoute route, EventLog events)
+    {
+        if (http.Request.Headers.Authorization.Count > 0 || route is { IsChange: true, Role: AdminRole.None })
+        {
+            Actor sender = ActorOf(http, user: null);
+            NodeEvent told = new(EventKinds.Refusal, "admin endpoint", "refused a login") { Why = "HTTP 401" };
+            events.Add(told.By(sender), RefusalPace, $"401 {sender.Host} {sender.Client}");
+        }
+    }
+
     /// <param name="refusal">Null for a success.</param>
     public void End(AdminHttpException? refusal)
     {
-        if (HasTold)
+        // A node that passes a request on to another one tells it itself.
+        bool isPassedOn = call.Caller is { User: null } or { Method: "open" }
+            && call.Http.Request.Headers.ContainsKey(AdminDispatcher.NodeHeader);
+        if (HasTold || isPassedOn)
         {
             return;
         }
@@ -71,9 +82,13 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
         events.Add(told, RefusalPace, $"{refusal.Status} {Actor.User} {Actor.Host} {request}");
     }
 
-    private static string ClientOf(string agent) => agent.StartsWith("Mozilla/", StringComparison.Ordinal)
-        ? "console"
-        : $"HTTP {ForeignText.OneLine(agent, EventLog.MaxNameLength)}".TrimEnd();
+    /// <summary>The User-Agent stands for the client id.</summary>
+    private static Actor ActorOf(HttpContext http, string? user)
+    {
+        string agent = EventLog.Cut(http.Request.Headers.UserAgent.ToString())!;
+        string client = agent.StartsWith("Mozilla/", StringComparison.Ordinal) ? "console" : $"HTTP {agent}".TrimEnd();
+        return new Actor(user, UserLogins.AddressOf(http).ToString(), client);
+    }
 
     private string? Named(string key) => call.Http.Request.RouteValues.ContainsKey(key) ? call.Route(key) : null;
 }

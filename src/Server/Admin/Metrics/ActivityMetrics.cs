@@ -11,10 +11,10 @@ internal sealed class ActivityMetrics(KafkaNode node, TimeProvider time) : IMetr
 {
     private static readonly (string Type, string Name)[] Rebalances =
     [
-        ("classic", "kafka_server_group_coordinator_metrics_group_completed_rebalance_count"),
-        ("consumer", "kafka_server_group_coordinator_metrics_consumer_group_rebalance_count"),
-        ("share", "kafka_server_group_coordinator_metrics_share_group_rebalance_count"),
-        ("streams", "kafka_server_group_coordinator_metrics_streams_group_rebalance_count"),
+        ("classic", "kafka_server_group_coordinator_metrics_group_completed_rebalance_count_total"),
+        ("consumer", "kafka_server_group_coordinator_metrics_consumer_group_rebalance_count_total"),
+        ("share", "kafka_server_group_coordinator_metrics_share_group_rebalance_count_total"),
+        ("streams", "kafka_server_group_coordinator_metrics_streams_group_rebalance_count_total"),
     ];
 
     public void Write(MetricsSink sink)

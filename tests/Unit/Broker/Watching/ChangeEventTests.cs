@@ -34,7 +34,8 @@ public sealed class ChangeEventTests
             [
                 "topic t: created with 2 partitions and replication factor 1",
                 "topic t: began with segment.ms=1000000",
-                "topic t: refused to create it: TOPIC_ALREADY_EXISTS: Topic 't' already exists",
+                "topic t: refused to create it with 2 partitions and replication factor 1: "
+                    + "TOPIC_ALREADY_EXISTS: Topic 't' already exists",
                 "topic t: changed retention.ms from 604800000 (the default) to 5",
                 "topic t: raised the partitions from 2 to 3",
                 "topic t: deleted",
@@ -74,6 +75,32 @@ public sealed class ChangeEventTests
 
         Assert.Contains($"{key} from the default to [hidden]", Assert.Single(Cluster.LinesOf(Job)));
         Assert.DoesNotContain(_secured.Logs.Messages, line => line.Contains("hunter2", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Config_IsRefusedInACheck_IsToldWithItsTopicAndItsRight()
+    {
+        IncrementalAlterConfigsRequest check = Alteration(2, Orders.Name, ("retention.ms", "soon"));
+        check.ValidateOnly = true;
+
+        Cluster.As(Job).Call(check);
+
+        Assert.True(Assert.Single(Cluster.Events(), one => one.Client == Job)
+            is { Topic: Orders.Name, ShowsConfigs: true, Error: "INVALID_CONFIG" });
+    }
+
+    [Fact]
+    public void Offsets_SetByAClientThatMayBeAConsumer_AreToldAFewTimesAndThenCounted()
+    {
+        ManualConnection job = Cluster.As(Job, Cluster.Coordinator("g"));
+        for (int offset = 0; offset < 100; offset++)
+        {
+            OffsetCommitRequest commit = new() { GroupId = "g" };
+            commit.Topics.Add(new() { Name = Orders.Name, Partitions = [new() { CommittedOffset = offset }] });
+            job.Send<OffsetCommitResponse>(commit, 9).Await();
+        }
+
+        Assert.Equal(5, Cluster.LinesOf(Job).Count);
     }
 
     [Fact]

@@ -48,6 +48,17 @@ public sealed class ClientWatchTests
     }
 
     [Fact]
+    public void Record_IsCorrupt_IsToldAtOnce()
+    {
+        byte[] batch = Orders.Batch();
+        batch[^1] ^= 1;
+
+        _cluster.As("shop").Produce(batch).Await();
+
+        Assert.Contains("CORRUPT_MESSAGE", Assert.Single(_cluster.LinesOf("shop")));
+    }
+
+    [Fact]
     public void Error_IsWorthARetry_IsNewsOnlyWhenItLasts()
     {
         ManualConnection wrongNode = _cluster.As("moved", node: 2), noPartition = _cluster.As("lost");

@@ -35,7 +35,7 @@ public sealed class GroupStoryTests
         Assert.Equal(ErrorCode.None, waiting.Await().ErrorCode);
         Assert.Matches(
             @"^group billing: rebalanced to 2 members in 20(\.\d)? s, 20 s of it for one: two joined "
-            + @"\(its reason: ""need to re-join""\) \[client 'two' of User:bob at 127.0.0.1]$",
+            + @"\(reason: ""need to re-join""\) \[client 'two' of User:bob at 127.0.0.1]$",
             Rebalances[^1].Line());
         Assert.Equal(2, _cluster.Nodes[_node].Rebalances.Of("classic"));
     }
@@ -60,6 +60,19 @@ public sealed class GroupStoryTests
         Assert.Equal([GroupCauses.Joined, cause], _cluster.Events(EventKinds.Group).Select(told => told.Cause));
         Assert.Equal(
             ("became empty", cause, "User:bob"), (Rebalances[^1].What, Rebalances[^1].Cause, Rebalances[^1].User));
+    }
+
+    [Fact]
+    public void Classic_AToolRemovesAMember_IsTheAuthor()
+    {
+        JoinGroupResponse joined = Join(_cluster.As("one", _node)).Await();
+
+        _cluster.As("ops", _node).Call(
+            new LeaveGroupRequest { GroupId = Id, Members = [new() { MemberId = joined.MemberId, Reason = "kick" }] });
+
+        Assert.Equal(
+            ["group billing: one was removed at the request of another client (reason: \"kick\")"],
+            _cluster.LinesOf("ops"));
     }
 
     [Fact]

@@ -33,7 +33,7 @@ const ago = ms => `${duration(Math.max(1, Math.round((Date.now() - ms) / 1000)) 
 
 /** @param {NodeEvent} event */
 const storyOf = ({ what, why, count }) =>
-  `${what}${why ? `: ${why}` : ''}${count > 1 ? ` (the last of ${exact(count)} like it in a minute)` : ''}`;
+  `${what}${why ? `: ${why}` : ''}${count > 1 ? ` (the last of ${exact(count)} like it)` : ''}`;
 
 /** @param {{ user: string | null, host: string | null }} author */
 const originOf = ({ user, host }) => [user, host].filter(Boolean).join(' at ');
@@ -45,7 +45,7 @@ const missing = (nodes, things) => h('div', nodes.filter(node => node.problem)
 /** @param {NodeEvent} event */
 function subjectOf({ subject, topic, group }) {
   if (group !== null && subject === `group ${group}`) return link(url`#/groups/${group}`, subject);
-  return topic !== null && subject === `topic ${topic}` ? link(url`#/topics/${topic}/story`, subject) : subject;
+  return topic !== null && subject === `topic ${topic}` ? link(url`#/topics/${topic}/events`, subject) : subject;
 }
 
 /** @param {NodeEvent} event */
@@ -121,7 +121,7 @@ export const clientsPage = view => [
 
 /** @type {[string, (event: NodeEvent) => unknown, string?][]} */
 const REBALANCE_COLUMNS = [
-  ['Time', event => dateTime(event.time_ms)],
+  ['Time', event => dateTime(event.time_ms), 'wide'],
   ['Took', event => event.cause ? duration(event.duration_ms) : pill('Not finished', 'warn'), 'num'],
   ['Waited for', event => event.waited_for ?? soft('–'), 'clip.wide'], ['Why', event => event.why, 'wrap.grow'],
 ];

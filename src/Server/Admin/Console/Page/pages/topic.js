@@ -79,12 +79,11 @@ const topicTabs = (view, topic, tab, partition) =>
     Tiering: () => view.lazy(async () => (await import('./tiering.js')).tieringTab(view, topic)),
     Charts: () => seriesSection(view, url`/v1/topics/${topic}/history`, [['Records in', 'records_in', rate],
       ['Size', 'size_bytes', bytes], ['Bytes in', 'bytes_in', byteRate], ['Bytes out', 'bytes_out', byteRate]]),
-    Story: () => [
-      hint('Who has changed this topic, and whom it has refused. The metadata has its leaders and in-sync replicas.'),
-      toolbar(view.filter('Filter the story'), allows('DESCRIBE')
-        && h('a', { href: url`#/topics/${topic}/story` + (view.query.log ? '' : '?log=metadata') },
-          view.query.log ? 'Show the events' : 'Show the metadata')),
-      view.query.log ? recordLog(view, () => loadStory(topic))
-        : view.lazy(async () => (await import('./activity.js')).eventList(view, { topic })),
-    ],
+    Events: () => [hint('Who has changed this topic, and whom it has refused.'),
+      toolbar(view.filter('Filter the events')),
+      view.lazy(async () => (await import('./activity.js')).eventList(view, { topic }))],
+    Story: allows('DESCRIBE') && (() => [
+      hint('The changes of configs, leaders and in-sync replicas that this node remembers, newest first.'),
+      toolbar(view.filter('Filter the story')), recordLog(view, () => loadStory(topic)),
+    ]),
   });

@@ -43,7 +43,7 @@ export function clusterPage(view) {
     h('div.pair',
       section(['Quorum', sampled(now => now.is_quorum_dynamic && actionButton('Add voter', addVoter, 'small'))],
         hint('The voters replicate the metadata log. Their leader is the active controller.'), sampled(quorum)),
-      section('Events', view.panel(loadEvents, loaded => {
+      section(['Events', link('#/events', 'Who did what')], view.panel(loadEvents, loaded => {
         events = [...loaded, ...live.events].sort((a, b) => a.ms - b.ms).slice(-100).reverse();
         return !events.length ? empty('No events yet.') : h('ol.log.short', { tabindex: 0, 'aria-label': 'Events' },
           events.map(event => h('li', h('time', dateTime(event.ms)), h(`span.${event.tone}`, event.text))));

@@ -3,7 +3,8 @@
 #   --quick         only the unit tests and the fast properties
 #   --filter TEXT   only the tests whose full name contains TEXT
 # With an option, it builds only the projects of those tests, without the analyzers.
-# Tests and checks whose program is missing are left out, and named. With CI=true, they fail the run.
+# Tests and checks whose program is missing are left out, and named. With CI=true, the script installs those
+# programs, and one that is still missing fails the run.
 # It shows its progress every 20 seconds, and a failure at once. artifacts/tests has each test's result and duration.
 # The last line is "N passed, N failed, N skipped". The exit code is non-zero if a test failed or none ran.
 set -euo pipefail
@@ -29,7 +30,7 @@ export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 # a spinning thread takes th
 work=$(mktemp -d)
 results=$artifacts/tests
 groups=''
-trap '[ -z "$groups" ] || kill -- $groups 2>/dev/null; rm -rf "$work"' EXIT
+trap '[ -z "$groups" ] || kill -- $groups 2>/dev/null || true; rm -rf "$work"' EXIT
 
 step() { printf '%s  %s\n' "$(date +%H:%M:%S)" "$*"; }
 stage() { step "$1"; echo "$1" >"$work/stage"; }
@@ -49,8 +50,7 @@ check_format() {
 # may_match PROJECT: false if the sources of the project lack a word of the filter.
 may_match() {
   local word
-  [[ $filter =~ ^[A-Za-z0-9_.]+$ ]] || return 0
-  for word in ${filter//./ }; do
+  for word in ${filter//[^A-Za-z0-9_]/ }; do
     grep -rqiF --include='*.cs' --exclude-dir=bin --exclude-dir=obj -e "$word" "tests/$1" || return 1
   done
 }
@@ -82,14 +82,15 @@ choose_tests() {
   fi
 }
 
-# run PART [PREFIX...]: leaves the runner's output and its exit code in $results.
+# run PART [PREFIX...]: leaves the runner's results, its output and its exit code in $results.
 run() {
   local part=$1 name=${1%.*} code=0 selection begun=$SECONDS
   has_part "$part" || return 0
   shift
   choose_tests "$part"
-  KRAFTSHARP_TEST_NOTES=$results/$part.notes "$@" dotnet "tests/$name/bin/Release/$build/KRaftSharp.Tests.$name.dll" \
-    -reporter lines -noColor "${selection[@]}" >>"$results/$part.log" 2>&1 || code=$?
+  KRAFTSHARP_TEST_RESULTS=$results/$part.log KRAFTSHARP_TEST_NOTES=$results/$part.notes "$@" \
+    dotnet "tests/$name/bin/Release/$build/KRaftSharp.Tests.$name.dll" -reporter lines -noColor "${selection[@]}" \
+    >"$results/$part.out" 2>&1 || code=$?
   echo "$code" >"$results/$part.code"
   step "tests/$part, $((SECONDS - begun)) s: $(grep -E '^[0-9]+ passed, ' "$results/$part.log" || echo aborted)"
 }
@@ -172,11 +173,9 @@ if has_part Interop; then
   installing=$!
 fi
 build=net10.0 jobs=()
-if [ -z "$quick$filter" ]; then
-  build_all
-else
-  build_parts
-fi
+if [ -z "$quick$filter" ]; then beside build_all; else beside build_parts; fi
+wait $! || exit 1
+groups=${groups% *} # the compiler server may stay, for the next run
 if [ -n "$installing" ] && ! wait "$installing"; then
   tail -20 "$work/install"
   cat "$work/missing"
@@ -210,7 +209,6 @@ done
 wait "${jobs[@]}" || true
 touch "$work/ended"
 wait "$reporter" || true
-groups=''
 
 passed=0 failed=0 skipped=0
 for part in "${parts[@]}"; do count_results "$results" "$part"; done
@@ -221,6 +219,6 @@ if [ -f "$work/failed-checks" ]; then
   sed 's/^/failed: the check of /' "$work/failed-checks"
   failed=$((failed + $(wc -l <"$work/failed-checks")))
 fi
-[ "$((passed + failed))" -gt 0 ] || echo "no test ran${filter:+: no full name contains '$filter'}"
+[ "$((passed + failed + skipped))" -gt 0 ] || echo "no test ran${filter:+: no full name contains '$filter'}"
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

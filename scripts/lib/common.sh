@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Shared functions. Scripts source this file after set -euo pipefail.
 
+unset CDPATH # with it, cd prints the folder
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 artifacts=${KRAFTSHARP_ARTIFACTS:-$root/artifacts}
 

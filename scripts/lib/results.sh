@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Reads the files PART.log in a folder, to which the test runners write one line for each event (ResultLines in
-# tests/Support). A runner that has ended leaves its exit code in PART.code.
+# tests/Support). A runner that has ended leaves its exit code in PART.code, and what it has printed in PART.out.
 
 # new_failures LOG LINES: prints the failures after the first LINES lines, and sets lines_read.
 new_failures() {
@@ -31,7 +31,7 @@ count_results() {
     echo "FAILED tests/$2: the run was aborted (exit code $code)"
     awk -F'\t' '$1 == "started" { open[$3]++ } $1 ~ /^(passed|failed|skipped)$/ { open[$3]-- }
       END { for (name in open) if (open[name] > 0) print "    still running: " name }' "$log"
-    { grep -vE $'^(started|passed|failed|skipped|detail|progress)\t' "$log" || true; } | tail -20 | sed 's/^/    /'
+    tail -20 "$1/$2.out" 2>/dev/null | awk '{ print "    " $0 }' || true
     failures=$((failures + 1))
   fi
   failed=$((failed + failures))

@@ -6,6 +6,10 @@ namespace KRaftSharp.Tests.Running;
 /// <summary>Registers <see cref="ResultLines"/> as the runner's option <c>-reporter lines</c>.</summary>
 public sealed class LineReporter : IRunnerReporter
 {
+    /// <summary>Names a file for the lines. On the standard output, whatever a test prints could pass for one.
+    /// </summary>
+    private const string FileVariable = "KRAFTSHARP_TEST_RESULTS";
+
     public bool CanBeEnvironmentallyEnabled => false;
 
     public string Description => "one line for each event, for scripts/test.sh";
@@ -17,5 +21,10 @@ public sealed class LineReporter : IRunnerReporter
     public string RunnerSwitch => "lines";
 
     public ValueTask<IRunnerReporterMessageHandler> CreateMessageHandler(
-        IRunnerLogger logger, IMessageSink? diagnosticMessageSink) => new(new ResultLines(logger.LogRaw));
+        IRunnerLogger logger, IMessageSink? diagnosticMessageSink)
+    {
+        string? path = Environment.GetEnvironmentVariable(FileVariable);
+        Environment.SetEnvironmentVariable(FileVariable, null); // a runner that a test starts has results of its own
+        return new(new ResultLines(path is null ? logger.LogRaw : line => File.AppendAllText(path, line + "\n")));
+    }
 }

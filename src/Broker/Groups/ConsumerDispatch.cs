@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Coordination;
-using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups.Classic;
 using KRaftSharp.Broker.Groups.Consumer;
 using KRaftSharp.Broker.Groups.Core;
@@ -59,7 +58,6 @@ internal sealed class ConsumerDispatch(
         }
 
         stories.ExpectConversion();
-        stories.Blame(classic, null, GroupCauses.Joined, "the first member with the consumer protocol joined");
         CoordinatorDecision decision = heartbeats.Heartbeat(
             new ConsumerDraft(upgraded, before: records), request, client, deferred);
         return decision.HasWrites

@@ -1,5 +1,7 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Watching.Changes;
 using KRaftSharp.Client;
 using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol;
@@ -17,6 +19,8 @@ namespace KRaftSharp.Server.Balancing;
 /// <param name="mayChange">Returns false once the caller must make no further change.</param>
 internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool> mayChange) : IBalanceCluster
 {
+    private static readonly Actor Balancer = new(null, null, "balancer");
+
     private const long ReportPollMs = 100;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -91,7 +95,9 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
             throw new OperationCanceledException();
         }
 
+        PendingChanges? pending = node.Watching.Changes.Begin(request, Balancer.Client);
         IApiMessage response = await controller.HandleAsync(new(request.HighestVersion, -1), request);
+        pending?.End(response, Balancer);
         await node.Environment.OtherThread;
 
         // The next step must see this change.

@@ -88,6 +88,12 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
     /// <summary>Begins a rebalance, or adds a cause to the one that runs.</summary>
     public void Begin(Group group)
     {
+        // A conversion writes the present epoch again, before the member that causes it.
+        if (_now is { IsConversion: true, Trigger: null })
+        {
+            return;
+        }
+
         Blame(group, null, GroupCauses.Topics, "the partitions to assign have changed");
         Count(group, isEnd: false);
         if (_open.TryGetValue(group.Id, out Rebalance? running))
@@ -131,6 +137,9 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
 
         timers.Cancel(TimerOf(group.Id));
         Count(group, isEnd: true);
+
+        // Whatever has begun it, the last removal ends it.
+        done = group.MemberCount == 0 && _now.Trigger is { } last ? new Rebalance(last, done.StartMs) : done;
         NodeEvent told = done.EventOf(group, "became empty") with { Cause = done.Trigger.Cause };
         if (group.MemberCount > 0)
         {

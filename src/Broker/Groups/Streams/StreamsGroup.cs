@@ -48,6 +48,10 @@ internal sealed class StreamsGroup(string id) : Group(id)
 
     public override int MemberCount => _members.Count;
 
+    // Also while it is not ready, with an empty assignment.
+    public override bool IsSettled =>
+        Epoch <= TargetEpoch && _members.Values.All(member => member.IsReconciledTo(TargetEpoch));
+
     public override MemberFacts? Awaited => (
         _members.Values.FirstOrDefault(static member => member.State == StreamsMemberState.UnrevokedTasks)
         ?? _members.Values.FirstOrDefault(member => member.Epoch != TargetEpoch)) is { } late

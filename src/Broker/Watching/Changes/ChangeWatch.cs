@@ -37,13 +37,13 @@ internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, Ef
                 Change.Of("cluster"), new("got", "take"), null, $"more items of {request.Key}, which have no events");
         }
 
-        // Tools check a change before they make it, so the check is what gets refused.
-        return new PendingChanges(
-            events, before.Topics, IsCheck(request) ? changes.ConvertAll(one => one with { IsIdle = true }) : changes);
+        return new PendingChanges(events, before.Topics, changes, IsCheck(request));
     }
 
     private static bool IsCheck(IApiMessage request) => request is CreateTopicsRequest { ValidateOnly: true }
         or CreatePartitionsRequest { ValidateOnly: true } or AlterConfigsRequest { ValidateOnly: true }
         or IncrementalAlterConfigsRequest { ValidateOnly: true } or AlterClientQuotasRequest { ValidateOnly: true }
-        or UpdateFeaturesRequest { ValidateOnly: true };
+        or UpdateFeaturesRequest { ValidateOnly: true }
+        || (request is AlterUserScramCredentialsRequest
+            && OwnMessages.UserRemoval.Read(request.UnknownTags) is { IsDryRun: true });
 }

@@ -28,7 +28,7 @@ internal static class ClusterChanges
             IsIdle = true, // the response says which ACLs have matched
         }),
         AlterUserScramCredentialsRequest when OwnMessages.UserRemoval.Read(request.UnknownTags) is { } removal =>
-            removal.IsDryRun ? null : [new(Change.Of($"user {removal.User}"), ChangeVerb.Delete, removal.User)],
+            [new(Change.Of($"user {removal.User}"), ChangeVerb.Delete, removal.User) { IsIdle = true }],
         AlterUserScramCredentialsRequest users =>
         [
             .. users.Upsertions.Select(static one => Password(one.Name, SetPassword, one.Mechanism)),
@@ -46,8 +46,19 @@ internal static class ClusterChanges
         _ => null,
     };
 
-    /// <summary>Returns the ACLs that a deletion has removed.</summary>
-    public static IEnumerable<Change> Removed(DeleteAclsResponse response) =>
+    /// <summary>Returns what a request has removed, where only its response can say so.</summary>
+    /// <param name="about">The object of the request.</param>
+    public static IEnumerable<Change> Removed(IApiMessage? response, NodeEvent about) => response switch
+    {
+        DeleteAclsResponse acls => Removed(acls),
+        AlterUserScramCredentialsResponse when OwnMessages.UserRemoval.Read(response.UnknownTags) is { } found =>
+            found.Mechanisms.Select(static name => $"the password for {name}")
+                .Concat(found.TokenIds.Count > 0 ? [EventText.Count(found.TokenIds.Count, "token")] : [])
+                .Select(text => new Change(about, Remove, null, text)),
+        _ => [],
+    };
+
+    private static IEnumerable<Change> Removed(DeleteAclsResponse response) =>
         from filter in response.FilterResults
         from one in filter.MatchingAcls
         where one.ErrorCode == ErrorCode.None

@@ -136,8 +136,10 @@ internal static class ConfigChanges
             string key = KeyOf((sbyte)Resource.Type, Resource.Name);
             return new Change(_about, ChangeVerb.Alter, key, $"{EventLog.Cut(name)} {detail}")
             {
-                IsIdle = operation is Set or Delete && before == after
-                    && Resource.Type != ConfigResourceType.BrokerLogger,
+                // The balancer keeps its progress in configs. Its reassignments have events of their own.
+                IsIdle = name.StartsWith(BalanceConfigs.RunPrefix, StringComparison.Ordinal)
+                    || (operation is Set or Delete && before == after
+                        && Resource.Type != ConfigResourceType.BrokerLogger),
             };
         }
     }

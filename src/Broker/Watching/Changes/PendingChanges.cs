@@ -8,7 +8,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Watching.Changes;
 
 /// <summary>The changes of one request, which become events when their results are known.</summary>
-internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<Change> asked)
+/// <param name="isCheck">True for a dry run. Tools make one before a change, so its refusal is news.</param>
+internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<Change> asked, bool isCheck)
 {
     private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
 
@@ -18,15 +19,19 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
     /// <summary>The reason of a change that the client has not asked for by itself.</summary>
     public string? Why { get; set; }
 
+    /// <summary>True once a result was news.</summary>
+    public bool HasTold { get; private set; }
+
     /// <summary>Tells the events, and returns the last refusal among them.</summary>
     /// <param name="response">Null if there is none, so that the results are unknown.</param>
     public NodeEvent? End(IApiMessage? response, Actor author, RequestNotes? notes = null)
     {
         Dictionary<(string?, int?), ResponseResult> errors = ErrorsOf(response);
         List<(Change Change, ResponseResult Result)> results = [.. asked.Select(one => (one, ResultOf(one, errors)))];
-        if (response is DeleteAclsResponse removal)
+        if (asked is [var first, ..])
         {
-            results.AddRange(ClusterChanges.Removed(removal).Select(static one => (one, default(ResponseResult))));
+            results.AddRange(
+                ClusterChanges.Removed(response, first.About).Select(static one => (one, default(ResponseResult))));
         }
 
         Dictionary<string, string> sizes = SizesOf(response);
@@ -34,6 +39,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
         foreach (var same in results.Where(IsNews).GroupBy(
             static one => (one.Change.About, one.Change.Verb, one.Result.Error)))
         {
+            HasTold = true;
             (NodeEvent about, ChangeVerb verb, ErrorCode error) = same.Key;
             string[] details = [.. same.Select(static one => one.Change.Detail).OfType<string>()];
             string rest = details.Length > 0 ? $" {EventText.List(details)}" : "";
@@ -51,9 +57,10 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
         return refusal;
     }
 
-    private static bool IsNews((Change Change, ResponseResult Result) one) => one.Result.Error switch
+    private bool IsNews((Change Change, ResponseResult Result) one) => one.Result.Error switch
     {
-        ErrorCode.None => !one.Change.IsIdle,
+        ErrorCode.None => !one.Change.IsIdle && !isCheck,
+        ErrorCode.RequestTimedOut when isCheck => false,
         _ when one.Change.Verb == ConfigChanges.Begin => false,
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.RequestTimedOut
             or ErrorCode.PreferredLeaderNotAvailable or ErrorCode.EligibleLeadersNotAvailable => true,
@@ -118,11 +125,12 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
             return null;
         }
 
+        string check = isCheck ? ", in a check" : "";
         bool isUnknown = result.Error == ErrorCode.RequestTimedOut;
         NodeEvent told = Refusals.Of(about, result.Error, result.Message, notes) with
         {
             Kind = isUnknown ? EventKinds.Change : EventKinds.Refusal,
-            What = isUnknown ? $"was asked to {wish}, and the result is unknown" : $"refused to {wish}",
+            What = isUnknown ? $"was asked to {wish}, and the result is unknown" : $"refused to {wish}{check}",
         };
         events.Add(told, RefusalPace, $"{told.Error} {told.User} {told.Client} {told.Subject} {told.What}");
         return told;

@@ -77,7 +77,7 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
         {
             Kind = EventKinds.Refusal,
             What = $"refused {request}",
-            Why = $"HTTP {refusal.Status}" + (refusal.Status == 403 ? $": {refusal.Message}" : ""),
+            Why = $"HTTP {refusal.Status}" + (refusal.Status is 403 or 404 or 409 or 503 ? $": {refusal.Message}" : ""),
         };
         events.Add(told, RefusalPace, $"{refusal.Status} {Actor.User} {Actor.Host} {request}");
     }

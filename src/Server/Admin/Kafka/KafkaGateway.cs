@@ -79,9 +79,9 @@ internal sealed class KafkaGateway(
         using RpcResult response = await (AdminCaller.CurrentUser is { } user
             ? users.SendAsync(user, channel, request, maxVersion, timeout)
             : channel.SendAsync(request, maxVersion, timeout));
-        if (pending is not null)
+        pending?.End(response.Response, author);
+        if (pending is { HasTold: true })
         {
-            pending.End(response.Response, author);
             HttpChange.Current?.HasTold = true;
         }
 

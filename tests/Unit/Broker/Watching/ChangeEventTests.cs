@@ -104,6 +104,29 @@ public sealed class ChangeEventTests
     }
 
     [Fact]
+    public void User_IsRemovedAgainAndAgain_IsToldOnlyWithWhatWent()
+    {
+        ManualConnection job = Cluster.As(Job);
+        job.Call(new AlterUserScramCredentialsRequest
+        {
+            Upsertions =
+            [
+                new()
+                {
+                    Name = "bob", Mechanism = 1, Iterations = 4096, Salt = new byte[16], SaltedPassword = new byte[32],
+                },
+            ],
+        });
+
+        Array.ForEach(
+            [true, false, false], isDry => job.Call(OwnRequests.UserRemoval(new() { User = "bob", IsDryRun = isDry })));
+
+        Assert.Equal(
+            ["user bob: set the password for SCRAM-SHA-256", "user bob: removed the password for SCRAM-SHA-256"],
+            Cluster.LinesOf(Job));
+    }
+
+    [Fact]
     public void Deletion_WithoutTheRight_NamesUserAndRight()
     {
         _secured.Allow(AclOperation.Describe, AclResourceType.Group, "g");

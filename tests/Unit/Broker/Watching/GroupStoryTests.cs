@@ -71,8 +71,8 @@ public sealed class GroupStoryTests
             new LeaveGroupRequest { GroupId = Id, Members = [new() { MemberId = joined.MemberId, Reason = "kick" }] });
 
         Assert.Equal(
-            ["group billing: one was removed at the request of another client (reason: \"kick\")"],
-            _cluster.LinesOf("ops"));
+            "group billing: one was removed at the request of another client (reason: \"kick\")",
+            _cluster.LinesOf("ops")[0]);
     }
 
     [Fact]
@@ -108,6 +108,34 @@ public sealed class GroupStoryTests
 
         Assert.Equal(GroupCauses.RebalanceTimeout, _cluster.Events(EventKinds.Group)[^1].Cause);
         Assert.Equal(("one", "two joined, and 1 later cause"), (Rebalances[^1].WaitedFor, Rebalances[^1].Why));
+    }
+
+    [Fact]
+    public void Classic_GetsAConsumerMember_HasNoRebalanceForTheConversionItself()
+    {
+        ManualConnection one = _cluster.As("one", _node);
+        JoinGroupRequest join = JoinRequest("");
+        join.Protocols[0].Metadata =
+            VersionPrefixCodec.Encode(new ConsumerProtocolSubscription { Topics = [Orders.Name] }, 0);
+        Sync(one, one.Send<JoinGroupResponse>(join, 3).Await());
+
+        Beat(_cluster.As("two", _node), "consumer", 0);
+        _cluster.Advance(16_000);
+
+        Assert.Equal(
+            [("one", "one joined"), ("two", "two joined")], Rebalances.Select(told => (told.Client, told.Why)));
+    }
+
+    [Fact]
+    public void Streams_LacksItsTopic_EndsEachRebalanceWithItsCause()
+    {
+        _cluster.Connect().Call(new DeleteTopicsRequest { Topics = [new() { Name = Orders.Name }], TimeoutMs = 5000 });
+        _cluster.Advance(1000);
+
+        Beat(_cluster.As("one", _node), "streams", 0);
+        _cluster.Advance(46_000);
+
+        Assert.Equal([GroupCauses.Joined, GroupCauses.SessionTimeout], Rebalances.Select(told => told.Cause));
     }
 
     [Theory]

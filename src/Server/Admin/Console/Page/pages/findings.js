@@ -5,8 +5,8 @@ import { link, note, soft } from '../ui/widgets.js';
 import { healthReasons, reasonText } from '../actions/cluster.js';
 
 /**
- * @typedef {{ status: string, code: string, message: string, examples: string[], details: string[] | undefined, cause?: string }}
- *   Reason
+ * @typedef {{ status: string, code: string, message: string, examples: string[], details: string[] | undefined,
+ *   cause?: string }} Reason
  * @typedef {{ reasons: Reason[], outage?: object, unreachable?: { node: number, cause: string }[] }} Health
  * @typedef {{ id: number, down_since_ms?: number }} Broker
  */

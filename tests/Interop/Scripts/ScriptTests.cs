@@ -18,16 +18,19 @@ public sealed class ScriptTests : IDisposable
         """;
 
     // Replaces the SDK by a script that records its calls, and whose "assembly" is the source file.
+    // The runner prints its results, and writes to descriptor 3 what a test would print.
     private const string FakeSdk = """
         cat >../bin/dotnet <<'SDK'
         #!/usr/bin/env bash
         echo "$*" >>"${0%/*}/calls"
         out=src/Cli/bin/Release/net10.0
         case $1 in
-          build) mkdir -p $out; cp src/code $out/kraftsharp.dll; touch $out/a.json; echo "  Cli -> $out" ;;
+          build)
+            [ ! -f ../killed ] || exit 0
+            mkdir -p $out; cp src/code $out/kraftsharp.dll; touch $out/a.json; echo "  ${2##*/} -> $PWD/$2/bin/a" ;;
           publish) mkdir "$4"; touch "$4/precompile.dll"; sed 's/^/fast /' "$4"/../tool/*.dll >"$4/kraftsharp.dll" ;;
           pack) cp "$2" "${0%/*}/filter" ;;
-          tests/*.dll) . "${0%/*}/runner" ;;
+          tests/*.dll) . "${0%/*}/runner" 3>&1 >>"$KRAFTSHARP_TEST_RESULTS" ;;
           *.dll) cat "$1" ;;
         esac
         SDK
@@ -167,6 +170,12 @@ public sealed class ScriptTests : IDisposable
             $@"printf 'started\t\tA\npassed\t1\tA\nstarted\t\tB\n'; echo Stack overflow. >&2; exit {code}"),
         StringComparison.Ordinal);
 
+    [Fact]
+    public async Task Test_PrintsASummaryAndExits_IsAborted() => Assert.Contains(
+        "aborted (exit code 0)",
+        await RunTestScriptAsync(@"printf 'passed\t1\tA\n'; echo 1 passed, 0 failed, 0 skipped >&3"),
+        StringComparison.Ordinal);
+
     [Theory]
     [InlineData("new.sh", "#!/bin/sh\nls \"$1\"", "^shellcheck: 2 files\ntsc: 0 files\npassed")]
     [InlineData("new.sh", "#!/bin/sh\nls $1", "(?s)new.sh:2.*SC2086.*failed")]
@@ -195,6 +204,14 @@ public sealed class ScriptTests : IDisposable
             scripts/kraftsharp
             echo two >src/code; scripts/kraftsharp
             grep -c ^build ../bin/calls
+            """));
+
+    [Fact]
+    public async Task Tool_AfterAKilledBuild_BuildsAgain() => Assert.Equal(
+        "one\nfailed\ntwo\n", await RunAsync(FakeSdk + """
+            scripts/kraftsharp
+            echo two >src/code; touch ../killed; scripts/kraftsharp || echo failed
+            rm ../killed; scripts/kraftsharp
             """));
 
     [Fact]

@@ -1,5 +1,7 @@
+using System.Net;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -72,6 +74,23 @@ public sealed class LogLevelsTests
 
         Assert.Equal(300 + routine, output.ToString().Count(letter => letter == '\n'));
         Assert.Equal(routine < 300, output.ToString().Contains("Left out 100 lines"));
+    }
+
+    [Fact]
+    public void FailedHttpLogins_InAFlood_AreCounted()
+    {
+        StringWriter output = new();
+        using (LineLoggerFactory factory = new(output, new LogLevels(), new ManualTime()))
+        {
+            ILogger logger = factory.CreateLogger("a");
+            for (int i = 0; i < 300; i++)
+            {
+                AdminLogMessages.LoginFailed(logger, IPAddress.Loopback);
+            }
+        }
+
+        Assert.Equal(LineBurst.MaxLines + 1, output.ToString().Count(letter => letter == '\n'));
+        Assert.Contains("Left out 100 lines", output.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Broker.Events;
 
-/// <summary>How often events with one key are told. Declare it in a static field beside their source.</summary>
+/// <summary>A rate limit for events with one key. Declare it in a static field beside their source.</summary>
 /// <param name="perPeriod">The events of a key that are told in full. The rest becomes one count.</param>
 /// <param name="maxKeys">Clients choose the keys. Beyond this number, events share the key of their error or cause.
 /// </param>

@@ -15,7 +15,7 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Watching;
 
-/// <summary>What a node has seen its clients do: their changes, their errors, and who they are. Thread-safe.</summary>
+/// <summary>A node's record of its clients, their changes and their errors. Thread-safe.</summary>
 /// <param name="mayBeNode">True if the sender has the right of a node.</param>
 internal sealed class NodeWatch(
     int nodeId, EventLog events, Func<MetadataImage> image, EffectiveConfigs configs, TimeProvider time,

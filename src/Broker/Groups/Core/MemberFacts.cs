@@ -1,6 +1,6 @@
 namespace KRaftSharp.Broker.Groups.Core;
 
-/// <summary>What the story of a group says about a member of any protocol.</summary>
+/// <summary>The identity and state of a member of any protocol, for its group's events.</summary>
 /// <param name="Host">The address with a leading slash, as Kafka stores it.</param>
 internal sealed record MemberFacts(string Id, string ClientId, string Host, string? InstanceId = null)
 {

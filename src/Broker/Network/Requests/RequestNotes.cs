@@ -5,7 +5,7 @@ using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>What a handler knows about a refusal, and Kafka's response has no place for. Events show it.</summary>
+/// <summary>The details of a refusal that Kafka's response has no place for. Events show them.</summary>
 internal sealed class RequestNotes
 {
     public Dictionary<TopicPartition, string> Causes => field ??= [];

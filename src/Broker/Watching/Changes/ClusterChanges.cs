@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Events;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 
@@ -67,7 +68,7 @@ internal static class ClusterChanges
             Rule(one.PermissionType, one.Principal, one.Operation, one.Host));
 
     private static Change Password(string user, ChangeVerb verb, sbyte mechanism) =>
-        new(Change.Of($"user {user}"), verb, user, mechanism == 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512");
+        new(Change.Of($"user {user}"), verb, user, ScramAlgorithm.Find(mechanism)?.Name ?? "an unknown mechanism");
 
     private static NodeEvent AclsOf(sbyte resourceType, string? name, sbyte patternType)
     {

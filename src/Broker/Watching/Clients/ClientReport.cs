@@ -2,7 +2,7 @@ using KRaftSharp.Broker.Events;
 
 namespace KRaftSharp.Broker.Watching.Clients;
 
-/// <summary>What is known about the connections with one user, host and client id.</summary>
+/// <summary>A snapshot of the connections with one user, host and client id.</summary>
 /// <param name="User">Null for a reader who may not see it, like <paramref name="Host"/>.</param>
 /// <param name="Software">The library and its version, as the client has named them (KIP-511).</param>
 /// <param name="Connections">0 for a client that has left.</param>

@@ -31,7 +31,7 @@ internal sealed record NodeCursor(int Node, long Id);
 internal sealed record NodeActivity(
     long SinceMs, IReadOnlyList<NodeEvent> Events, IReadOnlyList<ClientReport> Clients);
 
-/// <summary>What a node has contributed to a report.</summary>
+/// <summary>The status of one node in a report.</summary>
 /// <param name="SinceMs">The time from which its history is complete.</param>
 /// <param name="Problem">Why it has contributed nothing, or null.</param>
 internal sealed record ActivitySource(int Node, long? SinceMs, string? Problem);

@@ -8,9 +8,9 @@ namespace KRaftSharp.Server.Admin.Search.Scanning;
 /// <summary>Finds the hits of one round in the batches of one partition. Allocates only for hits.</summary>
 internal sealed class PartitionScan
 {
-    // A batch that decompresses to more than this is read record by record.
     private const string Damaged = "the log is damaged, because the checksum of a batch is wrong";
 
+    // A batch that decompresses to more than this is read record by record.
     private const int MaxDecompressedBytes = 4 << 20;
 
     private readonly ScanOptions _options;

@@ -10,11 +10,22 @@ internal static class DifferentialTester
     // The runs are mostly idle, which allows high parallelism.
     private const int RunsAtATime = 32;
 
+    // A group gets a new assignment at most once a second, and Kafka's heartbeats were recorded within that second.
+    // Behind the requests of many other runs, ours would not be.
+    private const int HeartbeatRunsAtATime = 3;
+
     private const string Recording = "kafka-4.4.0.recording.json.gz";
     private const string ThreeNodesRecording = "kafka-4.4.0-three-nodes.recording.json.gz";
 
     private static readonly string[] Newest =
         Environment.GetEnvironmentVariable("KRAFTSHARP_DIFF_VERSIONS") == "all" ? [] : ["--versions", "latest"];
+
+    private enum Need
+    {
+        Nothing,
+        QuickResponses,
+        WholeNode,
+    }
 
     private static string Folder => Path.Combine(Installed.PeersFolder!, "diff");
 
@@ -22,15 +33,16 @@ internal static class DifferentialTester
     /// at the latest version unless KRAFTSHARP_DIFF_VERSIONS is "all".</summary>
     public static async Task<IReadOnlyList<string>> CompareAsync(OneNode node)
     {
-        (List<string> alone, List<string> others) = Cases();
+        ILookup<Need, string> cases = Cases();
 
         // Run this case first: share-acknowledge-unknown was recorded with the share session that it leaves for the
         // unnamed group.
         await RunAsync(node, Recording, ["share-fetch-errors"], ["--versions", "latest"]);
         return
         [
-            .. await RunAsync(node, Recording, others, []),
-            .. await RunAsync(node, Recording, alone, Newest),
+            .. await RunAsync(node, Recording, cases[Need.Nothing], []),
+            .. await RunAsync(node, Recording, cases[Need.QuickResponses], [], HeartbeatRunsAtATime),
+            .. await RunAsync(node, Recording, cases[Need.WholeNode], Newest),
         ];
     }
 
@@ -38,26 +50,19 @@ internal static class DifferentialTester
     public static Task<IReadOnlyList<string>> CompareAsync(ThreeDefaultNodes cluster) =>
         RunAsync(cluster, ThreeNodesRecording, ["*"], []);
 
-    /// <summary>Returns the case names, split by whether they need exclusive use of the node.</summary>
-    private static (List<string> Alone, List<string> Others) Cases()
-    {
-        List<string> alone = [];
-        List<string> others = [];
-        foreach (string file in Directory.EnumerateFiles(Path.Combine(Folder, "cases"), "*.yaml"))
-        {
-            foreach (string text in ("\n" + File.ReadAllText(file)).Split("\ncase: ").Skip(1))
-            {
-                (text.Contains("\nexclusive: true", StringComparison.Ordinal) ? alone : others).Add(
-                    text[..text.IndexOf('\n')].Trim());
-            }
-        }
+    /// <summary>Returns the case names, by what they need of the node.</summary>
+    private static ILookup<Need, string> Cases() => Directory.EnumerateFiles(Path.Combine(Folder, "cases"), "*.yaml")
+        .SelectMany(file => ("\n" + File.ReadAllText(file)).Split("\ncase: ").Skip(1))
+        .ToLookup(NeedOf, text => text[..text.IndexOf('\n')].Trim());
 
-        return (alone, others);
-    }
+    private static Need NeedOf(string text) =>
+        text.Contains("\nexclusive: true", StringComparison.Ordinal) ? Need.WholeNode
+        : text.Split("GroupHeartbeat: {").Length > 2 ? Need.QuickResponses
+        : Need.Nothing;
 
     /// <returns>The differences.</returns>
     private static async Task<IReadOnlyList<string>> RunAsync(
-        ThreeNodes cluster, string recording, IEnumerable<string> cases, string[] options)
+        ThreeNodes cluster, string recording, IEnumerable<string> cases, string[] options, int jobs = RunsAtATime)
     {
         string report = cluster.PathOf("report.json");
 
@@ -67,7 +72,7 @@ internal static class DifferentialTester
             [
                 "-c", "\"$@\"; [ $? -le 1 ]", "diff", Path.Combine(Folder, "diff.sh"),
                 "--replay", Path.Combine(Folder, recording), "--candidate", cluster.AddressOf(1),
-                "--jobs", $"{RunsAtATime}", "--verbose", "--report", report,
+                "--jobs", $"{jobs}", "--verbose", "--report", report,
                 "--only", string.Join(',', cases), .. options,
             ],
             timeout: TimeSpan.FromMinutes(5));

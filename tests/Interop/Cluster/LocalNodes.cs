@@ -10,6 +10,11 @@ namespace KRaftSharp.Tests.Interop.Cluster;
 public abstract class LocalNodes : IAsyncLifetime
 {
     public const int Count = 3;
+
+    /// <summary>A config line for nodes that share a busy machine. There a healthy node can get no CPU for a second,
+    /// and would be fenced in the middle of a test.</summary>
+    public const string Patience = "kraftsharp.silence.timeout.ms=8000\n";
+
     protected const int PortStep = 3;
 
     // Below the ports of KafkaTestCluster and the ephemeral range.
@@ -98,7 +103,7 @@ public abstract class LocalNodes : IAsyncLifetime
     protected virtual int NodeCount => Count;
 
     /// <summary>Lines of every node's server.properties, in which {id} is the node and {data} the folder.</summary>
-    protected virtual string Configs => QuickGroups;
+    protected virtual string Configs => Patience + QuickGroups;
 
     protected int PortBase => ((IPEndPoint)_claim.LocalEndpoint).Port;
 

@@ -49,15 +49,19 @@ internal static class Shell
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{program} {string.Join(' ', arguments)} did not end: {await errors}");
+            throw new TimeoutException(await DescribeAsync("did not end"));
         }
 
-        Assert.True(
-            process.ExitCode == 0,
-            $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}: {await errors}"
-            + (await output)[^Math.Min(2000, output.Result.Length)..]);
+        Assert.True(process.ExitCode == 0, await DescribeAsync($"ended with {process.ExitCode}"));
         return await output;
+
+        // A command can be a long script, and a CI log may be cut. So the cause comes first.
+        async Task<string> DescribeAsync(string outcome) =>
+            $"{program} {outcome}: {Tail(await errors)}\nIts output: {Tail(await output)}\n"
+            + $"Its arguments: {string.Join(' ', arguments)}";
     }
+
+    private static string Tail(string text) => text[^Math.Min(4000, text.Length)..];
 
     /// <summary>True if the program is on the PATH.</summary>
     public static bool Exists(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")

@@ -22,6 +22,10 @@ internal sealed partial class GuideShell(LocalNodes cluster)
           printf '%s\n' default.api.timeout.ms=60000 >"$KRAFTSHARP_DATA/patient.properties"
           export KRAFTSHARP_COMMAND_CONFIG=$KRAFTSHARP_DATA/patient.properties
         }
+        soon() { # the controller has made the change, but the broker that responds may not know it yet
+          for _ in $(seq 20); do "$@" && return; sleep 0.5; done
+          "$@"
+        }
         green() { until kraftsharp cluster health; do sleep 0.2; done; }
 
         """;
@@ -56,7 +60,8 @@ internal sealed partial class GuideShell(LocalNodes cluster)
         string config = Page("docs/three-machines.md").Blocks("properties")[0]
             .Replace("node.id=1", $"node.id={node}").Replace("//192.0.2.1", $"//192.0.2.{node}")
             .Replace("/var/lib/kraftsharp", Path.Combine(folder, "data"));
-        await File.WriteAllTextAsync(Path.Combine(folder, "server.properties"), OnLoopback(config + lines));
+        await File.WriteAllTextAsync(
+            Path.Combine(folder, "server.properties"), OnLoopback(config + LocalNodes.Patience + lines));
     }
 
     // The cluster has claimed these ports, and uses them only on 127.0.0.1.

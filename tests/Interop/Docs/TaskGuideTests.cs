@@ -22,18 +22,18 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
     {
         string[] steps = [.. GuideShell.Page("docs/brokers.md").Blocks("sh").Select(block => block.TrimEnd())];
         string[] setup = [.. GuideShell.Page("docs/three-machines.md").Blocks("sh").Select(block => block.TrimEnd())];
-        for (int node = 1; node <= 3; node++)
+        string broker = GuideShell.Page("docs/brokers.md").Blocks("properties")[0];
+        for (int node = 1; node <= 4; node++)
         {
-            await _shell.WriteMachineAsync(node, "offsets.topic.num.partitions=8\n");
+            await _shell.WriteMachineAsync(node, $"offsets.topic.num.partitions=8\n{(node == 4 ? broker : "")}");
         }
-
-        await _shell.WriteMachineAsync(4, GuideShell.Page("docs/brokers.md").Blocks("properties")[0]);
 
         string output = await _shell.RunAsync(_shell.OnLoopback($$"""
             export KRAFTSHARP_BOOTSTRAP=192.0.2.1:9092
             patient
             {{setup[0]}}
-            replicas() { kraftsharp cluster describe | grep "^$1" | cut -f6; }
+            is_empty() { [ "$(kraftsharp cluster describe | grep "^$1" | cut -f6)" = 0 ]; }
+            has_offsets() { [[ $(kraftsharp topics describe __consumer_offsets | cut -sf4) == *$1* ]]; }
             for n in 1 2 3; do
               cd "$KRAFTSHARP_DATA/machine$n"
               {{setup[1]}} &>out &
@@ -47,10 +47,10 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
             seq 1000 | kraftsharp produce orders
             kraftsharp consume orders --group readers --from-beginning --max-messages 1
             kraftsharp partitions reassign --internal --brokers 1,2,3 --execute
-            [ "$(replicas 4)" = 0 ]
+            soon is_empty 4
 
             {{steps[1]}}
-            [[ $(kraftsharp topics describe __consumer_offsets | cut -sf4) == *4* ]]
+            soon has_offsets 4
 
             cd ../machine3
             kill -9 ${pids[3]} && wait ${pids[3]} || rm -r data out
@@ -60,7 +60,7 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
             green
 
             {{steps[2]}}
-            [ "$(replicas 4)" = 0 ]
+            soon is_empty 4
             kill ${pids[4]} && wait ${pids[4]}
             {{steps[3]}}
             green

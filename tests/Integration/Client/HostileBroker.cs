@@ -11,7 +11,11 @@ namespace KRaftSharp.Tests.Integration.Client;
 /// or closes the connection.</summary>
 internal sealed class HostileBroker : IAsyncDisposable
 {
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    // Below the ephemeral range, and each only once: a client of another test can still dial a port that the system
+    // gives out again, and would count as a connection.
+    private static int _lastPort = 10_500;
+
+    private readonly TcpListener _listener = Listen();
     private readonly Func<ApiKey, short, int, byte[]?> _respond;
     private readonly Task _serving;
     private readonly List<Socket> _sockets = [];
@@ -28,7 +32,6 @@ internal sealed class HostileBroker : IAsyncDisposable
     public HostileBroker(Func<ApiKey, short, int, byte[]?> response)
     {
         _respond = response;
-        _listener.Start();
         _serving = ServeAsync();
     }
 
@@ -59,6 +62,24 @@ internal sealed class HostileBroker : IAsyncDisposable
         }
 
         await _serving;
+    }
+
+    private static TcpListener Listen()
+    {
+        while (true)
+        {
+            TcpListener listener = new(IPAddress.Loopback, Interlocked.Increment(ref _lastPort));
+            try
+            {
+                listener.Start();
+                return listener;
+            }
+            catch (SocketException error) when (
+                error.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+            {
+                listener.Dispose();
+            }
+        }
     }
 
     private async Task ServeAsync()

@@ -17,6 +17,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
     : IDisposable
 {
     private readonly MirrorLead _lead = new(node, logins, time, logger);
+    private readonly MirrorVerifications _verifications = new(node, logins, time);
 
     /// <inheritdoc cref="MirrorLead.Start"/>
     public void Start() => _lead.Start();
@@ -48,7 +49,8 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
     public async Task<MirrorResult> RunAsync(MirrorCommand command, MirrorCaller caller)
     {
         command = command with { TimeoutMs = Math.Clamp(command.TimeoutMs, 1, MirrorCommand.MaxTimeoutMs) };
-        bool needsLead = command.Action is MirrorAction.Create or MirrorAction.Alter or MirrorAction.Promote;
+        bool needsLead = command.Action
+            is MirrorAction.Create or MirrorAction.Alter or MirrorAction.Promote or MirrorAction.Verify;
         MirrorResult result = await GuardAsync(() => needsLead ? RunAtLeadAsync(command) : RunHereAsync(command));
         if (result is { Change: { } change, Error: not ErrorCode.PolicyViolation } && !command.IsDryRun)
         {
@@ -82,7 +84,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
     private static MirrorResult NoLead() => new(
         ErrorCode.BrokerNotAvailable, "The broker that runs the mirrors does not respond. The command may have run");
 
-    // There, a promotion and the rounds take turns.
+    // There, a promotion and the rounds take turns, and each command of a comparison finds its run.
     private async Task<MirrorResult> RunAtLeadAsync(MirrorCommand command)
     {
         Backoff backoff = new(time, firstMs: 100, maxMs: 500) { TimeoutMs = command.TimeoutMs };
@@ -149,6 +151,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
             MirrorAction.Alter => await new MirrorAlteration(node, logins, _lead, time).RunAsync(mirror, command),
             MirrorAction.Promote =>
                 _lead.SyncOf(mirror) is { } sync ? await Switch().PromoteAsync(sync) : NoLead(),
+            MirrorAction.Verify => await _verifications.ContinueAsync(mirror, command),
             MirrorAction.Failover => await Switch().FailoverAsync(),
             MirrorAction.Delete => await Switch().DeleteAsync(await FindLateWritesAsync(mirror, command)),
             _ => new MirrorResult(ErrorCode.UnsupportedVersion, "This broker does not know the command. Upgrade it"),

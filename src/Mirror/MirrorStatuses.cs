@@ -27,8 +27,8 @@ internal static class MirrorStatuses
         foreach (MirroredTopicStatus copy in copies)
         {
             string?[] reasons = copy.State == MirrorState.Writable
-                ? [copy.Reason, left.GetValueOrDefault($"{node.Image.Topics.ByName.GetValueOrDefault(copy.Topic)}")]
-                : [copy.Reason, blocked.GetValueOrDefault(copy.Topic), configs.GetValueOrDefault(copy.Topic)];
+                ? [copy.Lack, left.GetValueOrDefault($"{node.Image.Topics.ByName.GetValueOrDefault(copy.Topic)}")]
+                : [copy.Reason, copy.Lack, blocked.GetValueOrDefault(copy.Topic), configs.GetValueOrDefault(copy.Topic)];
             string reason = string.Join(". ", reasons.OfType<string>().Select(one => one.TrimEnd('.')));
             bool isAsking =
                 copy is { State: MirrorState.Unreachable } or { State: MirrorState.Mirroring, IsLagKnown: true };

@@ -52,13 +52,13 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
         BackupFiles.ReadIndex(key, await ReadAllAsync(key, cancellation));
 
     /// <summary>Fills a buffer with a part of a data file.</summary>
+    /// <param name="size">The size that the file must have.</param>
     public async Task ReadAsync(
-        string key, DataFile file, int position, Memory<byte> buffer, CancellationToken cancellation)
+        string key, int size, int position, Memory<byte> buffer, CancellationToken cancellation)
     {
         ObjectRead read = await TryReadAsync(key, position, buffer, cancellation)
             ?? throw DamagedFileException.Missing(key);
-        DamagedFileException.ThrowUnless(
-            read.Count == buffer.Length && read.Size == file.Size, key, "its size is wrong");
+        DamagedFileException.ThrowUnless(read.Count == buffer.Length && read.Size == size, key, "its size is wrong");
     }
 
     /// <summary>Returns null if the file is missing.</summary>

@@ -37,7 +37,7 @@ internal sealed class PieceFeed
             int length = file.Pieces.Max(piece => piece.EndPosition) - start;
             byte[] buffer = await _buffers.RentAsync(length, _group.Token);
             Task read = _group.Start(
-                () => _archive.ReadAsync(key, file, start, buffer.AsMemory(0, length), _group.Token));
+                () => _archive.ReadAsync(key, file.Size, start, buffer.AsMemory(0, length), _group.Token));
             List<Task> uses = [];
             foreach (Piece piece in file.Pieces)
             {

@@ -21,8 +21,8 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 
     private KafkaAdmin Admin => link.Admin;
 
-    public async Task<string> ReadClusterIdAsync(CancellationToken cancellation) => (await link.RetryAsync(
-        () => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation)).ClusterId;
+    public async Task<string> ReadClusterIdAsync(CancellationToken cancellation) =>
+        (await DescribeAsync(cancellation)).ClusterId;
 
     public async Task<SourceState> ReadStateAsync(
         TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
@@ -63,6 +63,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
             groups, acls.IsOk ? acls.Value : null, quotas.IsOk ? quotas.Value : null)
         {
             Unsaved = [.. _unsaved.Distinct().Order(StringComparer.Ordinal)],
+            Brokers = [.. (await DescribeAsync(cancellation)).Brokers.Select(broker => $"{broker.Address}")],
         };
 
         static ConfigResource ResourceOf(TopicView topic) => ConfigResource.Topic(topic.Name);
@@ -73,6 +74,14 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
             return [];
         }
     }
+
+    public async Task<HashSet<string>> FindDeletedAsync(
+        IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+    [
+        .. from one in await link.RetryAsync(() => Admin.Topics.DescribeAsync(topics, cancellation), cancellation)
+           where ClusterLink.IsUnknownTopic(one.Value.Error)
+           select one.Key,
+    ];
 
     public async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
         IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation)
@@ -87,8 +96,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     public async Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
-        ClusterDescription cluster =
-            await link.RetryAsync(() => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation);
+        ClusterDescription cluster = await DescribeAsync(cancellation);
         Dictionary<string, TopicView> topics = (await _topics.ListAsync(cancellation)).ToDictionary(one => one.Name);
         HashSet<TopicPartition> wanted = [.. partitions];
         Dictionary<TopicPartition, long> sizes = [];
@@ -135,6 +143,9 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     public Task<FetchedBatches> FetchAsync(
         SourceTopic topic, int partition, long offset, CancellationToken cancellation) =>
         new BatchFetch(link, _topics, topic, partition, offset, cancellation).RunAsync();
+
+    private Task<ClusterDescription> DescribeAsync(CancellationToken cancellation) =>
+        link.RetryAsync(() => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation);
 
     /// <summary>Repeats a call with several items until each has a value, or belongs to a deleted topic.</summary>
     /// <param name="ifRefused">Gives the value of an item that the backup can do without.</param>

@@ -4,6 +4,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
+using Lack = KRaftSharp.Quorum.Metadata.Lack;
 using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 
 namespace KRaftSharp.Backup.Clusters;
@@ -121,7 +122,8 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
     public Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation) =>
         link.RetryAsync(() => ClusterRights.AddAsync(link.Admin, acls, quotas, cancellation), cancellation);
 
-    public abstract Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
+    public abstract Task FinishAsync(
+        string id, IReadOnlyList<NewTopic> topics, ILookup<string, Lack> lacks, CancellationToken cancellation);
 
     /// <inheritdoc cref="BeginAsync"/>
     protected abstract Task CreateMissingAsync(

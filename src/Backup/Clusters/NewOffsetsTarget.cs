@@ -9,6 +9,7 @@ using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
+using Lack = KRaftSharp.Quorum.Metadata.Lack;
 
 namespace KRaftSharp.Backup.Clusters;
 
@@ -123,7 +124,8 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
             cancellation, isWrite: true);
     }
 
-    public override Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
+    public override Task FinishAsync(
+        string id, IReadOnlyList<NewTopic> topics, ILookup<string, Lack> lacks, CancellationToken cancellation)
     {
         Dictionary<ConfigResource, IReadOnlyCollection<ConfigChange>> changes = [];
         foreach (NewTopic topic in topics)

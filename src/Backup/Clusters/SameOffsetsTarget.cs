@@ -5,6 +5,8 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using Lack = KRaftSharp.Quorum.Metadata.Lack;
+using LackList = KRaftSharp.Quorum.Metadata.LackList;
 
 namespace KRaftSharp.Backup.Clusters;
 
@@ -76,7 +78,8 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
             cancellation, isWrite: true);
     }
 
-    public override async Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation)
+    public override async Task FinishAsync(
+        string id, IReadOnlyList<NewTopic> topics, ILookup<string, Lack> lacks, CancellationToken cancellation)
     {
         // Records can have become too old since the run that created their topic.
         foreach (NewTopic topic in topics.Where(
@@ -88,7 +91,9 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
                 cancellation);
         }
 
-        await StepAsync(RestoreRequests.Finish(id), cancellation);
+        IEnumerable<RestoreData.InheritedLacks> inherited =
+            lacks.Select(one => new RestoreData.InheritedLacks { Topic = one.Key, Entries = LackList.Encode(one) });
+        await StepAsync(RestoreRequests.Finish(id, [.. inherited]), cancellation);
     }
 
     private static RestoreResultData ResultOf(BrokerResponse response)

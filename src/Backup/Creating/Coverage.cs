@@ -2,6 +2,8 @@ using KRaftSharp.Backup.Archive;
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Backup.Creating;
 
@@ -57,13 +59,43 @@ internal static class Coverage
         List<string> unmatched = pattern.Unmatched([.. names, .. dropped]);
         unmatched.ForEach(part => warn($"no topic matches '{part}' of --topics, so nothing is saved for it"));
         List<PointLack> lacks = [.. PointLack.Of(point, next: null, point.Time)];
-        lacks.ForEach(lack => warn($"topic {lack.Topic}: {lack.Detail}"));
+
+        // An accepted entry never ends, so it is named once. Each restore names it again.
+        HashSet<PointLack> known = [.. previous is null ? [] : PointLack.Of(previous, next: null, previous.Time)];
+        lacks.FindAll(lack => lack.IsLoss || !known.Contains(lack))
+            .ForEach(lack => warn($"topic {lack.Topic}: {LackText.DetailOf(lack.Lack)}"));
         return point.Summary with
         {
             MissingTopics = dropped.Length + unmatched.Count,
             Unmatched = pattern.Unmatched(names).Count,
             IncompleteTopics = lacks.Where(lack => lack.IsLoss).DistinctBy(lack => lack.Topic).Count(),
         };
+    }
+
+    /// <summary>Returns the <see cref="BackupPoint.Absent"/> of a new point.</summary>
+    public static async Task<PointLack[]?> FindAbsentAsync(
+        BackupPoint point, TopicPattern pattern, BackupPoint? previous, IBackupSource source,
+        CancellationToken cancellation)
+    {
+        PointLack[] absent =
+        [
+            .. (previous?.Topics ?? [])
+                .Select(topic => new PointLack(topic.Name, new(LackKind.Unsaved, TimeMs: previous!.Time)))
+                .Concat(previous?.Absent ?? []).ExceptBy(point.Topics.Select(topic => topic.Name), one => one.Topic),
+        ];
+        if (absent.Length == 0)
+        {
+            return null;
+        }
+
+        // A chosen topic that the cluster hides has probably been deleted together with its ACLs.
+        HashSet<string> deleted = await source.FindDeletedAsync([.. absent.Select(one => one.Topic)], cancellation);
+        return
+        [
+            .. from one in absent
+               where !deleted.Contains(one.Topic)
+               select one with { Lack = one.Lack with { IsAccepted = pattern.Matches(one.Topic) } },
+        ];
     }
 
     /// <summary>Replaces the plans that would continue a file which the store no longer has.</summary>

@@ -17,6 +17,9 @@ internal interface IBackupSource
     /// <param name="known">The groups of an earlier state, which the cluster may no longer list.</param>
     Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation);
 
+    /// <summary>Returns those of the topics that the cluster does not know. One that it hides may exist.</summary>
+    Task<HashSet<string>> FindDeletedAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation);
+
     Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
         IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation);
 
@@ -50,6 +53,9 @@ internal sealed record SourceState(
 {
     /// <inheritdoc cref="BackupPoint.Unsaved"/>
     public string[] Unsaved { get; init; } = [];
+
+    /// <inheritdoc cref="BackupPoint.Brokers"/>
+    public string[] Brokers { get; init; } = [];
 }
 
 /// <param name="Configs">All configs, also those with their default.</param>

@@ -2,6 +2,7 @@ using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Running;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Backup.Creating;
 
@@ -45,7 +46,8 @@ internal sealed class MirrorWait(IBackupSource source, BackupServices services)
             {
                 origins[topic] = new SavedOrigin(
                     one.Mirror, one.Clusters.FirstOrDefault(""), nowMs - one.CompleteAgeMs,
-                    IsBehind: one.CompleteAgeMs > waitedMs - MarginMs, one.Lost, one.MayLackTombstones, one.IsAccepted);
+                    IsBehind: one.Mirror.Length > 0 && one.CompleteAgeMs > waitedMs - MarginMs, one.Lost,
+                    one.MayLackTombstones, one.IsAccepted, one.Lacks.IsEmpty ? null : [.. LackList.Decode(one.Lacks)]);
             }
 
             topics = waitedMs < MaxWaitMs ? [.. found.Keys.Where(topic => origins[topic].IsBehind)] : [];

@@ -15,11 +15,15 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
 {
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>True to continue the backup of a cluster with the same id, which this one replaces.</summary>
+    public bool TakesOver { get; init; }
+
     public async Task<PointSummary> RunAsync(TopicPattern topics, CancellationToken cancellation)
     {
         string clusterId = await source.ReadClusterIdAsync(cancellation);
         PointList points = await ListAsync(cancellation);
         BackupPoint? previous = await ReadNewestAsync(points, cancellation);
+        await (previous is null ? BackupOwner.RequireOwnPlaceAsync(archive, cancellation) : Task.CompletedTask);
         if (previous is not null && previous.Summary.ClusterId != clusterId)
         {
             throw new BackupException(
@@ -33,7 +37,8 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         {
             await archive.WriteAsync(
                 BackupKeys.Started(run), Encoding.UTF8.GetBytes(archive.Services.Process + "\n"), cancellation);
-            point = await new PointRounds(archive, source, run, clusterId).RunAsync(topics, previous, cancellation);
+            point = await new PointRounds(archive, source, run, clusterId) { TakesOver = TakesOver }
+                .RunAsync(topics, previous, cancellation);
             if (!await RunClaim.TryKeepAsync(archive, run, cancellation))
             {
                 throw new OvertakenException("a prune took this run for dead, and has removed its files");

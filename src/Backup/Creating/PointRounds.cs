@@ -16,6 +16,9 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
     private readonly PointPlanner _planner = new(source, archive.Services);
     private readonly Action<string> _warn = archive.Services.Warn;
 
+    /// <inheritdoc cref="PointCreation.TakesOver"/>
+    public bool TakesOver { get; init; }
+
     public async Task<BackupPoint> RunAsync(TopicPattern pattern, BackupPoint? previous, CancellationToken cancellation)
     {
         EarlierFiles files = await EarlierFiles.CheckAsync(archive, previous, cancellation);
@@ -31,6 +34,8 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
             long time = Math.Max(archive.Services.Time.WallClockMs(), (point?.Time ?? 0) + 1);
             Dictionary<string, SavedOrigin> origins = await mirrors.AfterEndsAsync(time, cancellation);
             List<PartitionPlan> plans = await _planner.PlanAsync(state.Topics, ends, point, round > 1, cancellation);
+            BackupOwner owner = new(previous, state.Brokers, TakesOver);
+            owner.Check(plans, archive.Name);
             await copy.RunAsync(
                 round > 1 ? plans : Coverage.Mend(plans, files, _planner.CopiedAgain, _warn), cancellation);
 
@@ -45,6 +50,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
                 }));
             if (isLast)
             {
+                owner.Check(point, archive.Name);
                 long lost = await CountLostAsync(copy, state, pattern, cancellation);
                 PointSummary summary = Coverage.CheckTopics(point, pattern, previous, _warn);
                 WarnOfGroups(point, previous);
@@ -52,6 +58,9 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
                 {
                     Summary = summary with { Lost = lost, UnsavedParts = state.Unsaved.Length },
                     Unsaved = state.Unsaved,
+                    Absent = await Coverage.FindAbsentAsync(point, pattern, previous, source, cancellation),
+                    Brokers = state.Brokers,
+                    Change = owner.FindChange(_warn),
                     Listing = files.ChecksumBefore(point.Number),
                 };
             }

@@ -28,7 +28,9 @@ internal static class BackupFiles
         ThrowUnless(
             All(point.Topics, topic => topic.Partitions.Length > 0 && All(topic.Configs, _ => true)
                 && (topic.Origin?.CompleteUntil ?? 0) is >= 0 and var until && until <= point.Time
+                && All(topic.Origin?.Lacks ?? [], _ => true)
                 && All(topic.Partitions, partition => IsValid(partition, number)))
+            && All(point.Absent ?? [], _ => true) && All(point.Brokers ?? [], _ => true)
             && point.Topics.DistinctBy(topic => topic.Name).Count() == point.Topics.Length,
             key, "a topic is not valid");
         ThrowUnless(

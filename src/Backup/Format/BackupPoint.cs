@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Backup.Format;
 
@@ -24,7 +25,21 @@ internal sealed record BackupPoint(
 
     /// <summary>The groups, schemas, ACLs and quotas that the point lacks, as sentences with the cause.</summary>
     public string[]? Unsaved { get; init; }
+
+    /// <summary>The topics that only earlier points have, unless they are known to be deleted.</summary>
+    public PointLack[]? Absent { get; init; }
+
+    /// <summary>The addresses of the brokers. They tell a cluster from its clone, which has the same ids.</summary>
+    public string[]? Brokers { get; init; }
+
+    /// <summary>The last time that a point was made from other brokers than the one before it, or null.</summary>
+    public BrokerChange? Change { get; init; }
 }
+
+/// <param name="Time">The time of the last point before the change.</param>
+/// <param name="Brokers">The addresses in that point.</param>
+/// <param name="IsFinal">True if those brokers are known not to own the backup, and so may not return to it.</param>
+internal sealed record BrokerChange(long Time, string[] Brokers, bool IsFinal);
 
 /// <param name="Time">Unix milliseconds. It rises with the number.</param>
 /// <param name="Bytes">The size of the batches that this point has added.</param>
@@ -48,7 +63,7 @@ internal sealed record PointSummary(int Number, long Time, string ClusterId, int
 internal sealed record SavedTopic(
     string Name, string Id, int Replicas, SavedConfig[] Configs, SavedPartition[] Partitions)
 {
-    /// <summary>Null unless a mirror was writing the topic, or has left holes in it.</summary>
+    /// <summary>Null unless a mirror was writing the topic, or the topic lacked something.</summary>
     public SavedOrigin? Origin { get; init; }
 
     /// <summary>True if the cleaner can have removed a key's value because of a newer one after the point.</summary>
@@ -58,15 +73,17 @@ internal sealed record SavedTopic(
     public bool LacksConfigs { get; init; }
 }
 
-/// <summary>The state of the mirror that wrote a topic.</summary>
+/// <summary>The state of the mirror that wrote a topic, and the topic's record of what it lacked.</summary>
+/// <param name="Mirror">Empty if there was none.</param>
 /// <param name="ClusterId">The mirror's source.</param>
 /// <param name="CompleteUntil">The time up to which the point has all records of the original.</param>
 /// <param name="IsBehind">True if the mirror did not keep up with the run, so that transactions can be split.</param>
 /// <param name="Lost">The number of offsets that the mirror's source deleted before they were copied.</param>
 /// <param name="IsAccepted">True if an operator has accepted these holes, or has made the topic writable.</param>
+/// <param name="Lacks">The entries that the other members do not tell.</param>
 internal sealed record SavedOrigin(
     string Mirror, string ClusterId, long CompleteUntil, bool IsBehind, long Lost, bool MayLackTombstones,
-    bool IsAccepted = false);
+    bool IsAccepted = false, Lack[]? Lacks = null);
 
 /// <param name="Source">The source as DescribeConfigs numbers it.</param>
 internal sealed record SavedConfig(string Name, string Value, int Source);

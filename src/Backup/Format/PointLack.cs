@@ -1,65 +1,48 @@
+using System.Text.Json.Serialization;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Quorum.Metadata;
+
 namespace KRaftSharp.Backup.Format;
 
-/// <summary>A way in which a saved topic can differ from its original, in words for users.</summary>
-/// <param name="IsLoss">True if records can be missing that the original had at the time.</param>
-internal sealed record PointLack(string Topic, string Detail, string Remedy, bool IsLoss)
+/// <summary>An entry in the record of what a saved topic lacks.</summary>
+internal sealed record PointLack(string Topic, Lack Lack)
 {
+    /// <summary>True if records can be missing that the original had at the time, and nobody has accepted that.
+    /// </summary>
+    [JsonIgnore]
+    public bool IsLoss => !Lack.IsAccepted;
+
+    /// <summary>Returns the entries of the topics that a point has.</summary>
     /// <param name="next">The later point, if the records up to the time continue in it.</param>
     public static IEnumerable<PointLack> Of(BackupPoint point, BackupPoint? next, long until)
     {
         Dictionary<string, SavedTopic> later = (next?.Topics ?? []).ToDictionary(topic => topic.Name);
-        return point.Topics.SelectMany(topic => Of(topic, later.GetValueOrDefault(topic.Name, topic).Origin, until));
+        return
+            from topic in point.Topics
+            from lack in Of(topic, later.GetValueOrDefault(topic.Name, topic).Origin, until)
+            where !lack.HasExpired(index => topic.Partitions.ElementAtOrDefault(index)?.Start)
+            select new PointLack(topic.Name, lack);
     }
 
-    private static IEnumerable<PointLack> Of(SavedTopic topic, SavedOrigin? origin, long until)
+    private static List<Lack> Of(SavedTopic topic, SavedOrigin? origin, long until)
     {
-        if (origin is { IsBehind: true } && origin.CompleteUntil <= until)
+        List<Lack> lacks = [.. (topic.Origin?.Lacks ?? []).Union(origin?.Lacks ?? [])];
+        lacks = lacks.ConvertAll(lack => lack with { IsInherited = true });
+        if (origin is not null)
         {
-            // A mirror that knows no time gives the Unix epoch, by its own clock.
-            DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(origin.CompleteUntil);
-            string since = time.Year > DateTimeOffset.UnixEpoch.Year ? $" from after {time:u}" : "";
-            yield return new(
-                topic.Name,
-                $"its mirror '{origin.Mirror}' was behind, so it can lack records{since}, and parts of transactions",
-                "Choose a restore point at which the mirror was current", IsLoss: true);
+            // The skipped offsets lie before the log start, so the point has all that the topic had.
+            lacks.AddRange(CopyOrigins.HolesOf(origin.Mirror, origin.Lost, origin.MayLackTombstones, origin.IsAccepted)
+                .Select(hole => hole with { IsAccepted = hole.IsAccepted || hole.Kind == LackKind.Skipped }));
+            AddIf(
+                origin.IsBehind && origin.CompleteUntil <= until,
+                new(LackKind.Behind, TimeMs: origin.CompleteUntil, Mirror: origin.Mirror));
         }
 
-        if (origin is { Lost: > 0 })
-        {
-            yield return new(
-                topic.Name, $"its mirror '{origin.Mirror}' has lost {origin.Lost} offset(s) before the log start",
-                "Raise the retention of the mirror's source", IsLoss: false);
-        }
+        AddIf(Array.Exists(topic.Partitions, one => one.MayLackTombstones), new(LackKind.SlowRead, IsAccepted: true));
+        AddIf(topic.LacksConfigs, new(LackKind.Configs, IsAccepted: true));
+        AddIf(topic.MayLackKeys, new(LackKind.Keys));
+        return lacks;
 
-        if (origin is { MayLackTombstones: true })
-        {
-            yield return new(
-                topic.Name, $"its mirror '{origin.Mirror}' may have missed tombstones, so it can have deleted keys",
-                origin.IsAccepted
-                    ? "Delete such keys again"
-                    : "Delete the mirror's topic, so that it is copied again, and add a restore point",
-                IsLoss: !origin.IsAccepted);
-        }
-
-        if (Array.Exists(topic.Partitions, partition => partition.MayLackTombstones))
-        {
-            yield return new(
-                topic.Name, "a copy of it took longer than its delete.retention.ms, so it can have deleted keys",
-                "Raise that config, and begin a new backup", IsLoss: false);
-        }
-
-        if (topic.LacksConfigs)
-        {
-            yield return new(
-                topic.Name, "its configs are not saved, so it is restored without retention and compaction",
-                "Set its configs after the restore", IsLoss: false);
-        }
-
-        if (topic.MayLackKeys)
-        {
-            yield return new(
-                topic.Name, "it was compacted faster than it could be read, so keys can be missing",
-                "Choose another restore point, and give the topic a min.compaction.lag.ms", IsLoss: true);
-        }
+        void AddIf(bool condition, Lack lack) => lacks.AddRange(condition ? [lack] : []);
     }
 }

@@ -2,6 +2,7 @@ using KRaftSharp.Backup.Format;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations.Copying;
+using Lack = KRaftSharp.Quorum.Metadata.Lack;
 
 namespace KRaftSharp.Backup.Restoring;
 
@@ -49,7 +50,9 @@ internal interface IRestoreTarget
     Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation);
 
     /// <summary>Aborts the open transactions, and then makes all topics ordinary ones in one step.</summary>
-    Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation);
+    /// <param name="lacks">The entries that the topics inherit, if the cluster keeps such a record.</param>
+    Task FinishAsync(
+        string id, IReadOnlyList<NewTopic> topics, ILookup<string, Lack> lacks, CancellationToken cancellation);
 }
 
 /// <param name="Topics">The topics without the configs that the cluster refuses.</param>

@@ -1,7 +1,7 @@
-using System.Globalization;
 using KRaftSharp.Backup.Archive;
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Running;
+using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Backup.Restoring;
 
@@ -18,9 +18,8 @@ internal sealed record PointChoice(
     /// <summary>The ways in which the chosen topics can differ from their originals at the time.</summary>
     public IReadOnlyList<PointLack> Lacks { get; private init; } = [];
 
-    /// <summary>Returns a time as <c>--until</c> takes it, to the millisecond.</summary>
-    public static string TextOf(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs)
-        .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    /// <summary>The last change of the cluster's addresses, if the backup still has a point from before it.</summary>
+    public BrokerChange? Change { get; private init; }
 
     public static async Task<PointChoice> FindAsync(
         BackupArchive archive, IRestoreTarget target, RestoreOptions options, CancellationToken cancellation)
@@ -30,7 +29,8 @@ internal sealed record PointChoice(
         if (options.Until is { } until && await points.FindAsync(archive, until, cancellation) is { } found)
         {
             number = found.Time <= until ? found.Number : throw new BackupException(
-                $"{TextOf(until)} is before the first restore point, which is from {TextOf(found.Time)}",
+                $"{PointTime.TextOf(until)} is before the first restore point, which is from "
+                + PointTime.TextOf(found.Time),
                 "'kraftsharp backup list' shows the restore points");
         }
 
@@ -66,10 +66,17 @@ internal sealed record PointChoice(
             BackupPoint? next = between is not null && Array.Exists(at.Topics, topic => topic.Origin is not null)
                 ? await archive.ReadPointAsync(at.Number + 1, cancellation)
                 : null;
-            IEnumerable<PointLack> lacks = PointLack.Of(at, next, options.Until ?? at.Time);
+
+            // A prune can have removed the points that these speak of.
+            long oldest = at.Absent is [_, ..] || at.Change is not null
+                ? (await points.FindAsync(archive, long.MinValue, cancellation))?.Time ?? 0
+                : 0;
+            IEnumerable<PointLack> lacks = PointLack.Of(at, next, options.Until ?? at.Time)
+                .Concat((at.Absent ?? []).Where(one => one.Lack.TimeMs >= oldest));
             return new(id, at, between, own.Count > 0, all.Except(own).ToHashSet())
             {
                 Lacks = [.. lacks.Where(lack => options.Topics.Matches(lack.Topic))],
+                Change = at.Change?.Time >= oldest ? at.Change : null,
             };
         }
     }

@@ -51,16 +51,14 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
     private List<PlanItem> GapsOf()
     {
         BackupPoint point = choice.Point;
-        string earlier = $"For a complete earlier state, use --until {PointChoice.TextOf(point.Time)}";
+        string earlier = $"For a complete earlier state, use --until {PointTime.TextOf(point.Time)}";
         Cut? cut = options.Until > point.Time ? choice.Between : null;
         List<PlanItem> gaps =
         [
             .. options.Gaps,
             .. (point.Unsaved ?? []).Select(part => PlanItem.LeftOut(
                 PlanKinds.Cluster, "", $"in this restore point, {part}", "Check if your applications need them")),
-            .. choice.Lacks.Select(lack => lack.IsLoss
-                ? PlanItem.Lost(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)
-                : PlanItem.LeftOut(PlanKinds.Topic, lack.Topic, lack.Detail, lack.Remedy)),
+            .. choice.Lacks.Select(one => LackText.ItemOf(one.Topic, one.Lack)),
             .. PlanItem.Unmatched(
                 options.Topics, Array.ConvertAll(point.Topics, topic => topic.Name), "Check --topics and --until"),
             .. (cut?.Broken ?? []).Select(topic => new PlanItem(
@@ -75,10 +73,19 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
                 "compaction removed records before the next restore point could save them, so keys can be missing or "
                 + "have an older value", earlier)),
         ];
+        if (choice.Change is { } change)
+        {
+            gaps.Add(PlanItem.LeftOut(
+                PlanKinds.Cluster, "",
+                $"this restore point is from the brokers {string.Join(",", point.Brokers ?? [])}, and the one of "
+                + $"{PointTime.TextOf(change.Time)} is from {string.Join(",", change.Brokers)}",
+                "If a clone has used this backup, choose a restore point of the original with --until"));
+        }
+
         if (options.Until > point.Time && cut is null)
         {
             gaps.Add(PlanItem.LeftOut(
-                PlanKinds.Cluster, "", $"the backup ends at {PointChoice.TextOf(point.Time)}, before --until",
+                PlanKinds.Cluster, "", $"the backup ends at {PointTime.TextOf(point.Time)}, before --until",
                 "If the original still has the later records, add a restore point first"));
         }
 

@@ -23,6 +23,10 @@ internal sealed record RestoreOptions(TopicPattern Topics)
     /// <summary>The known gaps of the archive, with the saved names of the topics.</summary>
     public IReadOnlyList<PlanItem> Gaps { get; init; } = [];
 
+    /// <summary>True if the caller has read all records of the archive, so that the plan need not look for them.
+    /// </summary>
+    public bool HasReadFiles { get; init; }
+
     public string NameOf(string topic) => Renames.GetValueOrDefault(topic, topic);
 
     /// <summary>Returns a name that is the same only for runs that write the same records into the same topics.

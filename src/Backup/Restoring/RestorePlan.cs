@@ -2,6 +2,7 @@ using KRaftSharp.Backup.Format;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations.Copying;
+using Lack = KRaftSharp.Quorum.Metadata.Lack;
 
 namespace KRaftSharp.Backup.Restoring;
 
@@ -12,6 +13,9 @@ internal sealed record RestorePlan(
     string Id, BackupPoint Point, RestoredTopic[] Topics, RestoredRecords Records, bool IsResumed)
 {
     public required CopyPlan Copy { get; init; }
+
+    /// <summary>The entries that the topics inherit, by their new names.</summary>
+    public required ILookup<string, Lack> Lacks { get; init; }
 
     /// <inheritdoc cref="RestoreOptions.AcceptsLoss"/>
     public bool AcceptsLoss { get; init; }

@@ -7,6 +7,7 @@ using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol.Scheduling;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
+using LackKind = KRaftSharp.Quorum.Metadata.LackKind;
 
 namespace KRaftSharp.Backup.Restoring;
 
@@ -26,6 +27,11 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         RestoredPartition[][] partitions = Array.ConvertAll(saved, PartitionsOf);
         RestoredRecords records =
             await RestoredRecords.FindAsync(archive, [.. partitions.SelectMany(all => all)], cut, cancellation);
+        if (!options.HasReadFiles && await records.Files.FindDamageAsync(archive, cancellation) is [var damage, ..])
+        {
+            throw damage;
+        }
+
         SavedGroup[] groups =
         [
             .. point.Groups.Select(group => group with
@@ -66,6 +72,8 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
             AcceptsLoss = options.AcceptsLoss,
             UsesNext = choice.Between is not null,
             Groups = groups,
+            Lacks = choice.Lacks.Where(one => one.Lack.Kind is not (LackKind.Configs or LackKind.Unsaved))
+                .ToLookup(one => options.NameOf(one.Topic), one => one.Lack),
             Quotas = options.RestoresAcls ? point.Quotas ?? [] : [],
         };
     }
@@ -94,6 +102,12 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
             $"the restore point has {Amounts.Of(choice.Point.Topics.Length, "topic")} ({string.Join(", ", known)}"
             + $"{(choice.Point.Topics.Length > MaxNamedTopics ? " and more" : "")}). "
             + "A topic that was deleted is in an earlier restore point: choose it with --until";
+        if (saved.Length == 0 && options.Gaps.Concat(choice.Lacks.Select(one => LackText.ItemOf(one.Topic, one.Lack)))
+            .FirstOrDefault(gap => gap.Kind == PlanKinds.Topic) is { } elsewhere)
+        {
+            throw new BackupException($"topic {elsewhere.Name}: {elsewhere.Detail}", elsewhere.Remedy!);
+        }
+
         if (saved.Length == 0)
         {
             throw new BackupException(

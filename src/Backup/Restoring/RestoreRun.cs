@@ -72,7 +72,7 @@ internal static class RestoreRun
         }
 
         await target.AddRightsAsync([.. plan.Copy.Acls], plan.Quotas, cancellation);
-        await target.FinishAsync(plan.Id, topics, cancellation);
+        await target.FinishAsync(plan.Id, topics, plan.Lacks, cancellation);
         return restored;
     }
 }

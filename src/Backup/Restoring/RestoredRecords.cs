@@ -33,6 +33,8 @@ internal sealed class RestoredRecords
 
     public RestoredPartition[] Partitions { get; }
 
+    public NeededFiles Files { get; } = new();
+
     /// <summary>The number of commit markers that were read as abort markers, by restored topic.</summary>
     public IEnumerable<KeyValuePair<string, int>> AbortedCommits =>
         _turned.Keys.CountBy(marker => marker.Target.Topic).OrderBy(topic => topic.Key, StringComparer.Ordinal);
@@ -55,6 +57,7 @@ internal sealed class RestoredRecords
         while (await walk.NextAsync(0, cancellation) is { } view)
         {
             records._indexes.Add(view.Key);
+            records.Files.Add(view);
             foreach (Piece piece in view.Pieces)
             {
                 RestoredPartition partition = records._partitions[view.PartitionOf(piece)];
@@ -65,6 +68,7 @@ internal sealed class RestoredRecords
 
         if (cut.Next?.Where(records.IsAfterPoint) is { } next)
         {
+            records.Files.Add(next);
             foreach (Piece piece in next.Pieces)
             {
                 records._partitions[next.PartitionOf(piece)].Count(piece);

@@ -1,4 +1,5 @@
 using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Creating;
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Restoring;
 using KRaftSharp.Backup.Running;
@@ -16,12 +17,11 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
 
     /// <summary>Reads and checks all segments of the chosen topics, so that each loss is known before a restore.
     /// </summary>
-    /// <returns>Null if the store has a backup, or no tiered topic.</returns>
+    /// <returns>Null if the store has no tiered topic.</returns>
     public static async Task<TierBackup?> TryOpenAsync(
         BackupArchive store, LayoutOptions layout, RestoreOptions options, CancellationToken cancellation)
     {
-        if ((await store.ListPointsAsync(cancellation)).Keys.Count > 0
-            || await TierContents.ListAsync(store, layout.KeyPrefix, cancellation) is not { Topics: [_, ..] } contents)
+        if (await TierContents.ListAsync(store, layout.KeyPrefix, cancellation) is not { Topics: [_, ..] } contents)
         {
             return null;
         }
@@ -57,6 +57,18 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
             new BackupArchive(new PointView(store.Name, contents.Owner ?? "", Math.Max(time, 0), read), services),
             [.. TierGaps.Of(read, contents.Deleted.Where(options.Topics.Matches))]);
     }
+
+    /// <summary>Names the chosen topics that a place has in tiered storage, beside a backup.</summary>
+    public static async Task<PlanItem[]> FindBesideAsync(
+        BackupArchive store, LayoutOptions layout, RestoreOptions options, CancellationToken cancellation) =>
+        !await BackupOwner.HasTierAsync(store, layout.KeyPrefix, cancellation) ? [] :
+        [
+            .. from topic in (await TierContents.ListAsync(store, layout.KeyPrefix, cancellation)).Topics
+               where options.Topics.Matches(topic.Label)
+               select PlanItem.Lost(
+                   PlanKinds.Topic, topic.Label, "the URL has it in tiered storage, and also has a backup",
+                   "Choose with --from backup or --from tier"),
+        ];
 
     private static StoredTopic[] Choose(TierContents contents, RestoreOptions options, string store)
     {

@@ -1,4 +1,3 @@
-using KRaftSharp.Backup.Restoring;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
@@ -69,7 +68,7 @@ internal static class TierGaps
 
         LogSurvey survey = log.Survey;
         string known = survey.Description is { } described && described.End >= log.End
-            ? $"; there were {described.End - log.End} at {PointChoice.TextOf(described.Time)}"
+            ? $"; there were {described.End - log.End} at {PointTime.TextOf(described.Time)}"
             : "";
         yield return LeftOut(name, $"records from offset {log.End} on were only on the brokers{known}", ProduceAgain);
         if (survey.Description is null)

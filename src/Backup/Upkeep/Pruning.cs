@@ -26,11 +26,13 @@ internal sealed class Pruning
     private readonly List<IGrouping<string, ObjectEntry>> _deadRuns = [];
     private readonly HashSet<(string Name, string Id)> _keptTopics = [];
     private readonly Dictionary<(string Name, string Id), PrunedTopic> _endedTopics = [];
+    private readonly NeededFiles _keptFiles = new();
+    private readonly IndexWalk _newest;
     private readonly int _lastRemoved;
 
     private Pruning(BackupArchive archive, PointList points, List<PointSummary> removed)
     {
-        (_archive, _points, Removed) = (archive, points, removed);
+        (_archive, _points, Removed, _newest) = (archive, points, removed, new IndexWalk(archive));
         _lastRemoved = removed.Count > 0 ? removed[^1].Number : points.Numbers.DefaultIfEmpty(1).Min() - 1;
     }
 
@@ -48,7 +50,7 @@ internal sealed class Pruning
     public long Bytes => _unneeded.Concat(_deadRuns.SelectMany(run => run)).Sum(file => file.Size);
 
     /// <summary>Finds what to remove, and changes nothing.</summary>
-    /// <exception cref="DamagedFileException">A point that stays cannot be read, so its needs are unknown.</exception>
+    /// <exception cref="BackupException">A point that stays cannot be read or restored.</exception>
     public static async Task<Pruning> PlanAsync(BackupArchive archive, long beforeMs, CancellationToken cancellation)
     {
         PointList points = await archive.ListPointsAsync(cancellation);
@@ -60,6 +62,7 @@ internal sealed class Pruning
         };
         List<ObjectEntry> listing = await archive.ListAsync(BackupKeys.Data, cancellation);
         HashSet<string> needed = await plan.FindNeededAsync(listing, cancellation);
+        await (plan.Removed.Count > 0 ? plan.CheckKeptAsync(cancellation) : Task.CompletedTask);
         await plan.FindEndedTopicsAsync(cancellation);
         foreach (IGrouping<string, ObjectEntry> run in listing
             .Where(file => BackupKeys.RunOf(file.Key) is not null).GroupBy(file => BackupKeys.RunOf(file.Key)!))
@@ -167,6 +170,33 @@ internal sealed class Pruning
         return [.. keys.Where((_, i) => isLocked[i])];
     }
 
+    /// <summary>Refuses to leave a topic without a point that can be restored. Damage that a later point has replaced
+    /// is only named, because it would otherwise stop all pruning until its points are too old.</summary>
+    private async Task CheckKeptAsync(CancellationToken cancellation)
+    {
+        if (await _keptFiles.FindDamageAsync(_archive, cancellation) is not [var first, ..] damage)
+        {
+            return;
+        }
+
+        NeededFiles newest = new();
+        while (await _newest.NextAsync(0, cancellation) is { } view)
+        {
+            newest.Add(view);
+        }
+
+        if (damage.Find(one => newest.Contains(one.Key)) is { } needed)
+        {
+            throw new BackupException(
+                $"{needed.Message}, and the newest restore point of a topic needs it; nothing was removed",
+                "take the file from a copy of the backup, or run 'kraftsharp backup create', which saves its "
+                + "partitions again");
+        }
+
+        _archive.Services.Warn($"{first.Message}, so older restore points that stay cannot be restored; "
+            + "'kraftsharp backup verify' names all such files");
+    }
+
     private async Task FindEndedTopicsAsync(CancellationToken cancellation)
     {
         HashSet<string> names = [.. _keptTopics.Select(topic => topic.Name)];
@@ -183,13 +213,14 @@ internal sealed class Pruning
 
     private async Task<HashSet<string>> FindNeededAsync(List<ObjectEntry> listing, CancellationToken cancellation)
     {
-        HashSet<string> needed = [];
+        HashSet<string> needed = [], names = [];
         IndexWalk walk = new(_archive, listing);
         int[] kept = [.. _points.Numbers.Where(number => number > _lastRemoved).Reverse()];
         FilesAhead files = new(_archive, kept.Select(BackupKeys.Point));
         foreach (int number in kept)
         {
             BackupPoint point = await files.ReadPointAsync(number, cancellation);
+            _newest.Add(point with { Topics = Array.FindAll(point.Topics, one => names.Add(one.Name)) });
             _keptTopics.UnionWith(point.Topics.Select(topic => (topic.Name, topic.Id)));
             if (!_points.Keys.Contains(BackupKeys.Summary(number)))
             {
@@ -208,6 +239,7 @@ internal sealed class Pruning
             while (await walk.NextAsync(minNumber, cancellation) is { } view)
             {
                 needed.UnionWith(view.Index.Files.Select(view.KeyOf).Append(view.Key));
+                _keptFiles.Add(view);
             }
         }
     }

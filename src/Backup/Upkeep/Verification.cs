@@ -121,7 +121,7 @@ internal sealed class Verification
 
     private async Task CheckFileAsync(string key, DataFile file, byte[] buffer, CancellationToken cancellation)
     {
-        await _archive.ReadAsync(key, file, 0, buffer.AsMemory(0, file.Size), cancellation);
+        await _archive.ReadAsync(key, file.Size, 0, buffer.AsMemory(0, file.Size), cancellation);
         DamagedFileException.ThrowUnless(
             Crc32C.Compute(buffer.AsSpan(0, file.Size)) == file.Checksum, key, "its checksum is wrong");
         foreach (Piece piece in file.Pieces)

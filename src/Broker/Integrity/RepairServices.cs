@@ -11,4 +11,8 @@ namespace KRaftSharp.Broker.Integrity;
 /// <param name="OnStorageError">Takes a failed log directory offline. Any other error ends the node.</param>
 internal sealed record RepairServices(
     ReplicaManager Replicas, LogManager Logs, BrokerRequests Brokers, Func<Partition, Task<bool>> WithdrawAsync,
-    Action<Exception> OnStorageError, DigestClient Digests);
+    Action<Exception> OnStorageError, DigestClient Digests)
+{
+    /// <summary>Null on a node without mirrors. It is set before the node starts.</summary>
+    public ITopicOrigins? Origins { get; set; }
+}

@@ -10,7 +10,8 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>The other copies of a replica's records: the other replicas, and the tiered store.</summary>
+/// <summary>The other copies of a replica's records: the other replicas, the tiered store, and a mirror's source.
+/// </summary>
 /// <remarks>It fetches as a consumer does, which followers serve too (KIP-392). So the copy needs neither a new leader
 /// nor one replica that is whole.</remarks>
 internal sealed class RepairSources(Partition partition, RepairServices services, SlicePacer pacer)
@@ -18,6 +19,7 @@ internal sealed class RepairSources(Partition partition, RepairServices services
     private const int StoreTimeoutMs = 10_000;
 
     private readonly ReplicaManager _replicas = services.Replicas;
+    private (RepairSource Source, IDisposable Connection)? _original;
 
     public IEnumerable<RepairSource> In(ReplicaView view)
     {
@@ -30,6 +32,18 @@ internal sealed class RepairSources(Partition partition, RepairServices services
         {
             yield return new RepairSource(RepairSource.Store, IsInSync: false, ReadStoreAsync);
         }
+
+        if ((_original ??= services.Origins?.Open(partition)) is { } original)
+        {
+            yield return original.Source;
+        }
+    }
+
+    /// <summary>Closes the connections of an attempt.</summary>
+    public void Release()
+    {
+        _original?.Connection.Dispose();
+        _original = null;
     }
 
     private async Task<(ErrorCode, ReadOnlyMemory<byte>)> FetchAsync(int broker, long offset)

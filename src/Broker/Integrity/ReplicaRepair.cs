@@ -31,6 +31,7 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
     private volatile DamagedRange[] _tried = [];
     private int _pauseMs = FirstPauseMs;
     private long _nextAttemptMs = long.MinValue;
+    private RepairObstacle? _unnoted;
 
     public bool IsDue => _replicas.Time.MonotonicMs() >= _nextAttemptMs || HasNewDamage || HasJoinedTooEarly;
 
@@ -64,6 +65,10 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
             // The log is unchanged, or has reported its failure. The folder may just have been deleted.
             obstacle = new($"the copy cannot be written: {error.Message}");
         }
+        finally
+        {
+            _sources.Release();
+        }
 
         if (obstacle is not null && obstacle.Reason != _log.Obstacle?.Reason && !pacer.IsStopped)
         {
@@ -81,6 +86,7 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
 
     private async Task<RepairObstacle?> RepairAsync(bool acceptsLoss)
     {
+        _unnoted = null;
         if (acceptsLoss)
         {
             Report(_log.Damage.Where(IsLostEnd).Select(static range => (range.FirstOffset, range.EndOffset)));
@@ -112,6 +118,10 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
     private async Task<RepairObstacle?> RewriteOrRenewAsync(bool acceptsLoss)
     {
         await RewriteAsync(acceptsLoss);
+        if (_unnoted is not null)
+        {
+            return _unnoted;
+        }
 
         // One failure can be chance, and a renewal copies far more.
         bool isStuck = _log.Obstacle is not null && !_repair.AwaitsSource && !acceptsLoss;
@@ -163,7 +173,7 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
         try
         {
             await pacer.NextSliceAsync(0); // leaves the strand
-            if (!await _repair.CopyAsync(pacer))
+            if (!await _repair.CopyAsync(pacer) || !await TryNoteLossAsync())
             {
                 partition.Fitness.SetDamage(null);
             }
@@ -176,6 +186,18 @@ internal sealed class ReplicaRepair(Partition partition, RepairServices services
         {
             _repair.Discard();
         }
+    }
+
+    /// <summary>Stores a loss before it happens, so that no crash leaves a gap that looks like compaction.</summary>
+    private async Task<bool> TryNoteLossAsync()
+    {
+        if (_repair.Lost.Any() && services.Origins is { } origins
+            && await origins.NoteLossAsync(partition, _repair.Lost) is { } reason)
+        {
+            _unnoted = new($"the loss cannot be recorded: {reason}");
+        }
+
+        return _unnoted is null;
     }
 
     private static bool IsLostEnd(DamagedRange range) => range.Kind == DamageKind.LostEnd;

@@ -21,6 +21,8 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     private volatile Partition? _current;
     private Task _loop = Task.CompletedTask;
 
+    public RepairServices Services => services;
+
     public void Start() => _loop = RunAsync();
 
     /// <summary>Lists the damage of some replicas, and begins to give it up if that is asked for. Any thread.</summary>

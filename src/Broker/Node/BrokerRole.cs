@@ -117,7 +117,8 @@ internal sealed class BrokerRole
     public ReplicaManager Replicas => _replicas;
 
     public BrokerServices Services => new(
-        _replicas, _logs, _forwarding, _identity.IncarnationId, _core.Environment.Time, _directories.HandleError);
+        _replicas, _logs, _forwarding, _identity.IncarnationId, _core.Environment.Time, _directories.HandleError,
+        _repairs.Services);
 
     public TopicCreator Creator { get; }
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
@@ -15,4 +16,4 @@ internal sealed record PartServices(NodeCore Core, ControllerChannel UserRequest
 /// <param name="OnStorageError">Takes a failed log directory offline. Any other error ends the node.</param>
 internal sealed record BrokerServices(
     ReplicaManager Replicas, LogManager Logs, ControllerChannel Controller, Uuid IncarnationId, TimeProvider Clock,
-    Action<Exception> OnStorageError);
+    Action<Exception> OnStorageError, RepairServices Repairs);

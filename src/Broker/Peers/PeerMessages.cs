@@ -49,7 +49,12 @@ internal static class PeerMessages
     /// <summary>Builds a fetch that does not wait. Read its response with <see cref="DataOf"/>.</summary>
     public static FetchRequest Fetch(
         TopicImage topic, int partition, long offset, int maxBytes, bool onlyCommitted = false,
-        int leaderEpoch = NoEpoch)
+        int leaderEpoch = NoEpoch) =>
+        Fetch((topic.Name, topic.Id), partition, offset, maxBytes, onlyCommitted, leaderEpoch);
+
+    /// <summary>Builds such a fetch for a topic of any cluster.</summary>
+    public static FetchRequest Fetch(
+        (string Name, Uuid Id) topic, int partition, long offset, int maxBytes, bool onlyCommitted, int leaderEpoch)
     {
         FetchRequest.FetchPartition wanted = new()
         {

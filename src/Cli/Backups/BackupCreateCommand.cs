@@ -24,6 +24,11 @@ internal sealed class BackupCreateCommand
         Description = "Fail if the URL has no backup yet, as on a volume that is not mounted",
     };
 
+    private readonly Option<bool> _takeOver = new("--take-over")
+    {
+        Description = "Continue the backup of a cluster with the same id, which this one replaces",
+    };
+
     private readonly Option<string?> _topics = new("--topics")
     {
         Description = "Only the topics whose whole name matches this regular expression, or a list with commas",
@@ -41,7 +46,8 @@ internal sealed class BackupCreateCommand
         BackupCreateCommand create = new();
         Command command = new("create", "Add a restore point: the new records, and the topics and group offsets of now")
         {
-            create._url, create._topics, create._every, create._metrics, create._existing, create._maxStall,
+            create._url, create._topics, create._every, create._metrics, create._existing, create._takeOver,
+            create._maxStall,
         };
         return command.Run(options, create.RunAsync);
     }
@@ -56,7 +62,7 @@ internal sealed class BackupCreateCommand
         return BackupSession.RunAsync(context, context.Required(_url), createsFolder: true, async session =>
         {
             await using ClusterLink link = session.Connect();
-            PointCreation creation = new(session.Archive, new ClusterSource(link));
+            ClusterSource source = new(link);
             bool hasAdded = false;
             await (every is { } interval ? RepeatAsync(context, interval, AddAsync, cancellation) : AddAsync());
             return 0;
@@ -85,6 +91,10 @@ internal sealed class BackupCreateCommand
                     await Coverage.RequireBackupAsync(session.Archive, way, token);
                 }
 
+                PointCreation creation = new(session.Archive, source)
+                {
+                    TakesOver = context.Value(_takeOver) && !hasAdded,
+                };
                 return await creation.RunAsync(topics, token);
             }
         });

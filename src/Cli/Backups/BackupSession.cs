@@ -2,11 +2,11 @@ using System.CommandLine;
 using KRaftSharp.Backup.Archive;
 using KRaftSharp.Backup.Clusters;
 using KRaftSharp.Backup.Format;
-using KRaftSharp.Backup.Restoring;
 using KRaftSharp.Backup.Running;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Cli.Backups;
@@ -37,7 +37,7 @@ internal sealed class BackupSession
         new("url") { Description = "A folder, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX" };
 
     /// <summary>Shows the time of a point to the millisecond, so that it can be copied into <c>--until</c>.</summary>
-    public static Cell TimeOf(long timeMs) => Cell.Of(timeMs, PointChoice.TextOf(timeMs));
+    public static Cell TimeOf(long timeMs) => Cell.Of(timeMs, PointTime.TextOf(timeMs));
 
     /// <summary>Returns a backup's own failure as one of the tool, or null for any other exception.</summary>
     public static ToolException? Explain(Exception error) => error switch

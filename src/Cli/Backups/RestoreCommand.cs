@@ -1,8 +1,11 @@
 using System.CommandLine;
+using KRaftSharp.Backup.Archive;
 using KRaftSharp.Backup.Clusters;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Restoring;
 using KRaftSharp.Backup.Tier;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
 
@@ -42,16 +45,22 @@ internal sealed class RestoreCommand
         Description = "Restore although the plan names something as lost",
     };
 
+    private readonly Option<string?> _from = new("--from")
+    {
+        Description = "What to restore, if the URL has both a backup and tiered storage",
+    };
+
     private readonly Option<bool> _acls = new("--acls") { Description = "Also add the saved ACLs and quotas" };
     private readonly Option<bool> _execute = new("--execute") { Description = "Apply changes (default: dry run)" };
 
     public static Command Create(ClusterOptions options)
     {
         RestoreCommand restore = new();
+        restore._from.AcceptOnlyFromAmong("backup", "tier");
         Command command = new("restore", "Create topics from a backup or from tiered storage; a dry run by default")
         {
             restore._url, restore._until, restore._topics, restore._renames, restore._newOffsets, restore._acls,
-            restore._layout.Option, restore._acceptLoss, restore._execute,
+            restore._from, restore._layout.Option, restore._acceptLoss, restore._execute,
         };
         return options.AddTo(command).Run(options, restore.RunAsync);
     }
@@ -64,11 +73,8 @@ internal sealed class RestoreCommand
             await using ClusterLink link = session.Connect();
             ClusterTarget target =
                 context.Value(_newOffsets) ? new NewOffsetsTarget(link) : new SameOffsetsTarget(link);
-            TierBackup? tier = await session.Display.DuringAsync(
-                () => TierBackup.TryOpenAsync(session.Archive, _layout.Read(context), options, cancellation));
-            options = options with { Gaps = tier?.Gaps ?? [] };
-            RestorePlan plan =
-                await new RestorePlanner(tier?.Archive ?? session.Archive, target, options).PlanAsync(cancellation);
+            (BackupArchive archive, options) = await OpenAsync(context, session, options, cancellation);
+            RestorePlan plan = await new RestorePlanner(archive, target, options).PlanAsync(cancellation);
             Print(context, session, options, plan);
             plan.ThrowIfRefused();
             if (!context.Value(_execute))
@@ -97,6 +103,30 @@ internal sealed class RestoreCommand
                 + session.Display.Speed(bytes));
             return 0;
         });
+    }
+
+    /// <summary>Returns the backup or the tier at the URL, and the options with what it is known to lack.</summary>
+    private async Task<(BackupArchive, RestoreOptions)> OpenAsync(
+        ToolContext context, BackupSession session, RestoreOptions options, CancellationToken cancellation)
+    {
+        (BackupArchive store, LayoutOptions layout) = (session.Archive, _layout.Read(context));
+        string? from = context.Value(_from);
+        if (from == "backup")
+        {
+            return (store, options);
+        }
+
+        if (from is null && (await store.ListPointsAsync(cancellation)).Keys.Count > 0)
+        {
+            PlanItem[] tiered = await TierBackup.FindBesideAsync(store, layout, options, cancellation);
+            return (store, options with { Gaps = tiered });
+        }
+
+        return await session.Display.DuringAsync(() => TierBackup.TryOpenAsync(store, layout, options, cancellation))
+            is { } tier
+            ? (tier.Archive, options with { Gaps = tier.Gaps, HasReadFiles = true })
+            : throw (from is null ? store.NoPoint() : new BackupException(
+                $"{store.Name} has no topic in tiered storage", "check the URL, and the key prefix in --store-config"));
     }
 
     private RestoreOptions ReadOptions(ToolContext context)
@@ -143,9 +173,9 @@ internal sealed class RestoreCommand
     {
         context.Screen.Show(TopicsOf(plan, context.Screen.IsJson));
         PlanText.Lines(plan.Copy.With(PlanResults.Copied)).ForEach(context.Screen.PrintNote);
-        string point = PointChoice.TextOf(plan.Point.Time);
+        string point = PointTime.TextOf(plan.Point.Time);
         session.Note(plan.UsesNext
-            ? $"records until {PointChoice.TextOf(options.Until!.Value)}; topics and group offsets of the point {point}"
+            ? $"records until {PointTime.TextOf(options.Until!.Value)}; topics and group offsets of the point {point}"
             : $"records, topics and group offsets of the point {point}");
         if (plan.IsResumed)
         {

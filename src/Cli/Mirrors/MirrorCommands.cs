@@ -8,7 +8,7 @@ using KRaftSharp.Protocol.Properties;
 
 namespace KRaftSharp.Cli.Mirrors;
 
-/// <summary><c>mirror</c>: creates, switches and deletes mirrors. A broker does the work.</summary>
+/// <summary><c>mirror</c>: creates, compares, switches and deletes mirrors. A broker does the work.</summary>
 internal static class MirrorCommands
 {
     public static Command Create(ClusterOptions options) =>
@@ -17,6 +17,7 @@ internal static class MirrorCommands
             NewMirror(options),
             MirrorAlterCommand.Create(options),
             MirrorStatusCommand.Create(options),
+            Verify(options),
             Switch(options, MirrorAction.Promote, new("promote", "Copy the last records and group offsets, then make "
                 + "the topics writable. Stop the source's producers first")),
             Switch(options, MirrorAction.Failover, new("failover", "Make the topics writable without the source. "
@@ -74,17 +75,30 @@ internal static class MirrorCommands
         });
     }
 
+    private static Command Verify(ClusterOptions options)
+    {
+        (Argument<string> name, Option<string?> topics) = (NameArgument(), TopicsOption());
+        Command command = new("verify", "Read the copy and its source, and name each range of offsets that differs")
+        {
+            name, topics,
+        };
+        return command.Run(options, (context, cancellation) =>
+            new MirrorVerifyRun(context, context.Required(name), context.Value(topics)).RunAsync(cancellation));
+    }
+
     private static Command Switch(ClusterOptions options, MirrorAction action, Command command)
     {
         (Argument<string> name, Option<string?> topics) = (NameArgument(), TopicsOption());
         Option<bool> dryRun = DryRunOption();
         Option<bool> loss = new("--accept-loss") { Description = "Promote although the plan names something as lost" };
+        Option<bool> verify = new("--verify") { Description = "First compare all records, as 'mirror verify' does" };
         command.Add(name);
         command.Add(topics);
         command.Add(dryRun);
         if (action == MirrorAction.Promote)
         {
             command.Add(loss);
+            command.Add(verify);
         }
 
         return command.Run(options, async (context, cancellation) =>
@@ -95,6 +109,12 @@ internal static class MirrorCommands
                 IsDryRun = context.Value(dryRun),
                 AcceptsLoss = action == MirrorAction.Promote && context.Value(loss),
             };
+            if (action == MirrorAction.Promote && context.Value(verify))
+            {
+                await new MirrorVerifyRun(context, context.Required(name), request.Topics)
+                    .RequireEqualAsync(request.AcceptsLoss, cancellation);
+            }
+
             return await new MirrorChangeRun(context).RunAsync(request, Sentence, cancellation);
 
             string Sentence(ChangedMirror change) =>

@@ -33,6 +33,10 @@ internal static class TopicsDescribeCommand
             context.Screen.Show([.. topics.Select(topic => Describe(
                 topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all), tiers,
                 mirrors[topic.Name].FirstOrDefault()))]);
+            if (context.Outage.Current is null)
+            {
+                await IncompleteTopics.WarnAsync(context, topics.Select(topic => topic.Name), cancellation);
+            }
         });
     }
 

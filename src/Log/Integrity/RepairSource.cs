@@ -2,7 +2,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Log.Integrity;
 
-/// <summary>A replica, or the tiered store, from which a repair can read.</summary>
+/// <summary>A replica, the tiered store or a mirror's source, from which a repair can read.</summary>
 /// <param name="ReadAsync">Reads from an offset on, with the errors of a fetch. The bytes stay valid until the next
 /// call.</param>
 public sealed record RepairSource(
@@ -11,5 +11,13 @@ public sealed record RepairSource(
     /// <summary>The value of <see cref="Broker"/> for the tiered store.</summary>
     public const int Store = -2;
 
-    public string Name => Broker == Store ? "the tiered store" : $"broker {Broker}";
+    /// <summary>The value of <see cref="Broker"/> for the cluster from which a mirror copies the log.</summary>
+    public const int Original = -3;
+
+    public string Name => Broker switch
+    {
+        Store => "the tiered store",
+        Original => "the source of its mirror",
+        _ => $"broker {Broker}",
+    };
 }

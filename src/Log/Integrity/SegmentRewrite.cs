@@ -1,4 +1,5 @@
 using System.Buffers;
+using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
@@ -183,6 +184,17 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
             return false;
         }
 
+        foreach (AbortedTransaction aborted in old.Aborted.Entries)
+        {
+            if (aborted.LastOffset == Offset)
+            {
+                WriteMarker(aborted, slice);
+                return true;
+            }
+
+            next = aborted.LastOffset > Offset ? Math.Min(next, aborted.LastOffset) : next;
+        }
+
         using RecordBatchBuilder empty = new(new RecordBatchOptions
         {
             BaseOffset = Offset,
@@ -193,5 +205,27 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
         Lost.Add((Offset, next));
         Offset = _writtenEnd = next;
         return true;
+    }
+
+    /// <summary>Writes a lost abort marker again, from the index. Without it, a copy of the log would take the
+    /// producer's next marker for the end of this transaction, and could commit its records.</summary>
+    private void WriteMarker(AbortedTransaction aborted, ArrayBufferWriter<byte> slice)
+    {
+        using LogReadResult read = log.ReadChecked(aborted.FirstOffset, 1, long.MaxValue, minOneBatch: true);
+        bool isKnown = RecordBatchView.TryParse(read.Records.Span, out RecordBatchView first)
+            && first.ProducerId == aborted.ProducerId;
+        using RecordBatchBuilder marker = new(new RecordBatchOptions
+        {
+            BaseOffset = Offset,
+            PartitionLeaderEpoch = log.Epochs.EpochOf(Offset),
+            ProducerId = aborted.ProducerId,
+            ProducerEpoch = isKnown ? first.ProducerEpoch : (short)0,
+            IsTransactional = true,
+            IsControl = true,
+        });
+        ControlRecords.AppendEndTxnMarker(
+            marker, isKnown ? first.MaxTimestamp : 0, isCommit: false, coordinatorEpoch: 0);
+        slice.Write(marker.Build().Span);
+        Offset = _writtenEnd = Offset + 1;
     }
 }

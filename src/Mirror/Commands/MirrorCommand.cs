@@ -36,6 +36,9 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
     /// <summary>True if a dry run only makes the plan, and does not wait for the last records.</summary>
     public bool IsPlanOnly { get; init; }
 
+    /// <summary>The number by which the repeated commands of one comparison find it.</summary>
+    public long RunId { get; init; }
+
     internal OwnMessage<byte[], byte[]> Message =>
         Action == MirrorAction.Status ? OwnMessages.MirrorStatus : OwnMessages.MirrorCommand;
 
@@ -51,4 +54,5 @@ internal enum MirrorAction
     Failover,
     Delete,
     Alter,
+    Verify,
 }

@@ -2,11 +2,13 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Mirror.Commands;
 
-/// <summary>The result of a command: an error, a status or a change. An unfinished failover has an error and a
-/// change, and so has a command that its plan refuses.</summary>
+/// <summary>The result of a command: an error, a status, a comparison or a change. An unfinished failover has an
+/// error and a change, and so has a command that its plan refuses.</summary>
 internal sealed record MirrorResult(ErrorCode Error = ErrorCode.None, string? Message = null)
 {
     public List<MirrorStatus>? Mirrors { get; init; }
 
     public ChangedMirror? Change { get; init; }
+
+    public VerifyReport? Verification { get; init; }
 }

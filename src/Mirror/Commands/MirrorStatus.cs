@@ -10,7 +10,7 @@ internal sealed record MirrorStatus(
 
 /// <param name="State">One of <see cref="TopicStates"/>.</param>
 /// <param name="Lag">The offsets of the source that consumers cannot read here yet; -1 if unknown.</param>
-/// <param name="Lost">The offsets that the source deleted before they were copied.</param>
+/// <param name="Lost">The offsets that the source deleted too early, or that were given up.</param>
 /// <param name="Reason">The cause of the state, or a warning.</param>
 /// <param name="LagAgeMs">The time since the copy was last complete.</param>
 /// <param name="Copied">The offsets between the start and the end of the copy.</param>

@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Mirror.Fetching;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Mirror.Writing;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
@@ -77,30 +78,23 @@ internal sealed class MirrorLeaders(MirrorServices services, ReplicaManager repl
     public List<CopyReportData.Report> Describe(Uuid topicId) =>
         [.. LeadersOf(topicId).Select(partition => Describe(partition, inspected: null))];
 
-    /// <summary>Returns null unless the topic is a mirror's, and is not writable or has holes.</summary>
+    /// <summary>Returns null for a topic that lacks nothing, unless a mirror writes it.</summary>
     public CopyOriginData? OriginOf(string topic)
     {
         MetadataImage image = services.Image;
-        if (!image.Topics.ByName.TryGetValue(topic, out Uuid id)
-            || image.Mirrors.Topics.GetValueOrDefault(id) is not { Owner.IsRestore: false } copy
-            || !image.Mirrors.Definitions.TryGetValue(copy.Owner.Name, out MirrorDefinition? mirror))
+        if (!image.Topics.ByName.TryGetValue(topic, out Uuid id))
         {
             return null;
         }
 
-        CopyHoles holes = CopyHoles.Of(image.Mirrors, copy);
-        CopyOriginData origin = new()
+        CopyOriginData origin =
+            new TopicLacks(image.Mirrors, id).ToOrigin(index => replicas.Get(id, index)?.Log.LogStartOffset);
+        if (image.Mirrors.Closed(id) is not { Owner.IsRestore: false } copy
+            || !image.Mirrors.Definitions.TryGetValue(copy.Owner.Name, out MirrorDefinition? mirror))
         {
-            Mirror = mirror.Name,
-            Lost = holes.Lost,
-            MayLackTombstones = holes.MayLackTombstones,
-            IsAccepted = holes.IsAccepted,
-        };
-        if (!copy.IsClosed)
-        {
-            // The topic is the original now, so it has no lag, and may be copied back to its source.
+            // The topic is an original, so it has no lag, and may be copied back to a former source.
             origin.LedPartitions = LeadersOf(id).Count();
-            return holes.IsEmpty ? null : origin;
+            return CopyOrigins.LacksOf(origin).Any() ? origin : null;
         }
 
         origin.Clusters = [.. copy.Upstream.Prepend(mirror.SourceClusterId).Distinct()];

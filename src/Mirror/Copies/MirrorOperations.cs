@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Mirror.Comparing;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -54,13 +55,15 @@ internal sealed class MirrorOperations(MirrorServices services, MirrorLeaders? l
         new Promotion(services.Find(mirror), selects, static () => Task.CompletedTask, services, new(services))
             .RehearseAsync(timeoutMs);
 
+    /// <inheritdoc cref="MirrorComparison.RunAsync"/>
+    public Task CompareAsync(string mirror, Func<string, bool> selects, ComparisonRun run) =>
+        new MirrorComparison(services.Find(mirror), services, run).RunAsync(selects);
+
     /// <inheritdoc cref="Failover.RunAsync"/>
     public Task<SwitchResult> FailoverAsync(string mirror, Func<string, bool> selects, int timeoutMs) =>
         new Failover(new CopyOwner(mirror), services, new(services)).RunAsync(selects, timeoutMs);
 
     private MirroredTopicStatus StatusOf(TopicCopy topic, List<CopyReportData.Report> reports, int missing) =>
-        TopicStatusRules.Of(topic.Topic.Name, topic.Copy, reports, missing) with
-        {
-            Lost = CopyHoles.Of(services.Image.Mirrors, topic.Copy).Lost,
-        };
+        TopicStatusRules.Of(
+            topic.Topic.Name, topic.Copy, new TopicLacks(services.Image.Mirrors, topic.Topic.Id), reports, missing);
 }

@@ -25,6 +25,7 @@ internal sealed class MirrorPart : IBrokerPart
         {
             _leaders = new MirrorLeaders(services, broker.Replicas);
             broker.Replicas.Observe(_leaders);
+            broker.Repairs.Origins = new TopicOrigins(services);
             Serve(core.OwnHandlers, _leaders);
         }
 

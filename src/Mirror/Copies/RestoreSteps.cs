@@ -54,6 +54,12 @@ internal sealed class RestoreSteps(RestoreData request, MirrorLeaders broker)
     {
         await _services.Store.CatchUpAsync(_owner);
         RestoreResultData result = Describe();
+        foreach ((Uuid id, ReadOnlyMemory<byte> lacks) in result.Topics.Join(
+            request.Lacks, topic => topic.Name, one => one.Topic, (topic, one) => (topic.TopicId, one.Entries)))
+        {
+            await _services.Store.InheritAsync(id, LackList.Decode(lacks));
+        }
+
         SwitchResult finished = await new Failover(_owner, _services, new(_services)).RunAsync(_ => true, _timeoutMs);
         return finished.Error is { } error ? throw new MirrorException(ErrorCode.RequestTimedOut, error) : result;
     }

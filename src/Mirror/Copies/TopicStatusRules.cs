@@ -1,4 +1,5 @@
 using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 
@@ -9,20 +10,20 @@ internal static class TopicStatusRules
 {
     private const int UnreachableMs = 15_000;
 
-    private const string TombstoneWarning =
-        "The source compacted records while this topic lagged for longer than delete.retention.ms, so tombstones may "
-        + "be missing and deleted keys may still be here.";
-
-    private const string CopyAgain = " To be sure, delete the topic here; it is copied again.";
-
     /// <param name="missing">The number of partitions without a report.</param>
     public static MirroredTopicStatus Of(
-        string topic, CopiedTopic copy, IReadOnlyList<CopyReportData.Report> reports, int missing)
+        string topic, CopiedTopic copy, TopicLacks lacks, IReadOnlyList<CopyReportData.Report> reports, int missing)
     {
-        MirroredTopicStatus status = new(copy.Owner.Name, topic, MirrorState.Writable);
+        // The skipped offsets have their column.
+        Lack? lack = lacks.Entries.FirstOrDefault(static one => one.Kind != LackKind.Skipped);
+        MirroredTopicStatus status = new(copy.Owner.Name, topic, MirrorState.Writable)
+        {
+            Lost = lacks.Lost,
+            Lack = lack is null ? null : $"The copy is incomplete: {LackText.DetailOf(lack)}.",
+        };
         if (!copy.IsClosed)
         {
-            return status with { Reason = copy.MayLackTombstones ? TombstoneWarning : null };
+            return status;
         }
 
         (MirrorState state, string? reason) = StateOf(copy, reports, missing);
@@ -59,6 +60,6 @@ internal static class TopicStatusRules
 
         string? reason = reports.FirstOrDefault(static report => report.Reason is not null)?.Reason;
         reason ??= missing > 0 ? $"{missing} partition(s) have no leader here that responds." : null;
-        return (MirrorState.Mirroring, reason ?? (copy.MayLackTombstones ? TombstoneWarning + CopyAgain : null));
+        return (MirrorState.Mirroring, reason);
     }
 }

@@ -82,9 +82,9 @@ internal sealed class SourceChannel(
 
     /// <param name="timestamp">The constant for the log start or for the high watermark.</param>
     public async Task<Dictionary<TopicPartition, ListOffsetsResponse.ListOffsetsPartitionResponse>?> ListOffsetsAsync(
-        IEnumerable<SourcePartition> partitions, long timestamp)
+        IEnumerable<SourcePartition> partitions, long timestamp, bool onlyCommitted = false)
     {
-        ListOffsetsRequest request = new() { ReplicaId = Consumer };
+        ListOffsetsRequest request = new() { ReplicaId = Consumer, IsolationLevel = (sbyte)(onlyCommitted ? 1 : 0) };
         foreach (var topic in partitions.GroupBy(one => one.Topic, one => new ListOffsetsRequest.ListOffsetsPartition
         {
             PartitionIndex = one.Index,

@@ -71,6 +71,30 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
     public Task StopAsync(string mirror, Uuid topicId, string reason) =>
         SendAsync(MirrorChange.Stop, new() { Owner = mirror, TopicIds = [topicId], Reason = reason });
 
+    /// <summary>Changes the record of what a topic lacks. A controller of an older release keeps no such record, and
+    /// must not hold up the work that was possible with it.</summary>
+    public async Task ChangeLacksAsync(MirrorChange kind, Uuid topicId, IEnumerable<Lack> lacks)
+    {
+        try
+        {
+            // Unless it is a restore's, an older controller first looks for the mirror of a change.
+            await SendAsync(kind, new() { IsRestore = true, TopicIds = [topicId], Body = LackList.Encode(lacks) });
+        }
+        catch (MirrorException error) when (error.Error == ErrorCode.UnsupportedVersion)
+        {
+            // The command that has found the loss names it too.
+        }
+    }
+
+    /// <summary>Gives a copy the entries of its original, in place of the earlier ones.</summary>
+    public Task InheritAsync(Uuid topicId, IEnumerable<Lack> ofOriginal)
+    {
+        List<Lack> lacks = LackList.Join(ofOriginal.Select(static one => one with { IsInherited = true }));
+        return lacks.SequenceEqual(loader.Current.Mirrors.StoredLacks(topicId).Where(static one => one.IsInherited))
+            ? Task.CompletedTask
+            : ChangeLacksAsync(MirrorChange.SetInherited, topicId, lacks);
+    }
+
     /// <summary>Returns the positions of the partitions that were refused.</summary>
     public async Task<List<int>> RecordAsync(string mirror, List<MirrorChangeData.Progress> partitions) =>
         (await SendAsync(MirrorChange.Progress, new() { Owner = mirror, Partitions = partitions })).Fenced;

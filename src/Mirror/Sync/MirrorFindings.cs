@@ -1,5 +1,4 @@
 using KRaftSharp.Mirror.State;
-using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
 using KRaftSharp.Quorum.Metadata;
 
@@ -15,30 +14,11 @@ internal sealed class MirrorFindings(MetadataImage image, string mirror)
 
     private string Accept => $"run 'kraftsharp mirror alter {mirror} --accept-loss'";
 
-    /// <summary>Returns what a topic has missed. An accepted loss is only left out.</summary>
-    public IEnumerable<PlanItem> HolesOf(string topic, CopiedTopic state)
-    {
-        CopyHoles holes = CopyHoles.Of(image.Mirrors, state);
-        if (holes.Lost > 0)
-        {
-            yield return Item(
-                $"the source deleted {Amounts.Of(holes.Lost, "offset")} before a mirror could copy them",
-                "Only a backup can have them");
-        }
-
-        if (holes.MayLackTombstones)
-        {
-            yield return Item(
-                "tombstones may be missing, so deleted keys may still be here",
-                state.IsClosed
-                    ? "To be sure, delete the topic here before the switch; it is copied again"
-                    : "Delete such keys again");
-        }
-
-        PlanItem Item(string detail, string remedy) => holes.IsAccepted
-            ? PlanItem.LeftOut(PlanKinds.Topic, topic, detail, remedy)
-            : PlanItem.Lost(PlanKinds.Topic, topic, detail, $"{remedy}. To continue as it is, {Accept}");
-    }
+    /// <summary>Returns what a topic lacks. An accepted loss is only left out.</summary>
+    public IEnumerable<PlanItem> HolesOf(string topic, CopiedTopic state) =>
+        from lack in new TopicLacks(image.Mirrors, state.TopicId).Entries
+        let item = LackText.ItemOf(topic, lack)
+        select lack.IsAccepted ? item : item with { Remedy = $"{item.Remedy}. To continue as it is, {Accept}" };
 
     /// <summary>Returns the findings that nobody has accepted.</summary>
     public IEnumerable<string> Open()
@@ -70,10 +50,10 @@ internal sealed class MirrorFindings(MetadataImage image, string mirror)
     {
         IEnumerable<(string, string)> marks =
             from topic in _topics.Own
-            let holes = CopyHoles.Of(image.Mirrors, topic.State)
-            where !holes.IsEmpty
-            select ($"{topic.State.TopicId}", holes.Mark);
-        await new MirrorNotes(image.Mirrors, mirror).ReplaceAsync(store, CopyHoles.AcceptedNote, marks.ToDictionary());
+            let lacks = new TopicLacks(image.Mirrors, topic.State.TopicId)
+            where lacks.Entries.Any()
+            select ($"{topic.State.TopicId}", lacks.Mark);
+        await new MirrorNotes(image.Mirrors, mirror).ReplaceAsync(store, TopicLacks.AcceptedNote, marks.ToDictionary());
         await store.SetNotesAsync(mirror, [new(SharedIdsNote, MirrorsWithSameIds())]);
     }
 

@@ -13,7 +13,7 @@ internal static class PurgeSync
     {
         MetadataImage image = round.Node.Image;
         foreach ((string name, CopiedTopic copy) in new MirroredTopics(image, round.Mirror.Name).Own
-            .Where(topic => topic.State.IsFollowing && CopyHoles.Of(image.Mirrors, topic.State).Lost > 0))
+            .Where(topic => topic.State.IsFollowing && new TopicLacks(image.Mirrors, topic.State.TopicId).Skipped > 0))
         {
             var owners = await round.Local.CommittedAsync(
                 await round.Local.FindCoordinatorsAsync(StreamsTopics.OwnersOf(name)));
@@ -28,7 +28,7 @@ internal static class PurgeSync
                 offsets => skips.All(skip => offsets.GetValueOrDefault(skip.Partition).Offset >= skip.End)))
             {
                 await round.Store.SetNotesAsync(
-                    round.Mirror.Name, [new(CopyHoles.PurgedNote + copy.TopicId, $"{copy.Lost}")]);
+                    round.Mirror.Name, [new(TopicLacks.PurgedNote + copy.TopicId, $"{copy.Lost}")]);
             }
         }
     }

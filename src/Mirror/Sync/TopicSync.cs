@@ -3,6 +3,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
@@ -37,6 +38,7 @@ internal sealed class TopicSync(SyncRound round)
         await AlterAsync(changes);
         await CreateAsync(topics.FindAll(topic => configs.ContainsKey(topic.Name!) && CountHere(topic) == 0), configs);
         await GrowAsync(topics);
+        await InheritLacksAsync(topics);
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Foreign, _foreign);
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Blocked, _blocked);
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Configs, _configNotes);
@@ -60,6 +62,17 @@ internal sealed class TopicSync(SyncRound round)
         if (request.Count > 0)
         {
             yield return request;
+        }
+    }
+
+    private async Task InheritLacksAsync(List<SourceTopic> topics)
+    {
+        foreach (SourceTopic topic in topics)
+        {
+            if (round.Topics.Find(topic.Name!) is { } copy)
+            {
+                await round.Store.InheritAsync(copy.TopicId, LackList.Decode(CopyOrigins.Of(topic)?.Lacks ?? default));
+            }
         }
     }
 

@@ -18,7 +18,11 @@ public static class RestoreRequests
     public static WriteTxnMarkersRequest Append(string restoreId, List<RestoreData.Append> appends) =>
         Carry(new() { Step = (sbyte)RestoreStep.Append, RestoreId = restoreId, Appends = appends });
 
-    public static WriteTxnMarkersRequest Finish(string restoreId) => Carry(RestoreStep.Finish, restoreId);
+    public static WriteTxnMarkersRequest Finish(string restoreId) => Finish(restoreId, []);
+
+    /// <param name="lacks">The records of what the saved topics have lacked.</param>
+    public static WriteTxnMarkersRequest Finish(string restoreId, List<RestoreData.InheritedLacks> lacks) =>
+        Carry(new() { Step = (sbyte)RestoreStep.Finish, RestoreId = restoreId, Lacks = lacks });
 
     /// <summary>Returns null if the broker cannot restore.</summary>
     public static RestoreResultData? ResultOf(IApiMessage response) =>

@@ -18,6 +18,9 @@ public static class MirrorKeys
     /// <summary>A topic's shift of producer ids. An older controller would drop it from the topic's own key.</summary>
     public const string Shift = Prefix + "shift.";
 
+    /// <summary>A topic's <see cref="LackList"/>. Any topic can have one, and it outlasts a mirror.</summary>
+    public const string Lacks = Prefix + "lacks.";
+
     /// <summary>The number of bytes whose text fits into a config value.</summary>
     public const int MaxValueBytes = 24_000;
 

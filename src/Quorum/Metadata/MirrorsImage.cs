@@ -48,6 +48,11 @@ public sealed record MirrorsImage
     public CopiedPartitionData? Partition(Uuid topicId, int index) =>
         MirrorKeys.Decode(Values.GetValueOrDefault(MirrorKeys.Partition(topicId, index)), new CopiedPartitionData());
 
+    /// <summary>Returns the entries that are stored with a topic, besides those in its <see cref="CopiedTopic"/>.
+    /// </summary>
+    public List<Lack> StoredLacks(Uuid topicId) =>
+        LackList.Decode(MirrorKeys.BytesOf(Values.GetValueOrDefault(MirrorKeys.Lacks + topicId, "")));
+
     /// <summary>Returns the number that is added to the producer ids of a copied topic.</summary>
     public long ProducerIdShift(Uuid topicId) =>
         BinaryPrimitives.TryReadInt64BigEndian(

@@ -86,6 +86,12 @@ public sealed class MigrationTests : IAsyncLifetime
         await _source.CreateTopicAsync("late");
         await CommitAsync(_there, "stays", 14);
         await _tool.RefusesAsync("promote old --timeout-ms 60000", "lost: topic taken", "--accept-loss");
+        ToolRun compared = await _tool.RunAsync("verify old --timeout-ms 60000");
+        Assert.Equal(1, compared.Code);
+        Assert.StartsWith("taken\t", compared.Output);
+        Assert.Contains("equals its source", (await _tool.DoAsync("verify old --topics orders")).Error);
+        await _tool.RefusesAsync("verify old --topics orders,oders --timeout-ms 60000", "matches no topic");
+        await _tool.RefusesAsync("promote old --verify --timeout-ms 60000", "missing: topic taken", "no topic was");
         await _tool.RefusesAsync("status old --watch --timeout-ms 60000", "incomplete");
         ToolRun promoted = await _tool.DoAsync("promote old --accept-loss");
 
@@ -96,6 +102,7 @@ public sealed class MigrationTests : IAsyncLifetime
         Assert.Equal(await _source.ReadAllAsync("orders"), await _ours.ReadAllAsync("orders"));
         await RegisterAsync(_ours, "first", HttpStatusCode.OK, "\"id\":1");
         await RegisterAsync(_ours, "second", HttpStatusCode.OK, "\"id\":2");
+        await _tool.DoAsync("verify old --topics orders");
         await _tool.DoAsync("delete old");
         await Wait.UntilAsync(async () => (await _tool.RunAsync("status old")).Code == 1);
         await _ours.ProduceAsync("orders", null, "here");

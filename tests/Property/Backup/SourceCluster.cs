@@ -32,6 +32,8 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
     /// <summary>False for a cluster that tells neither topic ids nor the ends of epochs, as Kafka 2.1.</summary>
     public bool HasIds { get; set; } = true;
 
+    public string[] Brokers { get; set; } = [];
+
     /// <summary>The topics that a mirror writes.</summary>
     public Dictionary<string, CopyOriginData> Origins { get; } = [];
 
@@ -55,14 +57,20 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
         (SeenOffsets, _endReads) = ([.. Load.Offsets.Values], 0);
         _earlierEnds = new(_pointEnds);
         SeenLogs.Clear();
-        SourceTopic[] listed = [.. Load.Topics.Select(topic => new SourceTopic(
+        SourceTopic[] listed = [.. Load.Topics.Where(one => topics.Matches(one.Key)).Select(topic => new SourceTopic(
             topic.Key, HasIds ? topic.Value.Id : Uuid.Zero, topic.Value.Logs.Count, 1,
             ConfigsOf(topic.Value.Logs[0])))];
         Load.Run(random.Below(3), isDuringRun: true);
         return Task.FromResult(new SourceState(
             listed, [new("readers", SeenOffsets)], [new(2, "plain", 3, "User:alice", "*", 3, 3)],
-            [new(new() { ["user"] = null }, "producer_byte_rate", 1024.5)]));
+            [new(new() { ["user"] = null }, "producer_byte_rate", 1024.5)])
+        {
+            Brokers = Brokers,
+        });
     }
+
+    public Task<HashSet<string>> FindDeletedAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+        Task.FromResult(topics.Except(Load.Topics.Keys).ToHashSet());
 
     public Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
         IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation)

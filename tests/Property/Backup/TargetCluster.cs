@@ -5,6 +5,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol.Records;
+using Lack = KRaftSharp.Quorum.Metadata.Lack;
 
 namespace KRaftSharp.Tests.Property.Backup;
 
@@ -158,7 +159,8 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
     public Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation) =>
         ChangeAsync(() => Rights = (acls, quotas));
 
-    public Task FinishAsync(string id, IReadOnlyList<NewTopic> topics, CancellationToken cancellation) =>
+    public Task FinishAsync(
+        string id, IReadOnlyList<NewTopic> topics, ILookup<string, Lack> lacks, CancellationToken cancellation) =>
         ChangeAsync(() => topics.ToList().ForEach(topic => _owners[topic.Name] = null));
 
     /// <summary>Returns all that a client could see, as text.</summary>

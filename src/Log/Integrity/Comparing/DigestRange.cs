@@ -12,6 +12,9 @@ public sealed record DigestRange(long From, long To, int Parts)
 
     public int PartOf(long offset) => (int)((offset - From) / Width);
 
+    /// <summary>Returns the first offset of a part, or the end of the range.</summary>
+    public long StartOf(int part) => Math.Min(To, From + (part * Width));
+
     /// <summary>Returns the offsets from the first to the last part in which two digests differ, or null.</summary>
     public (long First, long End)? Difference(ReadOnlySpan<long> one, ReadOnlySpan<long> other)
     {
@@ -21,6 +24,6 @@ public sealed record DigestRange(long From, long To, int Parts)
             last--;
         }
 
-        return first == Parts ? null : (From + (first * Width), Math.Min(To, From + ((last + 1) * Width)));
+        return first == Parts ? null : (StartOf(first), StartOf(last + 1));
     }
 }

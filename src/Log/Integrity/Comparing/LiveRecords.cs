@@ -1,7 +1,5 @@
-using System.Buffers.Binary;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Segments;
-using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Integrity.Comparing;
@@ -25,7 +23,6 @@ internal sealed class LiveRecords(LogSnapshot snapshot, DigestRange range, long 
             return true;
         }
 
-        Span<byte> hash = stackalloc byte[2 * sizeof(long)];
         using RecordReader records = new(batch) { KeyOnlyAboveBytes = RecordReader.MaxHeldBytes };
         while (records.MoveNext())
         {
@@ -33,8 +30,7 @@ internal sealed class LiveRecords(LogSnapshot snapshot, DigestRange range, long 
             if (record.HasKey && !record.IsKeySkipped && range.Contains(record.Offset))
             {
                 // The low bits hold the part, and the next one tells the value from a deleted key.
-                SipHash.Compute(record.Key, new Uuid(salt, 0), hash);
-                ulong key = BinaryPrimitives.ReadUInt64LittleEndian(hash) | (1UL << 32);
+                ulong key = RecordDigests.OfKey(record.Key, salt);
                 long digest = Digests.Of(record.Offset ^ (long)key, Crc32C.Compute(record.Value)) & ~PartMask;
                 _keys.Put(key, record.HasValue ? digest | (PartMask + 1) | (uint)range.PartOf(record.Offset) : 0);
             }

@@ -19,4 +19,13 @@ public enum MirrorChange : sbyte
 
     /// <summary>Replaces the definition and the login with their next revision.</summary>
     Alter = 11,
+
+    /// <summary>Adds entries to the record of what a topic lacks.</summary>
+    AddLacks = 12,
+
+    /// <summary>Replaces the entries that the last comparison with the source has made.</summary>
+    SetDifferences = 13,
+
+    /// <summary>Replaces the entries that the topic has from its original.</summary>
+    SetInherited = 14,
 }

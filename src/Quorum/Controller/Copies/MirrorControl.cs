@@ -67,6 +67,10 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
         {
             MirrorChange.Create => Create(change, records),
             MirrorChange.Delete => Delete(change.Owner, copies, records),
+            MirrorChange.AddLacks => ChangeLacks(change, static _ => false, records),
+            MirrorChange.SetDifferences =>
+                ChangeLacks(change, static old => old is { Kind: LackKind.Differs, IsInherited: false }, records),
+            MirrorChange.SetInherited => ChangeLacks(change, static old => old.IsInherited, records),
             _ when !change.IsRestore && !Mirrors.Definitions.ContainsKey(change.Owner) =>
                 new(ErrorCode.ResourceNotFound, $"There is no mirror '{change.Owner}'."),
             MirrorChange.Alter => Alter(change, records),
@@ -81,6 +85,28 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
             MirrorChange.Open => copies.Open(),
             _ => new(ErrorCode.UnsupportedVersion, "The active controller does not know this change. Upgrade it."),
         };
+
+    private ApiError ChangeLacks(MirrorChangeData change, Predicate<Lack> isReplaced, List<VersionedRecord> records)
+    {
+        List<Lack> given = LackList.Decode(change.Body);
+        foreach (Uuid topicId in change.TopicIds.Where(state.Image.Topics.ById.ContainsKey))
+        {
+            List<Lack> stored = Mirrors.StoredLacks(topicId);
+            List<Lack> lacks = LackList.Join([.. stored.Where(old => !isReplaced(old)), .. given]);
+            byte[] value = LackList.Encode(lacks);
+            if (value.Length > MirrorKeys.MaxValueBytes)
+            {
+                return Malformed();
+            }
+
+            if (!lacks.SequenceEqual(stored))
+            {
+                records.Add(Record(MirrorKeys.Lacks + topicId, lacks.Count > 0 ? MirrorKeys.Encode(value) : null));
+            }
+        }
+
+        return ApiError.None;
+    }
 
     private ApiError Create(MirrorChangeData change, List<VersionedRecord> records)
     {

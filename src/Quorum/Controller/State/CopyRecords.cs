@@ -10,7 +10,13 @@ internal static class CopyRecords
     /// <summary>Returns the keys that a topic can have besides those of its partitions.</summary>
     public static string[] KeysOf(Uuid topicId) => [MirrorKeys.Topic + topicId, MirrorKeys.Shift + topicId];
 
-    /// <summary>Returns the records that remove all state of a topic.</summary>
+    /// <summary>Returns the records that go with the deletion of a topic.</summary>
+    public static IEnumerable<VersionedRecord> Deletion(MetadataImage image, Uuid topicId) =>
+        image.Mirrors.Values.ContainsKey(MirrorKeys.Lacks + topicId)
+            ? Removal(image, topicId).Append(Record(MirrorKeys.Lacks + topicId, null))
+            : Removal(image, topicId);
+
+    /// <summary>Returns the records that make a copy an ordinary topic.</summary>
     public static IEnumerable<VersionedRecord> Removal(MetadataImage image, Uuid topicId) =>
         image.Mirrors.Topics.ContainsKey(topicId)
             ? KeysOf(topicId).Select(static key => Record(key, null)).Concat(PartitionRemoval(image, topicId))

@@ -39,7 +39,7 @@ internal sealed class TopicDeletion(ControllerState state)
             if (isAllowed)
             {
                 records.Add(new VersionedRecord(new RemoveTopicRecord { TopicId = id }, 0));
-                records.AddRange(CopyRecords.Removal(state.Image, id));
+                records.AddRange(CopyRecords.Deletion(state.Image, id));
             }
         }
 

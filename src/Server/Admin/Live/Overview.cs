@@ -47,6 +47,7 @@ internal sealed class Overview(AdminServices services)
             ResourceHealth.Reasons(samples, quorum).Concat(StoreHealth.Reasons(samples))
                 .Concat(SilenceHealth.Reasons(silent)).Concat(ScanHealth.Reasons(samples))
                 .Concat(MirrorHealth.Reasons(image, samples.SelectMany(sample => sample.MirrorFaults ?? [])))
+                .Concat(RestoreHealth.Reasons(image))
                 .Concat(InternalTopicHealth.Reasons(samples.SelectMany(sample => sample.TopicFaults ?? [])))
                 .Concat(ClockHealth.Reasons(services.Node.WrongClocks))).WithConditions(samples)
             .WithCauses(image, services.Effective);

@@ -1,5 +1,6 @@
 using KRaftSharp.Backup.Creating;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Faults;
@@ -14,6 +15,8 @@ internal sealed class ChainRun
     private const string Complete = "a copy has all records, or a command has named what it lacks";
     private const string Faithful = "a copy shows no record that the original hides";
     private const string Continues = "a group continues in a copy where it was in the original";
+    private const string Calm = "a comparison finds a difference only in a topic that has another cause for one";
+    private const string Damaged = "journal";
     private const int MaxSteps = 3;
     private const int ToolId = 100;
 
@@ -43,6 +46,7 @@ internal sealed class ChainRun
             new("ledger") { IsTiered = true },
             new("clicks") { Expires = true, IsTiered = world.Rng.Below(2) == 0 },
             new("__prices") { IsCompacted = true },
+            .. world.Rng.Below(2) == 0 ? [new(Damaged)] : Array.Empty<OriginalTopic>(),
         ];
         foreach (Fault fault in world.Scenario.Faults)
         {
@@ -102,6 +106,12 @@ internal sealed class ChainRun
     /// <summary>Returns false if a command has refused.</summary>
     private async Task<bool> StepAsync(Step step, ChainSite from, ChainSite to)
     {
+        if (from.ReplicaOf(Damaged) is not null && _client.Rng.Below(2) == 0)
+        {
+            await StopWritersAsync();
+            await from.DamageAsync(_client, Damaged);
+        }
+
         if (step == Step.Standby)
         {
             await _tool.FollowAsync(from, to);
@@ -110,23 +120,31 @@ internal sealed class ChainRun
             return true;
         }
 
-        long? copiedAtMs = step switch
+        (long? copiedAtMs, bool isFinished) = step switch
         {
             Step.Backup => await _tool.BackUpAndRestoreAsync(from, to),
-            Step.Tier => await LoseAndRestoreAsync(from, to),
-            _ => await MigrateAsync(from, to),
+            Step.Tier => (await LoseAndRestoreAsync(from, to), true),
+            _ => (await MigrateAsync(from, to), true),
         };
         if (copiedAtMs is not { } atMs)
         {
             return false;
         }
 
-        // The restore from a tier says that it has no groups.
-        _groupsUntilMs = Math.Min(_groupsUntilMs, step == Step.Tier ? -1 : atMs - (_followers * UsualGroupLagMs));
+        // The restore from a tier says that it has no groups, and an unfinished one has not come to them.
+        bool hasGroups = step != Step.Tier && isFinished;
+        _groupsUntilMs = Math.Min(_groupsUntilMs, !hasGroups ? -1 : atMs - (_followers * UsualGroupLagMs));
         (_completeUntilMs, _followers) = (Math.Min(_completeUntilMs, atMs - (_followers * UsualLagMs)), 0);
         await StopWritersAsync();
-        foreach (OriginalTopic topic in _topics)
+
+        // Nobody has promised anything for an unfinished restore, but the next copy must name it.
+        foreach (OriginalTopic topic in _topics.Where(_ => isFinished))
         {
+            if (to.ReplicaOf(topic.Name) is null && topic.NamedFrom == 0)
+            {
+                topic.Positions.Clear();
+            }
+
             Check(topic, await ChainReader.ReadAsync(_client, to, topic.Name), to);
             CheckGroup(topic, await ChainReader.PositionAsync(_client, to, topic.Group), to);
         }
@@ -137,6 +155,12 @@ internal sealed class ChainRun
     private async Task<long?> MigrateAsync(ChainSite from, ChainSite to)
     {
         await _tool.FollowAsync(from, to);
+        foreach (string topic in _client.Rng.Below(2) == 0 ? await _tool.VerifyAsync(to) : [])
+        {
+            bool hasCause = to.LacksOf(topic).Any(lack => lack.Kind != LackKind.Differs);
+            _world.Violations.Require(hasCause, Calm, () => $"{Story}: {topic} differs");
+        }
+
         await StopWritersAsync();
         long stoppedAtMs = _world.Scheduler.NowMs;
         return await _tool.PromoteAsync(to) ? stoppedAtMs : null;

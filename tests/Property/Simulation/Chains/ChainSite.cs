@@ -1,11 +1,21 @@
+using KRaftSharp.Backup.Clusters;
+using KRaftSharp.Backup.Running;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Log;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Mirror;
 using KRaftSharp.Mirror.Commands;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Protocol.Topics;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
+using KRaftSharp.Tests.Property.Simulation.Damage;
 using KRaftSharp.Tests.Property.Simulation.Mirrors;
 using KRaftSharp.Tests.Property.Simulation.Network;
 using KRaftSharp.Tests.Property.Simulation.World;
@@ -43,6 +53,42 @@ internal sealed class ChainSite
     public MemoryStore Tier { get; }
 
     public Partition? ReplicaOf(string topic) => _machine.Node?.Replicas?.Get(new TopicPartition(topic, 0));
+
+    public Dictionary<KRaftSharp.Client.TopicPartition, long> Ends() => _machine.Partitions.ToDictionary(
+        one => new KRaftSharp.Client.TopicPartition(one.TopicPartition.Topic, one.TopicPartition.Partition),
+        one => one.HighWatermark);
+
+    public IEnumerable<Lack> LacksOf(string topic) =>
+        new TopicLacks(_machine.Image!.Mirrors, _machine.Image.Topics.ByName[topic]).Entries;
+
+    public ClusterLink Connect(SimClient tool, BackupServices services) =>
+        new(new AdminOptions { BootstrapServers = Address }, services, new SimConnector(tool).Runtime);
+
+    /// <summary>Damages a batch of the only replica, and gives it up unless a mirror's source has it.</summary>
+    public async Task DamageAsync(SimClient user, string topic)
+    {
+        if (ReplicaOf(topic)?.Log is not { HighWatermark: > 0 } log)
+        {
+            return;
+        }
+
+        long offset = user.Rng.Below((int)log.HighWatermark);
+        user.Say($"damages offset {offset} of {topic}");
+        using (LogSlice batch = log.Locate(offset, 1, long.MaxValue, minOneBatch: true))
+        {
+            string path = SegmentFiles.Path(log.Directory, batch.SegmentBaseOffset, SegmentFiles.Log);
+            _machine.Disk.IsDamaged = true;
+            FileFaults.Flip(_machine.Disk.Now.Files[path], batch.Position + batch.Length - 1);
+        }
+
+        log.ReadChecked(offset, 1, long.MaxValue, minOneBatch: true).Dispose();
+        AcceptLossData consent = new() { Topic = topic, Partitions = [0], Executes = true };
+        while (ReplicaOf(topic) is not { View.IsLeader: true, Log.Damage: [] })
+        {
+            await user.CallAsync(Id, OwnRequests.AcceptLoss(consent), DescribeLogDirsRequest.HighestVersion);
+            await user.WaitAsync(500, 500);
+        }
+    }
 
     public void Kill() => _machine.KillProcess();
 

@@ -1,12 +1,9 @@
 using KRaftSharp.Backup.Archive;
 using KRaftSharp.Backup.Clusters;
-using KRaftSharp.Backup.Creating;
+using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Restoring;
 using KRaftSharp.Backup.Running;
 using KRaftSharp.Backup.Tier;
-using KRaftSharp.Backup.Upkeep;
-using KRaftSharp.Client.Admin;
-using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Mirror.Commands;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
@@ -22,6 +19,7 @@ internal sealed class ChainTool(SimClient client, Action<string> name)
     private const string Mirror = "upstream";
 
     private static readonly RestoreOptions Everything = new(new TopicPattern(null)) { AcceptsLoss = true };
+    private static readonly string[] AcceptedLosses = ["given up", "source deleted", "deleted keys", "can lack"];
 
     /// <summary>Creates a mirror, and gives it some time, which can be too little.</summary>
     public async Task FollowAsync(ChainSite from, ChainSite to)
@@ -29,6 +27,22 @@ internal sealed class ChainTool(SimClient client, Action<string> name)
         MirrorResult created = await to.RunAsync(new(MirrorAction.Create, Mirror) { Source = from.Address });
         Assert.True(created.Error == ErrorCode.None, created.Message);
         await client.WaitAsync(0, 5000);
+    }
+
+    /// <summary>Compares a mirror with its source. Returns the topics in which offsets differ.</summary>
+    public async Task<string[]> VerifyAsync(ChainSite site)
+    {
+        MirrorCommand command = new(MirrorAction.Verify, Mirror) { RunId = 1, TimeoutMs = 3000 };
+        MirrorResult result;
+        do
+        {
+            result = await site.RunAsync(command);
+        }
+        while (result.Verification is { IsDone: false });
+        List<VerifyFinding> findings = result.Verification?.Findings ?? [];
+        client.Say($"verifies: {result.Message} {string.Join(' ', findings)}");
+        findings.RemoveAll(one => one.First < 0 || one.State == VerifyStates.Uncompared);
+        return [.. findings.Select(one => one.Topic)];
     }
 
     /// <summary>Returns false if the promotion is refused.</summary>
@@ -40,58 +54,81 @@ internal sealed class ChainTool(SimClient client, Action<string> name)
         return result.Error == ErrorCode.None;
     }
 
-    /// <summary>Adds some points, and restores the newest. Returns the time at which its run began.</summary>
-    public async Task<long> BackUpAndRestoreAsync(ChainSite from, ChainSite to)
+    /// <summary>Adds some points, and restores the newest.</summary>
+    /// <returns>The time at which its run began, or null if the restore is refused. A killed restore is sometimes left
+    /// unfinished.</returns>
+    public async Task<(long? StartMs, bool IsFinished)> BackUpAndRestoreAsync(ChainSite from, ChainSite to)
     {
-        BackupArchive archive = Open(new MemoryStore(client.Time));
-        long startMs = 0;
-        for (int points = client.Rng.Between(1, 3); points > 0; points--)
+        ChainBackup backup = new(client, from);
+        bool hasPruned = await backup.FillAsync();
+        backup.Ended.ForEach(name);
+        await using ClusterLink link = to.Connect(client, backup.Archive.Services);
+        SameOffsetsTarget target = new(link);
+        RestorePlan plan;
+        try
         {
-            await client.WaitAsync(0, 4000);
-            await using ClusterLink link = Connect(from, archive);
-
-            // On a slow machine, the cleaner and retention overtake the read.
-            client.Context.BusyTicks = client.Rng.Below(3) * 15 * TimeSpan.TicksPerMillisecond;
-            startMs = client.World.Scheduler.NowMs;
-            await new PointCreation(archive, new ClusterSource(link)).RunAsync(Everything.Topics, default);
-            client.Context.BusyTicks = 0;
+            plan = await PlanAsync(backup.Archive, target, Everything);
+        }
+        catch (DamagedFileException) when (backup.HasLostFile && !hasPruned)
+        {
+            // Neither a prune nor a plan may succeed with a point that cannot be restored.
+            return (null, false);
         }
 
-        await (await Pruning.PlanAsync(archive, client.Rng.Below(2) * long.MaxValue, default)).ApplyAsync(default);
-        Assert.Empty((await Verification.RunAsync(archive, default)).Damage);
-        await RestoreAsync(archive, to);
-        return startMs;
+        int calls = client.Rng.Below(4) == 0 ? client.Rng.Below(4) : int.MaxValue;
+        if (!await backup.RunUntilKilledAsync(calls, () => RestoreRun.RunAsync(plan, target, link.Services, default)))
+        {
+            if (client.Rng.Below(3) > 0)
+            {
+                return (backup.StartMs, false);
+            }
+
+            await RestoreAsync(backup.Archive, to, Everything);
+        }
+
+        return (backup.StartMs, true);
     }
 
     /// <summary>Returns false if the store has no topic.</summary>
     public async Task<bool> RestoreTierAsync(ChainSite from, ChainSite to)
     {
-        TierBackup? tier = await TierBackup.TryOpenAsync(Open(from.Tier), new(), Everything, default);
-        await (tier is null ? Task.CompletedTask : RestoreAsync(tier.Archive, to));
-        return tier is not null;
+        string[] keys = [.. from.Tier.Entries.Select(file => file.Key).Where(key => Path.GetExtension(key) == ".log")];
+        if (keys.Length > 0 && client.Rng.Below(4) == 0)
+        {
+            from.Tier[keys[client.Rng.Below(keys.Length)]] = null;
+        }
+
+        BackupArchive store = new(from.Tier, new BackupServices(client.Time, client.Rng.Fork(), name));
+        if (await TierBackup.TryOpenAsync(store, new(), Everything, default) is not { } tier)
+        {
+            return false;
+        }
+
+        await RestoreAsync(tier.Archive, to, Everything with { Gaps = tier.Gaps, HasReadFiles = true });
+        return true;
     }
 
-    private async Task RestoreAsync(BackupArchive archive, ChainSite to)
+    private async Task RestoreAsync(BackupArchive archive, ChainSite to, RestoreOptions options)
     {
-        await using ClusterLink link = Connect(to, archive);
+        await using ClusterLink link = to.Connect(client, archive.Services);
         SameOffsetsTarget target = new(link);
-        RestorePlan plan = await new RestorePlanner(archive, target, Everything).PlanAsync(default);
+        await RestoreRun.RunAsync(await PlanAsync(archive, target, options), target, link.Services, default);
+    }
+
+    private async Task<RestorePlan> PlanAsync(BackupArchive archive, SameOffsetsTarget target, RestoreOptions options)
+    {
+        RestorePlan plan = await new RestorePlanner(archive, target, options).PlanAsync(default);
         NameLosses(plan.Copy.Named);
-        await RestoreRun.RunAsync(plan, target, link.Services, default);
+        return plan;
     }
 
     // A config that is left out excuses no missing record.
     private void NameLosses(IEnumerable<PlanItem> plan)
     {
-        foreach (PlanItem item in plan.Where(item => item.Result == PlanResults.Lost))
+        foreach (PlanItem item in plan.Where(item => item.Result == PlanResults.Lost
+            || Array.Exists(AcceptedLosses, item.Detail.Contains)))
         {
             name($"{item.Name}: {item.Detail}");
         }
     }
-
-    private BackupArchive Open(MemoryStore store) =>
-        new(store, new BackupServices(client.Time, client.Rng.Fork(), name) { FileBytes = 2 << 20 });
-
-    private ClusterLink Connect(ChainSite site, BackupArchive archive) =>
-        new(new AdminOptions { BootstrapServers = site.Address }, archive.Services, new SimConnector(client).Runtime);
 }

@@ -295,6 +295,6 @@ public sealed class MirrorRecordTests
         Source.IsDown = false;
         _mirror.CatchUp();
 
-        Assert.Equal(isKept, _mirror.Status.Reason is not null);
+        Assert.Equal((null, isKept), (_mirror.Status.Reason, _mirror.Status.Lack is not null));
     }
 }

@@ -1,7 +1,10 @@
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Tests.Unit.Broker.Apis;
 
 namespace KRaftSharp.Tests.Unit.Broker.Mirroring;
@@ -33,6 +36,27 @@ public sealed class RestoreStepTests
         Assert.Equal(ErrorCode.None, _cluster.Connect().Produce(acks: 1).Result().ErrorCode);
         Assert.Equal(ErrorCode.PolicyViolation, Append(topic, 0).Error);
         Assert.Empty(_cluster.Nodes[1].Image.Mirrors.Topics);
+    }
+
+    [Fact]
+    public void Topic_IsUnfinishedAndThenInherits_TellsTheHealthAndTheNextCopy()
+    {
+        Uuid topic = Begin();
+        Assert.Equal("restore-unfinished", Assert.Single(RestoreHealth.Reasons(_cluster.Nodes[1].Image)).Code);
+        Assert.Equal([new(LackKind.Unfinished)], Lacks());
+
+        Lack lost = new(LackKind.GivenUp, 0, 5, 9);
+        Call(RestoreRequests.Finish(Id, [new() { Topic = Orders.Name, Entries = LackList.Encode([lost]) }]));
+
+        Assert.Empty(RestoreHealth.Reasons(_cluster.Nodes[1].Image));
+        Assert.Equal([lost with { IsInherited = true, IsAccepted = true }], Lacks());
+
+        _cluster.Call<DeleteTopicsResponse>(
+            new DeleteTopicsRequest { Topics = [new() { TopicId = topic }], TimeoutMs = 5000 });
+        Assert.Empty(_cluster.Nodes[0].Image.Mirrors.StoredLacks(topic));
+
+        IEnumerable<Lack> Lacks() => CopyOrigins.LacksOf(
+            CopyOrigins.Of(_cluster.Call<MetadataResponse>(CopyOrigins.Request([Orders.Name])).Topics[0])!);
     }
 
     [Fact]

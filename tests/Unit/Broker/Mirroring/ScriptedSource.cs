@@ -37,6 +37,9 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
     /// <summary>The offset of a batch that the source refuses. It still serves those before it.</summary>
     public (long Offset, ErrorCode Error) Refused { get; set; } = (long.MaxValue, ErrorCode.None);
 
+    /// <summary>Offsets at which a fetch is out of range, while the later ones are served.</summary>
+    public (long First, long End) Hidden { get; set; }
+
     /// <summary>False to serve a fetch with an old leader epoch, as Kafka 2.1 does in a session.</summary>
     public bool FencesFetches { get; set; } = true;
 
@@ -150,12 +153,14 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
         int epoch = FencesFetches ? asked.CurrentLeaderEpoch : Epoch;
         ErrorCode error = FetchError == ErrorCode.None ? Check(epoch) : FetchError;
         error = asked.FetchOffset >= Refused.Offset ? Refused.Error : error;
-        bool isInRange = asked.FetchOffset >= Start && asked.FetchOffset <= End;
+        bool isInRange = asked.FetchOffset >= Start && asked.FetchOffset <= End
+            && (asked.FetchOffset < Hidden.First || asked.FetchOffset >= Hidden.End);
         return error != ErrorCode.None || !isInRange
             ? new() { ErrorCode = error == ErrorCode.None ? ErrorCode.OffsetOutOfRange : error }
             : new()
             {
                 HighWatermark = End,
+                LastStableOffset = End,
                 LogStartOffset = Start,
                 Records = Batches.Where(batch => View(batch).LastOffset >= asked.FetchOffset).Take(4)
                     .TakeWhile(batch => View(batch).BaseOffset < Refused.Offset).SelectMany(batch => batch).ToArray(),

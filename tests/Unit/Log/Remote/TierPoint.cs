@@ -38,7 +38,7 @@ internal sealed record TierPoint(SavedTopic Topic, byte[] Batches, PlanItem[] Ga
             foreach (DataFile file in view.Index.Files)
             {
                 byte[] bytes = new byte[file.Size];
-                await tier.Archive.ReadAsync(view.KeyOf(file), file, 0, bytes, default);
+                await tier.Archive.ReadAsync(view.KeyOf(file), file.Size, 0, bytes, default);
                 BackupFiles.CheckPiece(key, file.Pieces.Single(), bytes);
                 batches.AddRange(bytes);
             }

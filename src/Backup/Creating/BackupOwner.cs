@@ -1,0 +1,87 @@
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>The rules that keep a backup's place to one living cluster.</summary>
+/// <remarks>A clone has all ids of its original. But it has other addresses, and lacks the original's later records.
+/// Either alone is no proof: brokers move, and an unclean election loses records.</remarks>
+/// <param name="takesOver">True if the user has said that this cluster is the rightful one.</param>
+internal sealed class BackupOwner(BackupPoint? previous, string[] brokers, bool takesOver)
+{
+    private bool HasOtherBrokers =>
+        previous?.Brokers is [_, ..] before && brokers.Length > 0 && !before.Intersect(brokers).Any();
+
+    // A clone that has added a point must not lock the original out.
+    private bool IsReturn => previous?.Change is { IsFinal: false } change && change.Brokers.Intersect(brokers).Any();
+
+    /// <summary>Refuses to begin a backup among the objects of tiered storage.</summary>
+    public static async Task RequireOwnPlaceAsync(BackupArchive archive, CancellationToken cancellation)
+    {
+        if (await HasTierAsync(archive, keyPrefix: "", cancellation))
+        {
+            throw new BackupException(
+                $"{archive.Name} is the store of a cluster's tiered storage; nothing was saved",
+                "give the backup its own folder or prefix, so that one mistake cannot destroy both");
+        }
+    }
+
+    /// <summary>True if a cluster has claimed the place for tiered storage.</summary>
+    public static async Task<bool> HasTierAsync(BackupArchive archive, string keyPrefix, CancellationToken cancellation)
+    {
+        try
+        {
+            return await archive.TryReadAllAsync(keyPrefix + OwnObjects.ClusterId, cancellation) is not null;
+        }
+        catch (ObjectStoreException error) when (error.Error is ObjectStoreError.NoStore or ObjectStoreError.Denied)
+        {
+            // A backup needs neither an existing folder nor the right to read other files.
+            return false;
+        }
+    }
+
+    /// <summary>Checks the ends and the epochs, so that a clone is mostly refused before it has copied anything.
+    /// </summary>
+    /// <exception cref="BackupException">The backup has records of another cluster with this id.</exception>
+    public void Check(List<PartitionPlan> plans, string store) => Check(
+        plans.ToLookup(plan => plan.Topic.Name, plan => (plan.Partition.Partition, plan.Previous?.Series)), store);
+
+    /// <summary>Checks the new point, for which the last saved batches were compared too.</summary>
+    /// <exception cref="BackupException">The backup has records of another cluster with this id.</exception>
+    public void Check(BackupPoint point, string store) => Check(
+        point.Topics.SelectMany(topic => topic.Partitions.Select((one, index) => (topic.Name, index, one.Series)))
+            .ToLookup(one => one.Name, one => (one.index, (int?)one.Series)),
+        store);
+
+    /// <summary>Returns the <see cref="BackupPoint.Change"/> of the new point, and names a new one.</summary>
+    public BrokerChange? FindChange(Action<string> warn)
+    {
+        if (!HasOtherBrokers)
+        {
+            return previous?.Change;
+        }
+
+        warn($"the previous restore point is from other brokers, {string.Join(",", previous!.Brokers!)}. "
+            + (IsReturn
+                ? "Two clusters with one id use this backup: stop the job of the clone"
+                : "If that cluster still exists, this one is its clone and needs its own backup"));
+        return new BrokerChange(previous.Time, previous.Brokers!, IsReturn || takesOver);
+    }
+
+    private void Check(ILookup<string, (int Partition, int? Series)> logs, string store)
+    {
+        if (HasOtherBrokers && !IsReturn && !takesOver && Array.Find(previous!.Topics, HasOtherLog) is { } other)
+        {
+            throw new BackupException(
+                $"{store} belongs to another cluster with this id: its newest restore point is from the brokers "
+                + $"{string.Join(",", previous.Brokers!)}, and has records of topic {other.Name} that this cluster "
+                + "lacks. No restore point was added",
+                "give a clone its own backup. If this cluster replaces that one, add --take-over once");
+        }
+
+        bool HasOtherLog(SavedTopic topic) => logs[topic.Name].Any(
+            log => topic.Partitions.ElementAtOrDefault(log.Partition) is { } saved && saved.Series != log.Series);
+    }
+}

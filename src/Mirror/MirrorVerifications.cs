@@ -1,0 +1,98 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Mirror.Commands;
+using KRaftSharp.Mirror.Comparing;
+using KRaftSharp.Mirror.Connections;
+using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Mirror.State;
+using KRaftSharp.Mirror.Sync;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Mirror;
+
+/// <summary>The comparisons that run on this node. One can take hours, so its sender repeats the command, and each
+/// response has the progress. Thread-safe.</summary>
+internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, TimeProvider time)
+{
+    private static readonly TimeSpan ResponseTime = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<long, (ComparisonRun Run, Task Work)> _runs = [];
+
+    /// <summary>Begins the run of a command unless it is known, and describes it.</summary>
+    /// <exception cref="MirrorException">The comparison has failed as a whole.</exception>
+    public async Task<MirrorResult> ContinueAsync(MirrorDefinition mirror, MirrorCommand command)
+    {
+        (ComparisonRun run, Task work) = Find(mirror, command);
+        await Task.WhenAny(work, Task.Delay(ResponseTime, time));
+        bool isDone = work.IsCompleted && !work.IsCanceled;
+        await (isDone ? work : Task.CompletedTask);
+        return new() { Verification = run.Report(isDone) };
+    }
+
+    private (ComparisonRun Run, Task Work) Find(MirrorDefinition mirror, MirrorCommand command)
+    {
+        lock (_lock)
+        {
+            foreach (long id in _runs.Where(one => one.Value.Run.IsAbandoned || one.Value.Work.IsCanceled)
+                .Select(one => one.Key).ToList())
+            {
+                _runs.Remove(id);
+            }
+
+            if (!_runs.TryGetValue(command.RunId, out var known))
+            {
+                ComparisonRun run = new(time, command.TimeoutMs);
+                _runs[command.RunId] = known = (run, RunAsync(mirror, new(command.Topics), run));
+            }
+
+            return known;
+        }
+    }
+
+    private async Task RunAsync(MirrorDefinition mirror, TopicPattern chosen, ComparisonRun run)
+    {
+        await node.Environment.OtherThread;
+        List<VerifyFinding> uncopied = await FindUncopiedAsync(mirror, chosen, run.PatienceMs);
+        string[] names =
+        [
+            .. new MirroredTopics(node.Image, mirror.Name).Own.Select(topic => topic.Name),
+            .. uncopied.Select(one => one.Topic),
+        ];
+        if (!Array.Exists(names, chosen.Matches) || chosen.Unmatched(names).Count > 0)
+        {
+            throw new MirrorException(ErrorCode.InvalidRequest, chosen.Text is null
+                ? $"Mirror '{mirror.Name}' has no topic"
+                : $"A part of '{chosen.Text}' matches no topic of mirror '{mirror.Name}'. It must match a whole name");
+        }
+
+        run.Add(uncopied);
+        await node.Mirrors().CompareAsync(mirror.Name, chosen.Matches, run);
+    }
+
+    /// <summary>Asks the source for the topics and partitions that the mirror should have, and has not.</summary>
+    private async Task<List<VerifyFinding>> FindUncopiedAsync(MirrorDefinition mirror, TopicPattern chosen, int limitMs)
+    {
+        await using SourceReader source = new(
+            logins.Read(mirror.Servers, node.Image.Mirrors.LoginOf(mirror.Name)), TimeSpan.FromMilliseconds(limitMs));
+        SyncRound round = SyncRound.Of(node, mirror, source, default);
+        var topics = await round.ReadSourceAsync(null);
+        MetadataImage image = node.Image;
+        MirroredTopics ours = new(image, mirror.Name);
+        return
+        [
+            .. from topic in topics
+               let name = topic.Name!
+               where !round.Notes.HasEnded && chosen.Matches(name) && round.Pattern.Matches(name)
+               let copy = ours.Find(name)
+               where copy?.IsClosed ?? !CopyOrigins.ComesFrom(topic, node.ClusterId)
+               let count = copy is null ? 0 : image.Topics.ById[copy.TopicId].Partitions.Count
+               where count < topic.Partitions.Count
+               select new VerifyFinding(name, -1, -1, -1, VerifyStates.Missing, count == 0
+                   ? "the mirror has no copy of this topic"
+                   : $"the copy has {count} of {topic.Partitions.Count} partitions"),
+        ];
+    }
+}

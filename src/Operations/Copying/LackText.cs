@@ -1,0 +1,64 @@
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Operations.Copying;
+
+/// <summary>The words for a <see cref="Lack"/>, in the health, a status and a plan alike.</summary>
+internal static class LackText
+{
+    private const string CopyAgain = "delete the topic in the mirror's cluster; it is copied again";
+
+    /// <summary>Returns a loss, or for an accepted entry an item that is only left out.</summary>
+    public static PlanItem ItemOf(string topic, Lack lack) => lack.IsAccepted
+        ? PlanItem.LeftOut(PlanKinds.Topic, topic, DetailOf(lack), RemedyOf(lack))
+        : PlanItem.Lost(PlanKinds.Topic, topic, DetailOf(lack), RemedyOf(lack));
+
+    public static string DetailOf(Lack lack)
+    {
+        string mirror = lack.Mirror.Length > 0 ? $"mirror '{lack.Mirror}'" : "a mirror";
+        string place = lack.IsInherited ? "in its original, " : "";
+        return lack.Kind switch
+        {
+            LackKind.Skipped => $"the source deleted {Amounts.Of(lack.End, "offset")} before {mirror} could copy them",
+            LackKind.Tombstones =>
+                $"{mirror} was away during a compaction, so tombstones may be missing, and deleted keys still be there",
+            LackKind.GivenUp => $"{place}{OffsetsOf(lack)} were damaged, and are given up",
+            LackKind.Differs => $"{place}records among {OffsetsOf(lack)} differ from those in the source of {mirror}",
+            LackKind.Unfinished => lack.IsInherited
+                ? "it was copied during an unfinished restore, so it can lack any part of its records"
+                : "its restore has not finished, so it can lack any part of its records",
+            LackKind.Behind => $"{mirror} was behind, so it can lack records{Since(lack)}, and parts of transactions",
+            LackKind.SlowRead => "a copy of it took longer than its delete.retention.ms, so it can have deleted keys",
+            LackKind.Keys => "it was compacted faster than it could be read, so keys can be missing",
+            LackKind.Configs => "its configs are not saved, so it is restored without retention and compaction",
+            LackKind.Unsaved =>
+                $"it is not in this restore point; its last one is from {PointTime.TextOf(lack.TimeMs)}",
+            _ => "it lacks records for a cause that only a newer release knows",
+        };
+    }
+
+    public static string RemedyOf(Lack lack) => lack.Kind switch
+    {
+        LackKind.Skipped => "Only a backup can have them",
+        LackKind.Tombstones => lack.IsAccepted ? "Delete such keys again" : $"To be sure, {CopyAgain}",
+        LackKind.GivenUp => "Only an older copy can have them. If a transaction ended there, check its records",
+        LackKind.Differs => lack.IsInherited
+            ? "Check these records"
+            : $"Read them on both sides. If the source is right, {CopyAgain}",
+        LackKind.Unfinished => "Let 'kraftsharp restore' finish, or repeat it, before you use or copy the topic",
+        LackKind.Behind => "Choose a restore point at which the mirror was current",
+        LackKind.SlowRead => "Raise that config, and begin a new backup",
+        LackKind.Keys => "Choose another restore point, and give the topic a min.compaction.lag.ms",
+        LackKind.Configs => "Set its configs after the restore",
+        LackKind.Unsaved => $"Restore it by itself, with --topics and --until {PointTime.TextOf(lack.TimeMs)}, and "
+            + "name the others with --topics. Give each backup job its own URL",
+        _ => "Upgrade this program",
+    };
+
+    private static string OffsetsOf(Lack lack) => lack.Partition < 0
+        ? "offsets of several partitions"
+        : $"the offsets {lack.First} to {lack.End - 1} of partition {lack.Partition}";
+
+    // A mirror that knows no time gives the Unix epoch, by its own clock.
+    private static string Since(Lack lack) =>
+        lack.TimeMs > TimeSpan.FromDays(365).TotalMilliseconds ? $" from after {PointTime.TextOf(lack.TimeMs)}" : "";
+}

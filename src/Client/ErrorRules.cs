@@ -7,14 +7,11 @@ namespace KRaftSharp.Client;
 internal static class ErrorRules
 {
     /// <summary>True if a consumer repeats a fetch or an offset lookup, and does not throw.</summary>
-    /// <remarks>A broker whose remote store is away responds with UNKNOWN_SERVER_ERROR (KIP-405).</remarks>
-    public static bool RepeatsRead(ErrorCode error) => IsOutage(error) && error != ErrorCode.CorruptMessage;
+    public static bool RepeatsRead(ErrorCode error) => ErrorJudge.CanPass(error) && error != ErrorCode.CorruptMessage;
 
     /// <summary>True if the error can end while the application and its options stay the same.</summary>
-    public static bool IsTransient(ErrorCode error) => IsOutage(error) || error is ErrorCode.TopicAuthorizationFailed
-        or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
-        or ErrorCode.SaslAuthenticationFailed or ErrorCode.GroupMaxSizeReached or ErrorCode.UnreleasedInstanceId;
-
-    private static bool IsOutage(ErrorCode error) =>
-        ErrorCodes.IsRetriable(error) || error is ErrorCode.UnknownServerError or ErrorCode.BrokerNotAvailable;
+    public static bool IsTransient(ErrorCode error) => ErrorJudge.CanPass(error)
+        || error is ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
+            or ErrorCode.ClusterAuthorizationFailed or ErrorCode.SaslAuthenticationFailed
+            or ErrorCode.GroupMaxSizeReached or ErrorCode.UnreleasedInstanceId;
 }

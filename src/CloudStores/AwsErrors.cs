@@ -1,6 +1,7 @@
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.CloudStores;
 
@@ -19,7 +20,7 @@ internal static class AwsErrors
     /// <summary>Explains why a login has no keys.</summary>
     public static (ObjectStoreError Error, string Detail) OfLogin(Exception error)
     {
-        if (Failures.ChainOf(error).OfType<AmazonServiceException>().FirstOrDefault(one => one.StatusCode != 0)
+        if (ErrorJudge.CausesOf(error).OfType<AmazonServiceException>().FirstOrDefault(one => one.StatusCode != 0)
             is { } response)
         {
             return (Failures.OfLogin(CauseOf(response) == ObjectStoreError.Unavailable),
@@ -27,7 +28,7 @@ internal static class AwsErrors
         }
 
         // The service for the role of a machine or a container fails without a status.
-        bool canPass = error is AmazonServiceException || Failures.IsOfNetwork(error);
+        bool canPass = error is AmazonServiceException || ErrorJudge.CanPass(error, HttpService.CloudTokens);
         string advice = error is AmazonClientException { InnerException: null }
             ? "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role. "
             : "";

@@ -2,6 +2,7 @@ using Azure.Core;
 using Azure.Core.Pipeline;
 using Azure.Identity;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol;
 using Microsoft.Identity.Client;
 
 namespace KRaftSharp.CloudStores;
@@ -45,14 +46,11 @@ internal static class AzureIdentity
     public static (ObjectStoreError Error, string Detail) Explain(Exception error)
     {
         MsalServiceException? response =
-            Failures.ChainOf(error).OfType<MsalServiceException>().FirstOrDefault(one => one.StatusCode != 0);
+            ErrorJudge.CausesOf(error).OfType<MsalServiceException>().FirstOrDefault(one => one.StatusCode != 0);
         (bool canPass, string detail) = response is { StatusCode: var status }
-            ? (IsOutage(status), $"HTTP {status}: {response.Message}")
-            : (Failures.IsOfNetwork(error), Failures.DetailOf(error));
+            ? (ErrorJudge.CanPass(status, HttpService.CloudTokens), $"HTTP {status}: {response.Message}")
+            : (ErrorJudge.CanPass(error, HttpService.CloudTokens), Failures.DetailOf(error));
         return (Failures.OfLogin(canPass), $"no token for the identity: {detail}");
-
-        // The service of a virtual machine gives 410 while it is updated.
-        static bool IsOutage(int status) => status == 410 || Failures.OfStatus(status) == ObjectStoreError.Unavailable;
     }
 
     private static WorkloadIdentityCredential Workload() => new(WithLimits(new WorkloadIdentityCredentialOptions

@@ -1,6 +1,5 @@
 using KRaftSharp.Client;
 using KRaftSharp.Log.Remote;
-using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 
@@ -66,6 +65,6 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
     };
 
     private static bool CanPass(Exception error) => error is KafkaException kafka
-        ? ForeignLog.CanPass(kafka.Code)
+        ? ErrorJudge.CanPass(kafka.Code)
         : error is ObjectStoreException { Error: ObjectStoreError.Unavailable };
 }

@@ -36,8 +36,8 @@ public sealed class BrokerResponse(
         _ => ErrorCode.NetworkException,
     };
 
-    /// <summary>True if the connection failed before its first response, and not by a timeout or for lack of a
-    /// token.</summary>
+    /// <summary>True if the connection failed before its first response, and not by a timeout, for lack of a
+    /// token or at a limit of logins.</summary>
     internal bool IsConnectError { get; init; }
 
     /// <summary>The broker that responded to a request for any broker.</summary>

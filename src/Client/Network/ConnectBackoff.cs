@@ -34,7 +34,8 @@ internal sealed class ConnectBackoff(ClientOptions options)
     /// <returns>The result for the pending requests.</returns>
     public BrokerResponse Failed(string reason, Exception error, long nowMs)
     {
-        TimeSpan pause = _random.Backoff(options.ReconnectBackoff, options.ReconnectBackoffMax, ++Failures);
+        TimeSpan pause = _random.Backoff(options.ReconnectBackoff, options.ReconnectBackoffMax, ++Failures)
+            + (error is LoginLimitException ? LoginLimitException.Wait : TimeSpan.Zero);
         _backoffUntilMs = nowMs + (long)pause.TotalMilliseconds;
         ResponseStatus status =
             ConnectionErrors.IsAuthenticationError(error) ? ResponseStatus.AuthenticationFailed
@@ -44,7 +45,8 @@ internal sealed class ConnectBackoff(ClientOptions options)
 
         BrokerResponse Result(bool isFromBackoff) => new(status, null, -1, reason, null)
         {
-            IsConnectError = error is not (OperationCanceledException or TokenUnavailableException),
+            IsConnectError =
+                error is not (OperationCanceledException or TokenUnavailableException or LoginLimitException),
             IsPortClosed = error is SocketException { SocketErrorCode: SocketError.ConnectionRefused },
             IsFromBackoff = isFromBackoff,
         };

@@ -13,10 +13,6 @@ internal static class ForeignLog
     /// <summary>No tombstone or marker expires this fast, because the cleaner must visit it twice.</summary>
     public const int MinExpiryMs = 2000;
 
-    /// <summary>True if waiting can help. A failed read of the tier is an UNKNOWN_SERVER_ERROR.</summary>
-    public static bool CanPass(ErrorCode error) => ErrorCodes.IsRetriable(error)
-        || error is ErrorCode.UnknownServerError or ErrorCode.BrokerNotAvailable;
-
     /// <summary>True if both ids are known and differ. A topic gets its id in the upgrade to Kafka 2.8.</summary>
     public static bool IsOtherTopic(Uuid known, Uuid found) => !known.IsZero && !found.IsZero && known != found;
 

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-using System.Security.Authentication;
 using System.Text.RegularExpressions;
 
 namespace KRaftSharp.Protocol.Security;
@@ -14,42 +12,20 @@ public sealed partial record ProviderError(string Text, bool IsFinal = false)
     // Hiding a shorter secret would remove common words, and so reveal it.
     private const int MinHiddenLength = 8;
 
-    /// <summary>Classifies an exception by its chain of causes. One that does not come from the network is final.
-    /// </summary>
-    public static ProviderError Of(Exception error)
-    {
-        bool isNetwork = false;
-        for (Exception? cause = error; cause is not null; cause = cause.InnerException)
-        {
-            switch (cause)
-            {
-                case HttpRequestException { StatusCode: { } status }:
-                    return new(error.Message, IsRejection((int)status));
-                case AuthenticationException:
-                    return new(error.Message, IsFinal: true);
-                case HttpRequestException or SocketException or IOException or TimeoutException
-                    or OperationCanceledException:
-                    isNetwork = true;
-                    break;
-            }
-        }
-
-        return new(error.Message, IsFinal: !isNetwork);
-    }
+    public static ProviderError Of(Exception error) =>
+        new(error.Message, IsFinal: !ErrorJudge.CanPass(error, HttpService.OAuth));
 
     /// <summary>Describes a response with an error status.</summary>
     /// <param name="secrets">Texts of the request that the provider could repeat.</param>
     internal static ProviderError OfStatus(int status, string body, IEnumerable<string> secrets) =>
-        new($"HTTP status {status}{Quote(TextIn(ProviderJson.MembersOf(body)) ?? body, secrets)}", IsRejection(status));
+        new($"HTTP status {status}{Quote(TextIn(ProviderJson.MembersOf(body)) ?? body, secrets)}",
+            IsFinal: !ErrorJudge.CanPass(status, HttpService.OAuth));
 
     /// <summary>Describes a successful response that has no token. Its other members can be secret.</summary>
     internal static ProviderError OfMissingToken(Dictionary<string, string> members, IEnumerable<string> secrets) =>
         new($"the response has no access_token or id_token{Quote(TextIn(members) ?? "", secrets)}",
             members.GetValueOrDefault("error") is "invalid_request" or "invalid_client" or "invalid_grant"
                 or "invalid_scope" or "unauthorized_client" or "unsupported_grant_type");
-
-    // Kafka's client retries all other statuses.
-    private static bool IsRejection(int status) => status is (>= 400 and <= 415 and not 408) or 501 or 505;
 
     // RFC 6749, 5.2 defines the first pair of names. Okta uses the second.
     private static string? TextIn(Dictionary<string, string> members)

@@ -10,6 +10,7 @@ public static class SaslLogin
     /// <param name="client">Disposed at the end, if it is disposable.</param>
     /// <returns>The session lifetime in milliseconds; 0 for no limit (KIP-368).</returns>
     /// <exception cref="SaslException">Authentication failed.</exception>
+    /// <exception cref="LoginLimitException">The broker takes no more logins for the moment.</exception>
     public static async Task<long> RunAsync(
         Func<IApiMessage, short, Task<IApiMessage>> exchange, NegotiatedVersions versions, ISaslClient client,
         CancellationToken cancellation)
@@ -35,7 +36,8 @@ public static class SaslLogin
                 new SaslAuthenticateRequest { AuthBytes = next }, version);
             if (response.ErrorCode != ErrorCode.None)
             {
-                throw new SaslException(response.ErrorMessage ?? ErrorCodes.Message(response.ErrorCode));
+                string refusal = response.ErrorMessage ?? ErrorCodes.Message(response.ErrorCode);
+                throw ErrorJudge.CanLoginPass(refusal) ? new LoginLimitException(refusal) : new SaslException(refusal);
             }
 
             lifetimeMs = response.SessionLifetimeMs;

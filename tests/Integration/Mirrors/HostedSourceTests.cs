@@ -69,6 +69,25 @@ public sealed class HostedSourceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task IamLogin_BrokerAtItsLimitOfLogins_IsRepeated()
+    {
+        using MskStandIn msk = new(_hosted.BootstrapServers);
+        IamLogin.Signer = _ => new MskTokens(
+            new() { KeyId = "id", Secret = MskStandIn.Secret, SessionToken = MskStandIn.Session },
+            MskStandIn.Region).SignAsync;
+        string login = _tool.Write("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=AWS_MSK_IAM");
+
+        msk.BeBusyFor(logins: 1);
+        ToolRun saved = await ToolCluster.RunAsync(
+            ["backup", "create", Folder, "--command-config", login, "--timeout-ms", "120000"], $"{msk.Address}", "",
+            null);
+        msk.BeBusyFor(logins: 1);
+        await _tool.DoAsync($"create msk --source {msk.Address} --source-config {login}");
+
+        Assert.True(saved.Code == 0, saved.Error);
+    }
+
+    [Fact]
     public async Task Groups_ThatAreNoLongerListed_AreReadByNameAndTogether()
     {
         await using KafkaAdmin there = _hosted.CreateAdmin(), here = _ours.CreateAdmin();

@@ -18,6 +18,7 @@ internal sealed class MskStandIn : IDisposable
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly Uri _node;
+    private int _busyLogins;
 
     public MskStandIn(string node)
     {
@@ -27,6 +28,9 @@ internal sealed class MskStandIn : IDisposable
     }
 
     public IPEndPoint Address => (IPEndPoint)_listener.LocalEndpoint;
+
+    /// <summary>Refuses the next logins, as a broker at its limit does.</summary>
+    public void BeBusyFor(int logins) => Volatile.Write(ref _busyLogins, logins);
 
     public void Dispose() => _listener.Dispose();
 
@@ -84,6 +88,12 @@ internal sealed class MskStandIn : IDisposable
             if (key == ApiKey.SaslHandshake)
             {
                 await WriteAsync(client, [.. request[4..8], 0, 0, .. BytesOf(1), 0, 11, .. "OAUTHBEARER"u8]);
+            }
+            else if (key == ApiKey.SaslAuthenticate && Interlocked.Decrement(ref _busyLogins) >= 0)
+            {
+                byte[] text = [.. "[1]: Too many connects"u8];
+                byte[] error = [0, (byte)ErrorCode.SaslAuthenticationFailed, (byte)(text.Length + 1), .. text];
+                await WriteAsync(client, [.. request[4..8], 0, .. error, 1, .. new byte[9]]);
             }
             else if (key == ApiKey.SaslAuthenticate)
             {

@@ -69,10 +69,9 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
         }
     }
 
-    public async Task<(ObjectEntry[] Entries, string? Next)> ListAsync(
-        string prefix, string? token, CancellationToken cancellation)
+    public async Task<(ObjectEntry[] Entries, string? Next)> ListAsync(string prefix, string? token, RequestLimit limit)
     {
-        Page<BlobItem> page = await ReadPageAsync(prefix, token, PageSize, cancellation);
+        Page<BlobItem> page = await ReadPageAsync(prefix, token, PageSize, limit.Token);
         if (page.Values.Any(IsFolder))
         {
             _hasFolders = true;

@@ -10,6 +10,7 @@ internal sealed class CloudStore : IObjectStore
 {
     private const int MinBytesPerMs = 256;
     private const int ParallelDeletions = 16;
+    private const int ComparedBytes = 4 << 20;
 
     private readonly string _prefix;
     private readonly ICloudApi _api;
@@ -27,10 +28,15 @@ internal sealed class CloudStore : IObjectStore
     /// a buffer or a proxy.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    public Task WriteAsync(string key, IObjectContent content, CancellationToken cancellation) => Task.Run(
-        () => _parts.WriteAsync(
-            _prefix + key, content, (bytes, send, token) => RequestAsync("write", key, bytes, send, token),
-            cancellation),
+    public Task WriteAsync(string key, IObjectContent content, CancellationToken cancellation) => WriteOrFindAsync(
+        key, content,
+        async () =>
+        {
+            await _parts.WriteAsync(
+                _prefix + key, content, (bytes, send, token) => RequestAsync("write", key, bytes, send, token),
+                cancellation);
+            return true;
+        },
         cancellation);
 
     public async Task<bool> TryCreateAsync(string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
@@ -43,11 +49,13 @@ internal sealed class CloudStore : IObjectStore
         }
         catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
         {
-            return await RequestAsync(
-                "write", key, bytes.Length,
-                limit => _api.TryPutNewAsync(_prefix + key, new BodyStream(bytes.ToArray(), limit), limit.Token),
-                cancellation);
+            return await WriteOrFindAsync(key, new BytesContent(bytes), PutNewAsync, cancellation);
         }
+
+        Task<bool> PutNewAsync() => RequestAsync(
+            "write", key, bytes.Length,
+            limit => _api.TryPutNewAsync(_prefix + key, new BodyStream(bytes.ToArray(), limit), limit.Token),
+            cancellation);
     }
 
     public Task<ObjectRead> ReadAsync(string key, long position, Memory<byte> buffer, CancellationToken cancellation) =>
@@ -60,7 +68,7 @@ internal sealed class CloudStore : IObjectStore
         do
         {
             (ObjectEntry[] page, token) = await RequestAsync(
-                "list", prefix, 0, limit => _api.ListAsync(_prefix + prefix, token, limit.Token), cancellation);
+                "list", prefix, 0, limit => _api.ListAsync(_prefix + prefix, token, limit), cancellation);
             foreach (ObjectEntry entry in page)
             {
                 yield return entry with { Key = entry.Key[_prefix.Length..] };
@@ -97,6 +105,62 @@ internal sealed class CloudStore : IObjectStore
     }
 
     public void Dispose() => _api.Dispose();
+
+    // A write that got no response, or a timeout, may have happened. The SDK or the caller then repeats it, and a
+    // store that replaces no objects refuses that, each make with a code of its own.
+    private Task<bool> WriteOrFindAsync(
+        string key, IObjectContent content, Func<Task<bool>> write, CancellationToken cancellation) => Task.Run(
+        async () =>
+        {
+            try
+            {
+                return await write();
+            }
+            catch (ObjectStoreException error) when (
+                error.Error is not (ObjectStoreError.Unavailable or ObjectStoreError.NoStore))
+            {
+                if (!await HoldsAsync(key, content, cancellation))
+                {
+                    throw;
+                }
+
+                return true;
+            }
+        },
+        cancellation);
+
+    private async Task<bool> HoldsAsync(string key, IObjectContent content, CancellationToken cancellation)
+    {
+        int size = (int)Math.Clamp(content.Length, 1, ComparedBytes);
+        (byte[] stored, byte[] own) = (new byte[size], new byte[size]);
+        try
+        {
+            long position = 0;
+            do
+            {
+                ObjectRead read = await ReadAsync(key, position, stored, cancellation);
+                if (read.Size != content.Length)
+                {
+                    return false;
+                }
+
+                WorkSlices.Read(content, position, own.AsSpan(0, read.Count));
+                if (!own.AsSpan(0, read.Count).SequenceEqual(stored.AsSpan(0, read.Count)))
+                {
+                    return false;
+                }
+
+                position += read.Count;
+            }
+            while (position < content.Length);
+
+            return true;
+        }
+        catch (ObjectStoreException error) when (error.Error != ObjectStoreError.Unavailable)
+        {
+            return false;
+        }
+    }
 
     private async Task<ObjectRead> FillAsync(string key, long position, Memory<byte> buffer, RequestLimit limit)
     {

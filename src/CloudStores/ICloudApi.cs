@@ -24,7 +24,8 @@ internal interface ICloudApi : IDisposable
     Task<RangeBody?> GetAsync(string key, long position, int count, CancellationToken cancellation);
 
     /// <summary>Returns a page, and the token of the next one or null.</summary>
-    Task<(ObjectEntry[] Entries, string? Next)> ListAsync(string prefix, string? token, CancellationToken cancellation);
+    /// <param name="limit">Renewed after each response, if the page needs several requests.</param>
+    Task<(ObjectEntry[] Entries, string? Next)> ListAsync(string prefix, string? token, RequestLimit limit);
 
     /// <summary>Removes one page of unfinished uploads or empty folders. Returns the next token or null.</summary>
     Task<string?> AbortOldAsync(string prefix, DateTimeOffset before, string? token, CancellationToken cancellation);

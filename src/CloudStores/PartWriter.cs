@@ -5,7 +5,7 @@ namespace KRaftSharp.CloudStores;
 
 /// <summary>Writes the objects of one store, large ones in parts. All writes together hold a fixed number of parts in
 /// memory. Thread-safe.</summary>
-/// <remarks>Content is read once and in order, and never after its write has ended.</remarks>
+/// <remarks>It reads content once and in order, and never after its write has ended.</remarks>
 internal sealed class PartWriter(ICloudApi api, int partBytes)
 {
     private const int MemoryBytes = 64 << 20;

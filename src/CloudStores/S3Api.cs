@@ -15,6 +15,7 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
 
     // Few enough to abort them in the time of one request.
     private const int UploadsPerPage = 50;
+    private const int ParallelHeads = 16;
 
     // Created by the first request, because that can block. A failure is not kept.
     private readonly Lazy<AmazonS3Client> _client =
@@ -127,8 +128,7 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
         }
     }
 
-    public async Task<(ObjectEntry[] Entries, string? Next)> ListAsync(
-        string prefix, string? token, CancellationToken cancellation)
+    public async Task<(ObjectEntry[] Entries, string? Next)> ListAsync(string prefix, string? token, RequestLimit limit)
     {
         ListObjectsV2Request request = new()
         {
@@ -137,8 +137,20 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
             ContinuationToken = token,
             MaxKeys = PageSize,
         };
-        ListObjectsV2Response page = await Client.ListObjectsV2Async(request, cancellation);
-        return ([.. (page.S3Objects ?? []).Select(EntryOf)], page.NextContinuationToken);
+        ListObjectsV2Response page = await Client.ListObjectsV2Async(request, limit.Token);
+        List<S3Object> objects = page.S3Objects ?? [];
+        ObjectEntry[] entries = [.. objects.Select(EntryOf)];
+        ArchiveTiers tiers = new(Client.Config.ServiceURL, TimeProvider.System.GetUtcNow());
+        await Parallel.ForEachAsync(
+            Enumerable.Range(0, entries.Length)
+                .Where(at => tiers.CanHold(objects[at].StorageClass?.Value, entries[at])),
+            new ParallelOptions { MaxDegreeOfParallelism = ParallelHeads, CancellationToken = limit.Token },
+            async (at, stopped) =>
+            {
+                entries[at] = entries[at] with { IsArchived = await IsInArchiveTierAsync(entries[at].Key, stopped) };
+                limit.Renew();
+            });
+        return (entries, page.NextContinuationToken);
     }
 
     public async Task<string?> AbortOldAsync(
@@ -201,6 +213,20 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
     // An unknown time is the latest, so that nothing is deleted for its age.
     private static DateTimeOffset TimeOf(DateTime? time) =>
         time is { } known ? known.ToUniversalTime() : DateTimeOffset.MaxValue;
+
+    // Unlike a read, this request does not move the object back to the most expensive tier.
+    private async Task<bool> IsInArchiveTierAsync(string key, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await Client.GetObjectMetadataAsync(Bucket, key, cancellation)).ArchiveStatus?.Value is [_, ..];
+        }
+        catch (AmazonS3Exception error) when (error.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
+        {
+            // It was deleted after the list, or the login cannot read it anyway.
+            return false;
+        }
+    }
 
     private async Task<RangeBody?> OpenAsync(string key, long position, int count, CancellationToken cancellation)
     {

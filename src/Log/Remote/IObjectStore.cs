@@ -9,7 +9,8 @@ public interface IObjectStore : IDisposable
     /// <summary>The store's URL for messages, without secrets.</summary>
     string Name { get; }
 
-    /// <summary>Creates or replaces an object.</summary>
+    /// <summary>Creates or replaces an object. It is safe to repeat: where a lock forbids replacing the object, the
+    /// write succeeds if it finds its own bytes.</summary>
     Task WriteAsync(string key, IObjectContent content, CancellationToken cancellation);
 
     /// <summary>Creates a small object only if there is none with this key.</summary>

@@ -4,6 +4,7 @@ namespace KRaftSharp.Log.Remote;
 /// <param name="WrittenAt">The time of the write, by the store's clock.</param>
 public readonly record struct ObjectEntry(string Key, long Size, DateTimeOffset WrittenAt)
 {
-    /// <summary>True if the object is in a storage class that cannot be read at once, such as S3 Glacier.</summary>
+    /// <summary>True if the object is in a storage class or tier that cannot be read at once, such as S3 Glacier.
+    /// </summary>
     public bool IsArchived { get; init; }
 }

@@ -45,7 +45,9 @@ public sealed class AwsLoginTests : IDisposable
             "Cannot write kraftsharp/trial-1 in s3://history/shop: the store refuses the credentials", output);
         Assert.DoesNotContain("hunter2", output);
         Assert.Contains(proof, _requests.First());
-        Assert.Matches("^/history/shop/kraftsharp/trial-1 .*Credential=OFTHEROLE/.*/eu-north-1/s3/", _requests.Last());
+        Assert.Matches(
+            "Credential=OFTHEROLE/.*/eu-north-1/s3/",
+            _requests.Last(one => one.StartsWith("/history/shop/kraftsharp/trial-1 ", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -80,6 +80,59 @@ public sealed class CloudRulesTests
         Assert.Equal([$"{Checksum} {Options}", Options, Checksum, Checksum], _seen.SkipLast(1));
     }
 
+    [Theory]
+    [InlineData(Azure, 409, "BlobImmutableDueToPolicy", ObjectStoreError.Locked)]
+    [InlineData(S3, 403, "RetentionPolicyNotMet", ObjectStoreError.Denied)]
+    public async Task Write_ObjectCannotBeReplaced_SucceedsOnlyIfItHasTheseBytes(
+        string url, int status, string code, ObjectStoreError cause)
+    {
+        using HttpMock mock = new((request, _) =>
+            request.HttpMethod == "GET" ? (200, "abc") : (status, HttpMock.Error(code)));
+        mock.Headers["Content-Type"] = "application/xml";
+        using IObjectStore store = CloudDrivers.Open(AddressOf(mock, url));
+
+        await store.WriteAsync("a", new BytesContent("abc"u8.ToArray()), default);
+
+        await FailsAsync(cause, () => store.WriteAsync("a", new BytesContent("abd"u8.ToArray()), default));
+        await FailsAsync(cause, () => store.WriteAsync("a", new BytesContent("ab"u8.ToArray()), default));
+    }
+
+    [Fact]
+    public async Task List_IntelligentTiering_AsksOnlyItsObjectsIfTheyAreArchived()
+    {
+        const string Tiering = "INTELLIGENT_TIERING";
+        string list = Entry("plain", "STANDARD") + Entry("cold", Tiering) + Entry("gone", Tiering);
+        using HttpMock mock = new((request, _) =>
+        {
+            _seen.Enqueue($"{request.HttpMethod} {request.Url!.AbsolutePath.TrimEnd('/')}");
+            return request.HttpMethod == "GET"
+                ? (200, $"<ListBucketResult>{list}</ListBucketResult>")
+                : (request.Url.AbsolutePath == "/history/gone" ? 404 : 200, "");
+        });
+        mock.Headers["x-amz-archive-status"] = "ARCHIVE_ACCESS";
+        using IObjectStore store = CloudDrivers.Open(AddressOf(mock, S3));
+
+        List<ObjectEntry> entries = await store.ListAsync("", default).ToListAsync();
+
+        Assert.Equal([false, true, false], entries.Select(entry => entry.IsArchived));
+        Assert.Equal(["GET /history", "HEAD /history/cold", "HEAD /history/gone"], _seen.Distinct().Order());
+
+        static string Entry(string key, string storageClass) =>
+            $"<Contents><Key>{key}</Key><StorageClass>{storageClass}</StorageClass></Contents>";
+    }
+
+    [Theory]
+    [InlineData(null, 90, 1_000_000, true)]
+    [InlineData(null, 89, 1_000_000, false)]
+    [InlineData("https://s3.eu-west-1.amazonaws.com/", 400, 1000, false)]
+    [InlineData("https://store.example.com/", 0, 1000, true)]
+    public void ArchiveTiers_OfAws_HoldNoYoungOrSmallObject(string? endpoint, int days, int size, bool canHold)
+    {
+        ArchiveTiers tiers = new(endpoint, DateTimeOffset.UnixEpoch.AddDays(days));
+
+        Assert.Equal(canHold, tiers.CanHold("INTELLIGENT_TIERING", new("a", size, DateTimeOffset.UnixEpoch)));
+    }
+
     [Fact]
     public async Task Calls_KeyFileChanges_UseTheNewKeys()
     {
@@ -133,6 +186,10 @@ public sealed class CloudRulesTests
         static string Blob(string name, string more) => $"<Blob><Name>{name}</Name><Properties><Etag>1</Etag>"
             + $"<Last-Modified>{DateTimeOffset.UnixEpoch.AddDays(1):R}</Last-Modified></Properties>{more}</Blob>";
     }
+
+    [Fact]
+    public void AzureCore_InUse_AsksATokenServiceAgainAfterAnOutage() =>
+        Assert.True(typeof(global::Azure.Core.TokenCredential).Assembly.GetName().Version >= new Version(1, 65));
 
     [Fact]
     public async Task Calls_ServerStaysSilent_EndAtTheirLimit()

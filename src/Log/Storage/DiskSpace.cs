@@ -8,6 +8,9 @@ internal static partial class DiskSpace
 {
     // struct statvfs, in words of 64 bits.
     private const int StatFields = 32;
+    private const int UnitAt = 1;
+    private const int TotalUnitsAt = 2;
+    private const int UsableUnitsAt = 4;
     private const int TotalInodesAt = 5;
     private const int UsableInodesAt = 7;
 
@@ -16,6 +19,12 @@ internal static partial class DiskSpace
     public static (long TotalBytes, long UsableBytes) Of(string directory)
     {
         string path = Path.GetFullPath(directory);
+        Span<long> fields = stackalloc long[StatFields];
+        if (IsLinux64 && StatVolume(path, fields) == 0)
+        {
+            return BytesOf(fields);
+        }
+
         if (!OperatingSystem.IsWindows())
         {
             DriveInfo drive = new(path);
@@ -27,6 +36,11 @@ internal static partial class DiskSpace
             ? (total, usable)
             : throw new IOException(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetHRForLastWin32Error());
     }
+
+    /// <summary>Returns the sizes in a struct statvfs. <see cref="DriveInfo"/> multiplies by the preferred size of a
+    /// transfer, which on virtiofs is 256 times the unit.</summary>
+    public static (long TotalBytes, long UsableBytes) BytesOf(ReadOnlySpan<long> fields) =>
+        (fields[TotalUnitsAt] * fields[UnitAt], fields[UsableUnitsAt] * fields[UnitAt]);
 
     /// <summary>Returns null on other systems than 64-bit Linux, and if the file system has no limit.</summary>
     public static (long Total, long Usable)? InodesOf(string directory)

@@ -86,6 +86,10 @@ public sealed class DiskStorageTests : IDisposable
         DiskErrors.Translate(new IOException("", OperatingSystem.IsWindows() ? 19 : 30), "file").Kind);
 
     [Fact]
+    public void BytesOf_VirtiofsWithLargeTransfers_CountsInTheUnitOfTheVolume() =>
+        Assert.Equal((1000 * 4096L, 200 * 4096L), DiskSpace.BytesOf([1 << 20, 4096, 1000, 300, 200]));
+
+    [Fact]
     public void SpaceOf_PathWithoutADriveLetter_IsThatOfItsVolume()
     {
         string path = OperatingSystem.IsWindows() ? $@"\\?\{Path.GetFullPath(_fixture.Root)}" : _fixture.Root;

@@ -65,7 +65,7 @@ internal static class AssociationRoutes
         call.Change.RequireWritable(subject);
         if (entry.Map("schema") is { } schema)
         {
-            new SchemaCandidate(call.Change, subject, schema, entry.Bool("normalize") ?? false).Register(force: false);
+            new SchemaCandidate(call.Change, subject, schema, entry.Bool("normalize") ?? false).Register();
         }
 
         call.Change.RequireVersions(subject, withDeleted: false);

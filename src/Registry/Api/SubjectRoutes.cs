@@ -101,8 +101,9 @@ internal static class SubjectRoutes
 
     private static JsonMap Register(RegistryCall call, JsonMap body)
     {
-        SchemaCandidate candidate = new(call.Change, RegistryChange.Valid(call.Subject), body, call.Flag("normalize"));
-        SchemaVersion version = candidate.Register(call.Flag("force"));
+        SchemaCandidate candidate =
+            new(call.Change, RegistryChange.Valid(call.Subject), body, call.Flag("normalize"), call.Flag("force"));
+        SchemaVersion version = candidate.Register();
         return call.Describe(version, withStatus: candidate.IsLooseMatch).Set("subject", null);
     }
 

@@ -14,14 +14,17 @@ internal sealed class SchemaCandidate
     private readonly SubjectConfig _config;
     private readonly SchemaContent _given;
     private readonly SchemaContent _inherited;
-    private readonly ParsedSchema _parsed;
+    private readonly ParsedSchema? _parsed;
+    private readonly bool _isForced;
     private readonly long _checksum;
     private readonly int? _id;
     private readonly int? _version;
 
-    public SchemaCandidate(RegistryChange change, string subject, JsonMap body, bool normalize)
+    /// <param name="force">Registers without a check of compatibility, and imports a text that cannot be parsed.
+    /// </param>
+    public SchemaCandidate(RegistryChange change, string subject, JsonMap body, bool normalize, bool force = false)
     {
-        (_change, _subject, _config) = (change, subject, change.ConfigOf(subject));
+        (_change, _subject, _config, _isForced) = (change, subject, change.ConfigOf(subject), force);
         _id = body.Int("id") is >= 0 and int id ? id : null;
         _version = body.Int("version") is (> 0 or VersionKey.Latest) and int version ? version : null;
         SchemaContent given = SchemaContent.From(change.AdmitRules(body, "ruleSet"));
@@ -48,6 +51,8 @@ internal sealed class SchemaCandidate
     }
 
     private RegistryState State => _change.State;
+
+    private ParsedSchema Parsed => _parsed ?? throw new FormatException("the text cannot be parsed");
 
     private bool IsImport => _change.ModeOf(_subject).Known is SubjectMode.Import or SubjectMode.Forward;
 
@@ -90,7 +95,7 @@ internal sealed class SchemaCandidate
     }
 
     /// <summary>Returns the equal version, or adds a new one.</summary>
-    public SchemaVersion Register(bool force)
+    public SchemaVersion Register()
     {
         if (FindRegistered() is { } known)
         {
@@ -111,7 +116,7 @@ internal sealed class SchemaCandidate
         }
 
         Validate();
-        if (!force && Check(State.VersionsOf(_subject), inherits: true) is { Count: > 0 } messages)
+        if (!_isForced && Check(State.VersionsOf(_subject), inherits: true) is { Count: > 0 } messages)
         {
             throw RegistryError.IncompatibleSchema.With(
                 $"Schema being registered is incompatible with an earlier schema for subject \"{_subject}\", "
@@ -173,7 +178,7 @@ internal sealed class SchemaCandidate
             && (stored.References.SequenceEqual(_given.References) ? isSimilar : _given.References.Count == 0);
         try
         {
-            return (isSimilar && stored.HasSameText(_given)) || (isWorthParsing && _parsed.Meaning() is { } meaning
+            return (isSimilar && stored.HasSameText(_given)) || (isWorthParsing && Parsed.Meaning() is { } meaning
                 && _change.Limit.Charge(meaning) == _change.WithParsed(_subject, stored, schema => schema.Meaning()));
         }
         catch (FormatException error) when (error is not LimitException)
@@ -182,11 +187,23 @@ internal sealed class SchemaCandidate
         }
     }
 
-    private (ParsedSchema, SchemaContent) Canonical(SchemaContent given, bool normalize)
+    private (ParsedSchema?, SchemaContent) Canonical(SchemaContent given, bool normalize)
     {
         List<StoredReference> references = [.. given.References.Select(one =>
             one with { Version = State.Resolve(_subject, one, withDeleted: true).Version })];
-        ParsedSchema parsed = State.Parse(_subject, given with { References = references }, _change.Limit);
+        given = given with { References = references };
+        ParsedSchema parsed;
+        try
+        {
+            parsed = State.Parse(_subject, given, _change.Limit);
+        }
+        catch (FormatException error) when (error is not LimitException
+            && ((IsImport && _isForced) || State.VersionsOf(_subject, true).Any(one => one.Content.HasSameText(given))))
+        {
+            // Another registry has accepted it, so records have its id, and their producers look it up.
+            return (null, given);
+        }
+
         if (normalize)
         {
             references = [.. references.Distinct().OrderBy(one => one.Name, StringComparer.Ordinal)];
@@ -199,7 +216,7 @@ internal sealed class SchemaCandidate
         ReservedFields(latest?.Content).Except(ReservedFields(content))
             .Select(name => $"The new schema has reserved field {name} removed from its metadata which is present "
                 + "in the old schema's metadata.")
-            .Concat(ReservedFields(content).Intersect(_parsed.TopLevelFields)
+            .Concat(ReservedFields(content).Intersect(Parsed.TopLevelFields)
                 .Select(name => $"The new schema has field that conflicts with the reserved field {name}."));
 
     private List<string> Compare(SchemaVersion old) => old.Content.Type == _given.Type
@@ -212,8 +229,8 @@ internal sealed class SchemaCandidate
         bool checksForward = _config.Direction != CompatibilityLevel.Backward;
         bool checksBack = _config.Direction != CompatibilityLevel.Forward;
         bool isLenient = _config.Policy?.Known == CompatibilityPolicy.Lenient;
-        IReadOnlyList<string> forward = checksForward ? before.CheckReads(_parsed, new(true, isLenient, limit)) : [];
-        IReadOnlyList<string> back = checksBack ? _parsed.CheckReads(before, new(false, isLenient, limit)) : [];
+        IReadOnlyList<string> forward = checksForward ? before.CheckReads(Parsed, new(true, isLenient, limit)) : [];
+        IReadOnlyList<string> back = checksBack ? Parsed.CheckReads(before, new(false, isLenient, limit)) : [];
         string text = old.Content.Text;
         string quoted = text.Length <= MaxQuotedLength ? $"'{text}'" : $"<truncated> '{text[..MaxQuotedLength]}...'";
         return (checksBack ? back : forward).Count == 0

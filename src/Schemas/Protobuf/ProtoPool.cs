@@ -13,8 +13,11 @@ internal sealed class ProtoPool
 
     private readonly Dictionary<string, ProtoBlock> _types = [];
     private readonly Dictionary<string, ProtoField> _extensions = [];
-    private readonly Dictionary<string, string> _sources = [];
+    private readonly OrderedDictionary<string, string> _sources = [];
     private readonly HashSet<string> _imported = [];
+
+    // By their text, because references can give one file several names.
+    private readonly HashSet<string> _loaded = [];
 
     public ProtoPool(IEnumerable<SchemaImport> imports, WorkLimit limit)
     {
@@ -38,19 +41,30 @@ internal sealed class ProtoPool
     public void Import(string path)
     {
         if (_imported.Add(path)
-            && (_sources.GetValueOrDefault(path) ?? BuiltIn.Value.GetValueOrDefault(path)) is { } text)
+            && (_sources.GetValueOrDefault(path) ?? BuiltIn.Value.GetValueOrDefault(path)) is { } text
+            && _loaded.Add(text))
         {
-            Add(new ProtoParser(text, Limit).Parse());
+            Load(new ProtoParser(text, Limit).Parse());
         }
     }
 
+    /// <summary>Loads a file. As in Confluent's registry, it sees the types of all references, whatever their names.
+    /// </summary>
     public void Add(ProtoFile file)
     {
-        Limit.Step();
-        file.Imports.ForEach(import => Import(import.Path));
-        file.Root.FullName = file.Package is null ? "" : "." + file.Package;
-        Declare(file.Root);
-        Link(file.Root, ProtoFeatures.Of(file));
+        foreach (string text in _sources.Values.Where(_loaded.Add))
+        {
+            if (TryParse(text) is { } referenced)
+            {
+                Load(referenced);
+            }
+            else
+            {
+                _loaded.Remove(text); // an import of its name then reports the error
+            }
+        }
+
+        Load(file);
     }
 
     public ProtoBlock Type(string name, string scope) => Find(_types, name, scope)
@@ -80,6 +94,27 @@ internal sealed class ProtoPool
             part => part[0].Trim(),
             part => $"syntax = \"proto{(part[0].Trim() == DescriptorFile ? 2 : 3)}\"; "
                 + $"package {part[0][..part[0].LastIndexOf('/')].Replace('/', '.')}; {part[1]}");
+    }
+
+    private ProtoFile? TryParse(string text)
+    {
+        try
+        {
+            return new ProtoParser(text, Limit).Parse();
+        }
+        catch (FormatException error) when (error is not LimitException)
+        {
+            return null;
+        }
+    }
+
+    private void Load(ProtoFile file)
+    {
+        Limit.Step();
+        file.Imports.ForEach(import => Import(import.Path));
+        file.Root.FullName = file.Package is null ? "" : "." + file.Package;
+        Declare(file.Root);
+        Link(file.Root, ProtoFeatures.Of(file));
     }
 
     /// <summary>Searches from the innermost scope outwards.</summary>

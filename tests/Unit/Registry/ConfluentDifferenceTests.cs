@@ -42,4 +42,38 @@ public sealed class ConfluentDifferenceTests
 
         await registry.ExpectAsync("a.proto", $"GET /schemas/guids/{found.Split("'guid':'")[1].Split('\'')[0]}");
     }
+
+    [Fact]
+    public async Task Register_ReferencesThatAreNotNamedByTheirPath_GiveTheirTypes()
+    {
+        MemoryRegistry registry = new();
+        await registry.ExpectAsync("'id':1", "POST /subjects/a/versions", Body("message A {}", Protobuf));
+        await registry.ExpectAsync("'id':2", "POST /subjects/avro/versions", Body("'int'"));
+
+        await RegisterAsync("'id':3", "b", "import 'a.proto'; message B { optional A a = 1; }", uses: "a");
+        await RegisterAsync("'id':4", "c", "import 'b.proto'; message C { optional B b = 1; }", uses: "b");
+        await RegisterAsync("'id':5", "d", "message D {}", uses: "avro");
+        await RegisterAsync("the type B is not defined", "e", "message E { optional B b = 1; }", uses: "a");
+
+        Task RegisterAsync(string part, string subject, string text, string uses) => registry.ExpectAsync(
+            part, $"POST /subjects/{subject}/versions",
+            Body(text, $"{Protobuf},'references':[{{'name':'shop.{uses}','subject':'{uses}','version':1}}]"));
+    }
+
+    [Fact]
+    public async Task Import_TextThatOnlyAnotherRegistryCanParse_IsStoredByForceAndFoundAgain()
+    {
+        const string Text = "{'$ref':'https://schemas.invalid/order'}", Json = "'schemaType':'JSON'";
+        MemoryRegistry registry = new();
+        await registry.ExpectAsync("42201", "POST /subjects/s/versions?force=true", Body(Text, Json));
+        await registry.ExpectAsync("IMPORT", "PUT /mode/s", "{'mode':'IMPORT'}");
+        await registry.ExpectAsync("42201", "POST /subjects/s/versions", Body(Text, Json + ",'id':7"));
+
+        await registry.ExpectAsync("'id':7", "POST /subjects/s/versions?force=true", Body(Text, Json + ",'id':7"));
+        await registry.ExpectAsync("IMPORT", "DELETE /mode/s");
+
+        await registry.ExpectAsync("'id':7", "POST /subjects/s", Body(Text, Json));
+        await registry.ExpectAsync("'id':7", "POST /subjects/s/versions", Body(Text, Json));
+        await registry.ExpectAsync("42201", "POST /subjects/other/versions", Body(Text, Json));
+    }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Schemas.Text;
 
@@ -24,6 +25,10 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
     { Timeout = Timeout.InfiniteTimeSpan };
 
     private volatile int _preferred;
+    private int _throttledCount;
+
+    /// <summary>The number of requests that the registry has refused for its rate limit.</summary>
+    public int ThrottledCount => Volatile.Read(ref _throttledCount);
 
     /// <param name="field">A field of the result, which tells it from the JSON of another server.</param>
     public async Task<T> SendAsync<T>(
@@ -31,6 +36,7 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
         where T : class
     {
         (long start, int first) = (TimeProvider.System.GetTimestamp(), _preferred);
+        (TimeSpan asked, bool isThrottled) = (TimeSpan.Zero, false);
         for (int attempt = 0; ; attempt++)
         {
             int index = (first + attempt) % _urls.Length;
@@ -39,20 +45,23 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
             SchemaRegistryException error;
             try
             {
-                (int status, object? json) = await CallAsync(_urls[index], method, path, body, limit.Token)
-                    .ConfigureAwait(false);
+                (int status, object? json, TimeSpan wait) =
+                    await CallAsync(_urls[index], method, path, body, limit.Token).ConfigureAwait(false);
                 if (status == 200 && json is T result && (field is null || (json as JsonMap)?.Get(field) is not null))
                 {
                     _preferred = index;
                     return result;
                 }
 
-                error = ErrorOf(_urls[index], status, json as JsonMap);
+                error = ErrorOf(_urls[index], status, json as JsonMap, wait);
                 bool hasOtherUrl = error.IsTransient && attempt + 1 < _urls.Length;
-                if (status is not (408 or 429 or >= 500) && !hasOtherUrl)
+                if (!ErrorJudge.CanPass(status, HttpService.Plain) && !hasOtherUrl)
                 {
                     throw error;
                 }
+
+                (asked, isThrottled) = (wait > asked ? wait : asked, isThrottled || error.IsThrottled);
+                Interlocked.Add(ref _throttledCount, error.IsThrottled ? 1 : 0);
             }
             catch (Exception cause) when (cause is HttpRequestException or OperationCanceledException)
             {
@@ -63,12 +72,15 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
             }
 
             (int round, int position) = Math.DivRem(attempt + 1, _urls.Length);
-            var backoff = TimeSpan.FromMilliseconds(position == 0 ? FirstBackoffMs << (round - 1) : 0);
-            if (round == Rounds || Left() <= backoff)
+            TimeSpan backoff = position == 0 ? BackoffAfter(round, asked) : TimeSpan.Zero;
+
+            // A registry at its rate limit works, so only the timeout ends the call.
+            if ((position == 0 && round >= Rounds && !isThrottled) || Left() <= backoff)
             {
                 throw error;
             }
 
+            (asked, isThrottled) = position == 0 ? (TimeSpan.Zero, false) : (asked, isThrottled);
             await Task.Delay(backoff, cancellation).ConfigureAwait(false);
         }
 
@@ -77,7 +89,14 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
 
     public void Dispose() => _http.Dispose();
 
-    private static SchemaRegistryException ErrorOf(Uri url, int status, JsonMap? json)
+    private static TimeSpan BackoffAfter(int round, TimeSpan asked) => TimeSpan.FromMilliseconds(
+        Math.Max(FirstBackoffMs << (Math.Min(round, Rounds) - 1), asked.TotalMilliseconds));
+
+    // A date is compared with the server's own clock.
+    private static TimeSpan RetryAfter(HttpResponseHeaders headers) => headers.RetryAfter?.Delta
+        ?? (headers.RetryAfter?.Date - (headers.Date ?? TimeProvider.System.GetUtcNow())) ?? TimeSpan.Zero;
+
+    private static SchemaRegistryException ErrorOf(Uri url, int status, JsonMap? json, TimeSpan wait)
     {
         int? code = json?.Get("error_code") is JsonNumber ? json.Int("error_code") : null;
         string? message = json?.Get("message") as string;
@@ -88,9 +107,14 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
             return new(code!.Value, message);
         }
 
-        string text = message is not null && code is not null && status is not (200 or 404)
-            ? $"schema registry {url.Authority}: {message}"
-            : $"{BaseOf(url)} did not respond as a schema registry (HTTP {status}). {message ?? "Check the URL"}";
+        string text = (status, message, code) switch
+        {
+            (429, _, _) => $"schema registry {url.Authority} is at its rate limit (HTTP 429)"
+                + (wait > TimeSpan.Zero ? $", and asks to wait {Math.Ceiling(wait.TotalSeconds)} s" : "")
+                + (message is null ? "" : $": {message}"),
+            (not (200 or 404), not null, not null) => $"schema registry {url.Authority}: {message}",
+            _ => $"{BaseOf(url)} did not respond as a schema registry (HTTP {status}). {message ?? "Check the URL"}",
+        };
         return new(code ?? status, text, new HttpRequestException($"HTTP {status}", null, (HttpStatusCode)status));
     }
 
@@ -104,11 +128,14 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
             ? url
             : throw new ArgumentException("a schema registry URL must be http://host:port or https://host:port");
 
-    private async Task<(int Status, object? Json)> CallAsync(
+    private async Task<(int Status, object? Json, TimeSpan Wait)> CallAsync(
         Uri url, HttpMethod method, string path, JsonMap? body, CancellationToken cancellation)
     {
         using HttpRequestMessage request = new(method, $"{BaseOf(url)}/{path}");
         request.Headers.Accept.ParseAdd(MediaType);
+
+        // Confluent Cloud tells the guid of a schema only with this header.
+        request.Headers.Add("Confluent-Accept-Unknown-Properties", "true");
         request.Content = body is null ? null : new StringContent(JsonText.Print(body), Encoding.UTF8, MediaType);
         string login = options.Credentials is { } user
             ? $"{user.UserName}:{user.Password}"
@@ -123,11 +150,11 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
         byte[] content = await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false);
         try
         {
-            return ((int)response.StatusCode, JsonText.Parse(content));
+            return ((int)response.StatusCode, JsonText.Parse(content), RetryAfter(response.Headers));
         }
         catch (FormatException)
         {
-            return ((int)response.StatusCode, null);
+            return ((int)response.StatusCode, null, RetryAfter(response.Headers));
         }
     }
 }

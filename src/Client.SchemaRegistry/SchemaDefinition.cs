@@ -50,4 +50,10 @@ public sealed class SchemaRegistryException(int errorCode, string message, HttpR
 
     /// <summary>True if the registry is down or denies access, or if another server has responded.</summary>
     public bool IsTransient => InnerException is not null;
+
+    /// <summary>The HTTP status, if there was one and the error does not depend on the schema.</summary>
+    internal int? Status => (int?)(InnerException as HttpRequestException)?.StatusCode;
+
+    /// <summary>True if the registry gets more requests than it allows.</summary>
+    internal bool IsThrottled => Status == 429;
 }

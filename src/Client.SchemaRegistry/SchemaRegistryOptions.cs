@@ -15,7 +15,8 @@ public sealed class SchemaRegistryOptions
     /// <summary>The trusted authorities and the client certificate for https. Default: the system's trust.</summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
-    /// <summary>The time for one call, including retries. Default: 30 seconds.</summary>
+    /// <summary>The time for one call, including retries and the waits that a busy registry asks for. Default: 30
+    /// seconds.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 }
 

@@ -4,16 +4,15 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Cli.Subjects;
 
 /// <summary>Gives a registry the versions of another, with their ids. It never replaces a schema.</summary>
-/// <param name="here">The contents of the target.</param>
-/// <param name="skip">Receives the subject of each item that is not copied, and the cause.</param>
-internal sealed class RegistryCopy(
-    RemoteRegistry target, RegistryContents here, bool isDryRun, Action<string, string> skip)
+/// <param name="here">The versions of the target.</param>
+internal sealed class RegistryCopy(RemoteRegistry target, List<RemoteVersion> here, bool isDryRun, CopyFindings found)
 {
+    private const int InvalidSchema = 42201;
     private const string Import = "IMPORT";
     private const string NoRules = "the registry here drops rule sets. Set schema.registry.rule.sets.enable=true";
 
-    private readonly Dictionary<(string, int), RemoteVersion> _byKey = here.Versions.ToDictionary(one => one.Key);
-    private readonly ILookup<(string, int), RemoteVersion> _byId = here.Versions.ToLookup(one => (one.Context, one.Id));
+    private readonly Dictionary<(string, int), RemoteVersion> _byKey = here.ToDictionary(one => one.Key);
+    private readonly ILookup<(string, int), RemoteVersion> _byId = here.ToLookup(one => (one.Context, one.Id));
 
     /// <summary>The changes, without a version for those of a config.</summary>
     public List<(string Subject, RemoteVersion? Version, string Change)> Changes { get; } = [];
@@ -28,7 +27,7 @@ internal sealed class RegistryCopy(
             // A version with the same name and number here could be another schema.
             if (version.References.Where(one => !copied.Contains(one)).ToArray() is [var (subject, number), ..])
             {
-                skip(version.Subject, $"version {version.Version}: it needs {subject} version {number}");
+                found.Skip(version.Subject, $"version {version.Version}: it needs {subject} version {number}");
             }
             else if (await TryAsync(version.Subject, $"version {version.Version}", () => CopyAsync(version)))
             {
@@ -93,7 +92,7 @@ internal sealed class RegistryCopy(
 
         if (reason is not null)
         {
-            skip(subject, $"{item}: {reason}");
+            found.Skip(subject, $"{item}: {reason}");
         }
 
         return reason is null;
@@ -128,18 +127,36 @@ internal sealed class RegistryCopy(
                 await WriteAsync(HttpMethod.Put, $"{path}?force=true", new() { ["mode"] = Import });
             }
 
-            stored = await WriteAsync(
-                HttpMethod.Post, $"{version.SubjectPath}/versions",
-                new JsonMap(version.Content).Set("id", version.Id).Set("version", version.Version));
+            stored = await ImportAsync(version);
             Changes.Add((version.Subject, version, "add"));
         }
 
         if (DropsRules(version.Content, stored, "ruleSet"))
         {
-            skip(version.Subject, $"the rules of version {version.Version}: {NoRules}, and delete it permanently here");
+            found.Skip(
+                version.Subject, $"the rules of version {version.Version}: {NoRules}, and delete it permanently here");
         }
 
         return null;
+    }
+
+    private async Task<JsonMap> ImportAsync(RemoteVersion version)
+    {
+        string path = $"{version.SubjectPath}/versions";
+        JsonMap body = new JsonMap(version.Content).Set("id", version.Id).Set("version", version.Version);
+        try
+        {
+            return await WriteAsync(HttpMethod.Post, path, body);
+        }
+        catch (SchemaRegistryException error) when (error.ErrorCode == InvalidSchema)
+        {
+            // Records have its id, and their consumers parse the text themselves.
+            JsonMap stored = await WriteAsync(HttpMethod.Post, $"{path}?force=true", body);
+            found.Note(
+                version.Subject, $"version {version.Version} is stored unchecked, so the registry here cannot compare "
+                + $"a new version with it: {error.Message}");
+            return stored;
+        }
     }
 
     // A registry stores a schema in its own spelling, so only it can compare two that differ.
@@ -160,7 +177,7 @@ internal sealed class RegistryCopy(
 
     private async Task<string?> ConfigureAsync(string scope, JsonMap config)
     {
-        JsonMap known = here.Configs.GetValueOrDefault(scope, []);
+        JsonMap known = await target.ConfigAsync(scope) ?? [];
         if (config.All(one => JsonText.Print(one.Value) == JsonText.Print(known.Get(one.Key))))
         {
             return null;
@@ -168,7 +185,8 @@ internal sealed class RegistryCopy(
 
         JsonMap stored = await WriteAsync(
             HttpMethod.Put, RemoteRegistry.PathOf("config", scope),
-            new JsonMap(config).Set("compatibility", config.Get("compatibilityLevel")).Set("compatibilityLevel", null));
+            new JsonMap(config).Set("compatibility", config.Get(RemoteRegistry.LevelKey))
+                .Set(RemoteRegistry.LevelKey, null));
         Changes.Add((scope, null, "set the config"));
         return DropsRules(config, stored, "defaultRuleSet", "overrideRuleSet") ? NoRules : null;
     }

@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Protocol;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas.Text;
 
@@ -10,6 +10,9 @@ namespace KRaftSharp.Cli.Subjects;
 /// <param name="Content">The fields that define the schema.</param>
 internal sealed record RemoteVersion(string Subject, int Version, int Id, bool IsDeleted, JsonMap Content)
 {
+    /// <summary>Null if the registry has no guids.</summary>
+    public string? Guid { get; init; }
+
     public (string Subject, int Version) Key => (Subject, Version);
 
     public string Context => SubjectNames.ContextOf(Subject);
@@ -20,23 +23,55 @@ internal sealed record RemoteVersion(string Subject, int Version, int Id, bool I
         .Select(one => (SubjectNames.Qualify(Context, one.String("subject") ?? ""), one.Int("version") ?? 0));
 }
 
-/// <param name="Configs">The configs by subject or context. The global one has the empty name.</param>
-internal sealed record RegistryContents(List<RemoteVersion> Versions, SortedDictionary<string, JsonMap> Configs);
+/// <summary>The compatibility level and the mode that apply to a subject or a context, wherever they are set. Each is
+/// null if the registry does not tell it.</summary>
+internal sealed record EffectiveRules(string? Level, string? Mode);
+
+/// <summary>All that a copy takes from a registry. The default context has the empty name.</summary>
+/// <param name="Configs">The configs by subject or context, each after those from which it inherits.</param>
+/// <param name="Rules">The rules by subject or context.</param>
+internal sealed record RegistryContents(
+    List<RemoteVersion> Versions, OrderedDictionary<string, JsonMap> Configs,
+    OrderedDictionary<string, EffectiveRules> Rules);
 
 /// <summary>A registry as JSON, so that a copy keeps the fields that the client's types lack. It uses only the oldest
 /// routes, which other makers have too.</summary>
-/// <remarks>The calls throw <see cref="SchemaRegistryException"/>.</remarks>
+/// <remarks>For one call at a time, so that a wait that the registry asks for holds back all. The calls throw
+/// <see cref="SchemaRegistryException"/>.</remarks>
 internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationToken cancellation)
 {
-    // Hosted registries limit the requests per second.
-    private const int Width = 4;
+    public const string LevelKey = "compatibilityLevel";
+
+    private const string Inherited = "?defaultToGlobal=true";
 
     private static readonly string[] ContentFields = ["schemaType", "schema", "references", "metadata", "ruleSet"];
 
+    /// <summary>Null for no limit.</summary>
+    public RequestPace? Pace { get; init; }
+
+    /// <summary>Receives each part that the registry refuses to tell, and the cause. Null makes that an error.
+    /// </summary>
+    public Action<string, string>? Skip { get; init; }
+
     public static string PathOf(string route, string scope) => $"{route}/{Uri.EscapeDataString(scope)}".TrimEnd('/');
 
-    public Task<T> SendAsync<T>(HttpMethod method, string path, JsonMap? body = null)
-        where T : class => client.Connection.SendAsync<T>(method, path, body, cancellation);
+    public async Task<T> SendAsync<T>(HttpMethod method, string path, JsonMap? body = null)
+        where T : class
+    {
+        await (Pace?.WaitAsync(cancellation) ?? Task.CompletedTask);
+        int throttled = client.Connection.ThrottledCount;
+        try
+        {
+            return await client.Connection.SendAsync<T>(method, path, body, cancellation);
+        }
+        finally
+        {
+            if (client.Connection.ThrottledCount != throttled)
+            {
+                Pace?.SlowDown();
+            }
+        }
+    }
 
     /// <summary>Returns null if the registry has no such thing.</summary>
     public async Task<T?> FindAsync<T>(string path, JsonMap? body = null)
@@ -53,47 +88,82 @@ internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationTo
     }
 
     /// <summary>Reads all versions, also the deleted ones, whose ids old records have.</summary>
-    /// <param name="skip">Receives each part that the registry refuses, and the cause. Null makes that an error.
-    /// </param>
-    public async Task<RegistryContents> ReadAsync(Action<string, string>? skip)
+    public async Task<List<RemoteVersion>> ReadVersionsAsync()
     {
-        HashSet<string> subjects = await ListAsync("subjects?deleted=true", isRequired: true);
-        ConcurrentBag<RemoteVersion> versions = [];
-        ConcurrentDictionary<string, JsonMap> configs = [];
-        await EachAsync("the versions", subjects, async one => (await VersionsAsync(one)).ForEach(versions.Add));
-        await EachAsync("the config", subjects.Union(subjects.Select(SubjectNames.ScopeOf)).Union([""]), async one =>
+        List<RemoteVersion> versions = [];
+        await EachAsync(
+            "the versions", await ListAsync("subjects?deleted=true", isRequired: true),
+            async subject => versions.AddRange(await VersionsAsync(subject)));
+        return [.. versions.OrderBy(one => one.Subject, StringComparer.Ordinal).ThenBy(one => one.Version)];
+    }
+
+    public async Task<RegistryContents> ReadAsync()
+    {
+        RegistryContents all = new(await ReadVersionsAsync(), [], []);
+        string[] subjects = [.. all.Versions.Select(one => one.Subject).Distinct()];
+        string[] scopes = [.. subjects.Select(SubjectNames.ScopeOf).Prepend("").Union(subjects)];
+        await EachAsync("the config", scopes.Prepend(SubjectNames.Global), async scope =>
         {
-            if (await FindAsync<JsonMap>(PathOf("config", one)) is { } config)
+            if (await ConfigAsync(scope) is { } config)
             {
-                configs[one] = config;
+                all.Configs[scope] = config;
             }
         });
-        return new(
-            [.. versions.OrderBy(one => one.Subject, StringComparer.Ordinal).ThenBy(one => one.Version)],
-            new(configs, StringComparer.Ordinal));
+        await EachAsync("the level and the mode", scopes, async scope =>
+        {
+            // A registry that does not tell what a subject inherits has only these three places.
+            JsonMap? nearest = all.Configs.GetValueOrDefault(scope)
+                ?? all.Configs.GetValueOrDefault(SubjectNames.ScopeOf(scope)) ?? all.Configs.GetValueOrDefault("");
+            EffectiveRules told = await RulesAsync(scope);
+            all.Rules[scope] = told with { Level = told.Level ?? nearest?.String(LevelKey) };
+        });
+        return all;
+    }
 
-        Task EachAsync(string part, IEnumerable<string> scopes, Func<string, Task> read) => Parallel.ForEachAsync(
-            scopes, new ParallelOptions { MaxDegreeOfParallelism = Width }, async (scope, _) =>
+    /// <summary>Returns a subject's own config, or the one that applies to a context. A context without one of its own
+    /// would show the server's default, even where the config of all contexts decides.</summary>
+    public Task<JsonMap?> ConfigAsync(string scope) => scope == SubjectNames.Global
+        ? FindOptionalAsync(PathOf("config", scope))
+        : FindAsync<JsonMap>(PathOf("config", scope) + (scope == SubjectNames.ScopeOf(scope) ? Inherited : ""));
+
+    public async Task<EffectiveRules> RulesAsync(string scope) => new(
+        (await FindOptionalAsync(PathOf("config", scope) + Inherited))?.String(LevelKey),
+        (await FindOptionalAsync(PathOf("mode", scope) + Inherited))?.String("mode"));
+
+    // Each make has its own error for a route that it lacks or forbids.
+    private async Task<JsonMap?> FindOptionalAsync(string path)
+    {
+        try
+        {
+            return await SendAsync<JsonMap>(HttpMethod.Get, path);
+        }
+        catch (SchemaRegistryException error) when (
+            error.ErrorCode != 0 && !(error.Status is { } status && ErrorJudge.CanPass(status, HttpService.Plain)))
+        {
+            return null;
+        }
+    }
+
+    private async Task EachAsync(string part, IEnumerable<string> scopes, Func<string, Task> read)
+    {
+        foreach (string scope in scopes)
+        {
+            try
             {
-                try
-                {
-                    await read(scope);
-                }
-                catch (SchemaRegistryException error) when (skip is not null && error.ErrorCode != 0)
-                {
-                    lock (subjects)
-                    {
-                        skip(scope, $"the source does not tell {part}: {error.Message}");
-                    }
-                }
-            });
+                await read(scope);
+            }
+            catch (SchemaRegistryException error) when (Skip is not null && error.ErrorCode != 0 && !error.IsThrottled)
+            {
+                Skip(scope, $"the source does not tell {part}: {error.Message}");
+            }
+        }
     }
 
     // A registry without pages sends the same list again.
-    private async Task<HashSet<string>> ListAsync(string path, bool isRequired)
+    private async Task<HashSet<string>> ListAsync(string path, bool isRequired, HashSet<string>? wanted = null)
     {
         HashSet<string> all = [];
-        for (int offset = -1; all.Count > offset;)
+        for (int offset = -1; all.Count > offset && wanted?.IsSubsetOf(all) != true;)
         {
             offset = all.Count;
             List<object?>? page = isRequired && offset == 0
@@ -110,13 +180,14 @@ internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationTo
         // In this order, a version that is added meanwhile does not look deleted.
         string path = $"{PathOf("subjects", subject)}/versions";
         HashSet<string> all = await ListAsync($"{path}?deleted=true", isRequired: true);
-        HashSet<string> live = await ListAsync($"{path}?deleted=false", isRequired: false);
+        HashSet<string> live = await ListAsync($"{path}?deleted=false", isRequired: false, wanted: all);
         List<RemoteVersion> versions = [];
         foreach (int number in all.Select(text => int.Parse(text, CultureInfo.InvariantCulture)))
         {
             JsonMap found = await SendAsync<JsonMap>(HttpMethod.Get, $"{path}/{number}?deleted=true");
             versions.Add(found.Int("id") is { } id && found.String("schema") is { Length: > 0 }
                 ? new(subject, number, id, !live.Contains($"{number}"), ContentOf(found))
+                { Guid = found.String("guid") }
                 : throw new FormatException($"the registry tells no id or no schema for {subject} version {number}"));
         }
 

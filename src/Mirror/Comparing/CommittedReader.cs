@@ -1,6 +1,5 @@
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Mirror.State;
-using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
@@ -81,7 +80,7 @@ internal sealed class CommittedReader(ILogReads log, ComparisonRun run) : IDispo
                 return await attempt();
             }
             catch (MirrorException error)
-                when (ForeignLog.CanPass(error.Error) && error.Error != ErrorCode.InconsistentTopicId)
+                when (ErrorJudge.CanPass(error.Error) && error.Error != ErrorCode.InconsistentTopicId)
             {
                 if (!await backoff.WaitAsync())
                 {

@@ -50,8 +50,8 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         LogOptions options = log.Options;
         if (options.Tiering is { } tiering && (!tiering.IsCopyDisabled || log.HasRemoteRecords))
         {
-            int old = CountOlder(tiering.LocalRetentionMs, nowMs, LocalNewestMs);
-            int deleted = DeleteCopied(Math.Max(old, CountExcess(tiering.LocalRetentionBytes)));
+            (int old, int due) = CountLocal(tiering, nowMs);
+            int deleted = DeleteCopied(due);
             count += deleted <= old
                 ? Report(deleted, "local.retention.ms=", tiering.LocalRetentionMs)
                 : Report(deleted, "local.retention.bytes=", tiering.LocalRetentionBytes);
@@ -82,6 +82,12 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
             return segments;
         }
     });
+
+    public long LocalRetentionEnd(long nowMs)
+    {
+        int due = log.Options.Tiering is { } tiering ? CountLocal(tiering, nowMs).Due : 0;
+        return due < log.Segments.All.Length ? log.Segments.All[due].BaseOffset : log.EndOffset;
+    }
 
     public int DeleteSegmentsBelowLogStart() => log.Guard(DeleteBelowLogStart);
 
@@ -148,6 +154,13 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         }
 
         return count;
+    }
+
+    /// <summary>Counts the segments that local retention gives up: for their age, and for any reason.</summary>
+    private (int Old, int Due) CountLocal(TopicTieringOptions tiering, long nowMs)
+    {
+        int old = CountOlder(tiering.LocalRetentionMs, nowMs, LocalNewestMs);
+        return (old, Math.Max(old, CountExcess(tiering.LocalRetentionBytes)));
     }
 
     private int CountOlder(long retentionMs, long nowMs, Func<int, long> newestMs)

@@ -282,6 +282,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Forgets producers whose last record is older than producer.id.expiration.ms.</summary>
     public void RemoveExpiredProducers(long nowMs) => _state.Producers.RemoveExpired(nowMs);
 
+    /// <summary>Returns the offset up to which local retention would drop segments if all had a copy.</summary>
+    public long LocalRetentionEnd(long nowMs) => _retention.LocalRetentionEnd(nowMs);
+
     /// <summary>Deletes the segments that are entirely below the log start offset, and returns their count.</summary>
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
     public int DeleteSegmentsBelowLogStart() => _retention.DeleteSegmentsBelowLogStart();

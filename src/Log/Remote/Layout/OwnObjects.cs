@@ -21,6 +21,9 @@ public sealed class OwnObjects(IObjectStore store, string prefix)
 
     public string CatalogIdKey => prefix + Folder + "catalog-id";
 
+    /// <summary>The folder of the tokens that the store's owner renews.</summary>
+    public string Tokens => prefix + Folder + "owner/";
+
     /// <summary>The folder of the descriptions and the holds.</summary>
     public string Topics => prefix + Folder + "topics/";
 

@@ -28,6 +28,19 @@ public sealed class SegmentStore(IObjectStore store, LayoutOptions options)
             .SelectMany(static stem => Endings.Select(ending => stem + ending)),
     ];
 
+    /// <summary>Tests that a listing shows all objects of a segment, with the sizes that its record has.</summary>
+    /// <remarks>False is no proof of damage: only the manifest has the size of an encrypted or compressed one.
+    /// </remarks>
+    public bool IsShownBy(RemoteSegment segment, IReadOnlyDictionary<string, ObjectEntry> listing)
+    {
+        string stem = StemOf(segment);
+        ObjectEntry[] entries = Array.ConvertAll(Endings, ending => listing.GetValueOrDefault(stem + ending));
+        return Array.TrueForAll(entries, static entry => entry is { Size: > 0, IsArchived: false })
+            && (CustomMetadata.Parse(segment.CustomMetadata).StoredBytes is { } bytes
+                ? entries.Sum(static entry => entry.Size) == bytes
+                : listing[stem + ObjectNames.Log].Size == segment.SizeBytes);
+    }
+
     /// <summary>Deletes a segment's objects, also those of a cut-off upload.</summary>
     public Task DeleteAsync(RemoteSegment segment, CancellationToken cancellation) =>
         store.DeleteAsync(KeysOf(segment), cancellation);

@@ -47,6 +47,19 @@ public sealed class StoredSegment
 
     private ChunkMap Chunks => _manifest.Chunks;
 
+    private long IndexesBytes => _manifest.Indexes.Max(static one => (long)one.Position + one.Size);
+
+    /// <summary>Checks that the records and the indexes can be read and have their sizes, with a byte of each.
+    /// </summary>
+    public async Task CheckSizesAsync(CancellationToken cancellation)
+    {
+        foreach ((string ending, long bytes) in
+            new[] { (ObjectNames.Log, Chunks.StoredBytes), (ObjectNames.Indexes, IndexesBytes) })
+        {
+            await ReadStoredAsync(ending, 0, new byte[Math.Min(1, bytes)], bytes, cancellation);
+        }
+    }
+
     /// <summary>Fills a buffer with bytes of the segment file, with one request.</summary>
     public async Task ReadAsync(long position, Memory<byte> buffer, CancellationToken cancellation)
     {
@@ -107,8 +120,7 @@ public sealed class StoredSegment
     {
         IndexPlace place = _manifest.Indexes[(int)kind];
         byte[] bytes = new byte[place.Size];
-        long objectBytes = _manifest.Indexes.Max(static one => (long)one.Position + one.Size);
-        await ReadStoredAsync(ObjectNames.Indexes, place.Position, bytes, objectBytes, cancellation);
+        await ReadStoredAsync(ObjectNames.Indexes, place.Position, bytes, IndexesBytes, cancellation);
         try
         {
             bytes = _cipher is null || place.Size == 0 ? bytes : _cipher.Open(bytes).ToArray();

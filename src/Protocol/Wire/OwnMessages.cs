@@ -101,6 +101,9 @@ public static class OwnMessages
     public static readonly OwnMessage<string, TierSizes[]> Tiers =
         new(ApiKey.DescribeLogDirs, 10_000, OwnRight.Describe, Text, TierList);
 
+    public static readonly OwnMessage<bool?, string> TierIncarnation =
+        new(ApiKey.DescribeLogDirs, 10_150, OwnRight.Alter, Flag, Text);
+
     public static readonly OwnMessage<long?> StrayBytes =
         new(ApiKey.DescribeLogDirs, 10_001, OwnRight.Describe, Number);
 
@@ -131,7 +134,7 @@ public static class OwnMessages
 
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
-        AcceptLoss,
+        AcceptLoss, TierIncarnation,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

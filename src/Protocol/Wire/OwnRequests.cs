@@ -10,6 +10,9 @@ public static class OwnRequests
     public static DescribeLogDirsRequest Tiers(string? topic) =>
         new() { Topics = [], UnknownTags = OwnMessages.Tiers.ToFields(topic ?? AllTopics) };
 
+    public static DescribeLogDirsRequest TierIncarnation() =>
+        new() { Topics = [], UnknownTags = OwnMessages.TierIncarnation.ToFields(true) };
+
     public static DescribeLogDirsRequest Verify(VerifyData step) =>
         new() { Topics = [], UnknownTags = OwnMessages.Verify.ToFields(step) };
 

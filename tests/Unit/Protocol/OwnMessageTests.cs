@@ -54,10 +54,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.MirrorCommand, [123, 125], "10100:027B7D");
         Pin(OwnMessages.MirrorForward, [123, 125], "10100:037B7D");
         Pin(OwnMessages.MirrorCommand.Response, [123, 125], "10100:7B7D");
-        Pin(OwnMessages.Tiers, OwnRequests.AllTopics, "10000:2A");
-        Pin(
-            OwnMessages.Tiers.Response, [new("t", 1, 2, 3, 4, 5, "e")],
-            "10000:02740000000100000000000000020000000000000003000000000000000400000000000000050265");
+        PinTiers();
         Pin(OwnMessages.StrayBytes, 0, "10001:0000000000000000");
         Pin(
             OwnMessages.Verify, new() { RunId = 7, Topics = [new() { Name = "t", Partitions = [1] }] },
@@ -117,6 +114,16 @@ public sealed class OwnMessageTests
 
     private static string TextOf(TaggedFields fields) =>
         string.Join(' ', fields.Select(field => $"{field.Tag}:{Convert.ToHexString(field.Data.Span)}"));
+
+    private void PinTiers()
+    {
+        Pin(OwnMessages.Tiers, OwnRequests.AllTopics, "10000:2A");
+        Pin(
+            OwnMessages.Tiers.Response, [new("t", 1, 2, 3, 4, 5, "e")],
+            "10000:02740000000100000000000000020000000000000003000000000000000400000000000000050265");
+        Pin(OwnMessages.TierIncarnation, true, "10150:01");
+        Pin(OwnMessages.TierIncarnation.Response, "id", "10150:6964");
+    }
 
     private void Pin<T>(OwnMessage<T> message, T value, string expected)
     {

@@ -176,6 +176,14 @@ public sealed class LogAdmin
                         response.ErrorCode, null, OwnMessages.Tiers.Response.Read(response.UnknownTags) ?? []))]),
             cancellation);
 
+    /// <summary>Returns the id of a broker's process, or null if it keeps no token in a remote store.</summary>
+    internal Task<string?> TierIncarnationAsync(int broker, CancellationToken cancellation) =>
+        _calls.BrokerAsync<DescribeLogDirsResponse, string?>(
+            broker, OwnRequests.TierIncarnation(),
+            response => Outcome.Of(
+                response.ErrorCode, null, OwnMessages.TierIncarnation.Response.Read(response.UnknownTags)),
+            cancellation);
+
     /// <summary>Lets a broker check a further part of its logs. Returns null if it does not know how.</summary>
     internal Task<VerifyResultData?> VerifyAsync(int broker, VerifyData step, CancellationToken cancellation) =>
         _calls.BrokerAsync<DescribeLogDirsResponse, VerifyResultData?>(

@@ -6,6 +6,7 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Tiering.Rules;
 using KRaftSharp.Tiering.Status;
 using KRaftSharp.Tiering.Tasks;
 
@@ -16,37 +17,32 @@ namespace KRaftSharp.Tiering;
 /// <remarks>Each job runs by itself, so one that waits for the store delays no other, and no request.</remarks>
 internal sealed class TierManager : IDisposable
 {
-    // Ten minutes and six hours, at the default interval.
-    private const int FirstSweepRound = 20;
-    private const int RoundsPerSweep = 720;
-
     private readonly TierServices _services;
     private readonly ReplicaManager _replicas;
-    private readonly PrefixClaim _claim;
+    private readonly StoreGate _gate;
     private readonly SegmentRemover _remover;
     private readonly SegmentCopier _copier;
-    private readonly SeenCopies _seen;
+    private readonly CopyProbe _probe;
     private readonly DeletedTopics _deleted;
     private readonly OrphanSweep _orphans;
     private readonly TierJob _claiming;
-    private readonly TierJob _seeing;
     private readonly TierJob _deletedTopics;
     private readonly TierJob _sweep;
     private readonly ConcurrentDictionary<Partition, LeaderJobs> _led = new();
+    private readonly ConcurrentDictionary<Partition, ReplicaJobs> _watched = new();
     private readonly Strand _strand;
     private readonly ITimer _timer;
     private long _rounds;
 
-    public TierManager(TierServices services, ReplicaManager replicas, PrefixClaim claim, DeletionProofs proofs)
+    public TierManager(TierServices services, ReplicaManager replicas, StoreGate gate, DeletionProofs proofs)
     {
-        (_services, _replicas, _claim) = (services, replicas, claim);
-        _remover = new SegmentRemover(services, claim);
-        _copier = new SegmentCopier(services, claim, _remover);
-        _seen = new SeenCopies(services);
+        (_services, _replicas, _gate) = (services, replicas, gate);
+        _remover = new SegmentRemover(services, gate);
+        _copier = new SegmentCopier(services, gate, _remover);
+        _probe = new CopyProbe(services);
         _deleted = new DeletedTopics(services, _remover, proofs);
-        _orphans = new OrphanSweep(services, claim, _remover, _deleted);
-        _claiming = NewJob("the check of the store's owner", claim.VerifyAsync);
-        _seeing = NewJob("the check of other brokers' copies", _seen.SearchAsync);
+        _orphans = new OrphanSweep(services, gate, _remover, _deleted, _probe);
+        _claiming = NewJob("the check of the store's owner", gate.RenewAsync);
         _deletedTopics = NewJob("the cleanup after deleted topics", _deleted.RunAsync);
         _sweep = NewJob("the search for orphans in the store", _orphans.RunAsync);
         _strand = new Strand { OnFatalError = services.OnFatalError, Dispatcher = services.Offload };
@@ -74,11 +70,15 @@ internal sealed class TierManager : IDisposable
     public void Dispose()
     {
         _timer.Dispose();
-        _strand.Post(() => EndJobs(static _ => true));
+        _strand.Post(() =>
+        {
+            EndJobs(static _ => true);
+            EndWatches(static _ => true);
+        });
     }
 
     private TierJob NewJob(string name, Func<Task> work, CancellationToken ended = default) =>
-        new(name, work, _services, _claim) { Ended = ended };
+        new(name, work, _services, _gate) { Ended = ended };
 
     private void RunRound()
     {
@@ -88,12 +88,18 @@ internal sealed class TierManager : IDisposable
         }
 
         _claiming.Start();
-        _seeing.Start();
-        _services.Stats.Blocked = _claim.Error ?? _services.Catalog.Error ?? _seen.Error;
         EndJobs(static partition => !partition.View.IsLeader);
-        foreach (Partition partition in _replicas.Partitions.Where(UsesStore))
+        Partition[] partitions = [.. _replicas.Partitions.Where(UsesStore)];
+        HashSet<Partition> current = [.. partitions];
+        EndWatches(partition => !current.Contains(partition));
+        string? unshared = null;
+        foreach (Partition partition in partitions)
         {
             Refresh(partition);
+            ReplicaJobs replica = _watched.GetOrAdd(partition, NewWatch);
+            unshared ??= replica.Watch.Error;
+            replica.Watching.Start();
+            replica.Repairing.Start();
             if (partition.View.IsLeader)
             {
                 LeaderJobs jobs = _led.GetOrAdd(partition, NewJobs);
@@ -102,13 +108,12 @@ internal sealed class TierManager : IDisposable
             }
         }
 
+        _services.Stats.Blocked = _gate.Error ?? _services.Catalog.Error ?? unshared;
         _deletedTopics.Start();
-        bool isSweepDue = ++_rounds % RoundsPerSweep == FirstSweepRound
+        bool isSweepDue = SweepRule.IsRegular(++_rounds)
             && _services.Image().Topics.Partition(TopicNames.RemoteLogMetadata, 0)?.Leader == _services.BrokerId;
-
-        // A node that reports unlisted segments or a failure looks more often, so that the health follows a repair.
         if (isSweepDue
-            || ((_orphans.UnlistedTopics.Count > 0 || _sweep.Error is not null) && _rounds % FirstSweepRound == 0))
+            || ((_orphans.UnlistedTopics.Count > 0 || _sweep.Error is not null) && SweepRule.IsRepeat(_rounds)))
         {
             _sweep.Start();
         }
@@ -141,24 +146,57 @@ internal sealed class TierManager : IDisposable
             RemoteHistory history = listed.In(log.Epochs.Entries, log.LogEndOffset);
             long start = log.LocalStartOffset;
             long end = partition.View.IsLeader ? history.CopiedEnd(start) : history.ReadableEnd(start);
-            log.SetTiered(history.HighestOffset, _seen.EndOf(history, start, end));
+            CopyWatch? watch = _watched.GetValueOrDefault(partition)?.Watch;
+            log.SetTiered(history.HighestOffset, watch?.EndOf(history, start, end) ?? start);
         }
     });
 
     private LeaderJobs NewJobs(Partition partition)
     {
         CancellationTokenSource resigned = new();
-        LogDescriber describer = new(partition, _services, _claim, resigned.Token);
-        RemoteExpiry expiry = new(partition, _services, _remover, describer, resigned.Token);
+        LogDescriber describer = new(partition, _services, _gate, resigned.Token);
+        RemoteExpiry expiry = new(partition, _services, _remover, describer, _probe, resigned.Token);
         (string name, CancellationToken ended) = ($"{partition.TopicPartition}", resigned.Token);
         return new LeaderJobs(
             NewJob($"{name}: copying", () => _copier.CopyAsync(partition, ended), ended),
             NewJob($"{name}: remote retention", expiry.RunAsync, ended), expiry, describer, resigned);
     }
 
+    private ReplicaJobs NewWatch(Partition partition)
+    {
+        CancellationTokenSource removed = new();
+        (string name, CancellationToken ended) = ($"{partition.TopicPartition}", removed.Token);
+        CopyWatch watch = new(partition, _services, _probe, ended);
+        CopyRepair repair = new(partition, _services.BrokerId, watch, _probe, _copier, _remover, ended);
+        return new ReplicaJobs(
+            NewJob($"{name}: the check of its copies", WatchAsync, ended),
+            NewJob($"{name}: the repair of its copies", repair.RunAsync, ended), watch, removed);
+
+        async Task WatchAsync()
+        {
+            try
+            {
+                await watch.RunAsync();
+            }
+            finally
+            {
+                Refresh(partition);
+            }
+        }
+    }
+
+    private void EndWatches(Func<Partition, bool> isEnded)
+    {
+        foreach (Partition partition in Sorted(_watched.Keys.Where(isEnded)))
+        {
+            _watched.TryRemove(partition, out ReplicaJobs? jobs);
+            jobs!.Removed.Cancel();
+        }
+    }
+
     private void EndJobs(Func<Partition, bool> isEnded)
     {
-        foreach (Partition partition in Led.Where(isEnded))
+        foreach (Partition partition in Sorted(_led.Keys).Where(isEnded))
         {
             _led.TryRemove(partition, out LeaderJobs? jobs);
             jobs!.Resigned.Cancel();
@@ -166,8 +204,8 @@ internal sealed class TierManager : IDisposable
     }
 
     // Sorted, so that a simulation repeats.
-    private IEnumerable<Partition> Led =>
-        _led.Keys.OrderBy(static partition => partition.TopicPartition).ThenBy(static partition => partition.TopicId);
+    private static IEnumerable<Partition> Sorted(IEnumerable<Partition> partitions) =>
+        partitions.OrderBy(static partition => partition.TopicPartition).ThenBy(static partition => partition.TopicId);
 
     private IEnumerable<PartitionTier> Describe()
     {
@@ -190,6 +228,9 @@ internal sealed class TierManager : IDisposable
             };
         }
     }
+
+    private sealed record ReplicaJobs(
+        TierJob Watching, TierJob Repairing, CopyWatch Watch, CancellationTokenSource Removed);
 
     private sealed record LeaderJobs(
         TierJob Copying, TierJob Expiring, RemoteExpiry Expiry, LogDescriber Describer,

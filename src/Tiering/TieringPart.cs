@@ -9,6 +9,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Tiering.Catalog;
+using KRaftSharp.Tiering.Ownership;
 using KRaftSharp.Tiering.Reading;
 using KRaftSharp.Tiering.Status;
 using KRaftSharp.Tiering.Tasks;
@@ -26,6 +27,8 @@ internal sealed class TieringPart : IBrokerPart
     private readonly RemoteCatalog _catalog;
     private readonly TierServices _services;
     private readonly PrefixClaim _claim;
+    private readonly OwnerFile _ownerFile;
+    private readonly StoreGate _gate;
     private readonly DeletionProofs _proofs;
     private readonly RemoteReads _reads;
     private TierManager? _manager;
@@ -34,21 +37,10 @@ internal sealed class TieringPart : IBrokerPart
     {
         _broker = broker;
         NodeEnvironment environment = core.Environment;
-        _catalog = new RemoteCatalog(new CatalogServices
-        {
-            BrokerId = core.Config.NodeId,
-            Options = CatalogOptions.From(core.Config),
-            Peers = core.Peers,
-            Storage = environment.Storage,
-            Directory = core.Config.MetadataDirectory,
-            Time = broker.Clock,
-            Logger = environment.Loggers.CreateLogger("kraftsharp.tiering"),
-            Conditions = core.Conditions,
-            OnFatalError = environment.OnFatalError,
-        });
+        _catalog = NewCatalog(core, broker);
         MetadataBarrier barrier = new(
             broker.Controller, core.Loader, broker.Clock, core.Config.GetInt("controller.quorum.fetch.timeout.ms"));
-        _services = new TierServices
+        TierServices open = new()
         {
             BrokerId = core.Config.NodeId,
             ClusterId = core.ClusterId,
@@ -72,13 +64,22 @@ internal sealed class TieringPart : IBrokerPart
             OnFatalError = environment.OnFatalError,
             Stopping = _stopping.Token,
         };
-        _claim = new PrefixClaim(_services);
-        _proofs = new DeletionProofs(_services, _claim);
+        _claim = new PrefixClaim(open);
+        _ownerFile = new OwnerFile(
+            environment.Storage, core.Config.MetadataDirectory, $"{store.Name} {open.KeyPrefix}");
+        _gate = new StoreGate(store, _claim, NewTenure(open));
+        _services = open with
+        {
+            Objects = _gate,
+            Segments = new SegmentStore(_gate, layout),
+            Own = new OwnObjects(_gate, layout.KeyPrefix),
+        };
+        _proofs = new DeletionProofs(_services, _gate);
         core.Loader.TopicRemoved += _proofs.OnTopicRemoved;
-        _reads = new RemoteReads(
-            _services.Segments, _catalog, _services.Options, Stats, broker.Clock, core.Conditions);
-        broker.Replicas.UseTier(_reads, new TieredFollowers(_services));
+        _reads = new RemoteReads(open.Segments, _catalog, open.Options, Stats, broker.Clock, core.Conditions);
+        broker.Replicas.UseTier(_reads, new TieredFollowers(open));
         core.OwnHandlers.Amend(ListenerKind.Broker, OwnMessages.Tiers, AddSizes);
+        core.OwnHandlers.Amend(ListenerKind.Broker, OwnMessages.TierIncarnation, AddIncarnation);
     }
 
     public TierStats Stats => _services.Stats;
@@ -107,7 +108,7 @@ internal sealed class TieringPart : IBrokerPart
 
     public void Start(MetadataLoader loader)
     {
-        _manager = new TierManager(_services, _broker.Replicas, _claim, _proofs);
+        _manager = new TierManager(_services, _broker.Replicas, _gate, _proofs);
         loader.Subscribe(new RegistrationGate(_services.BrokerId, _broker.IncarnationId, _catalog));
         _manager.Start();
     }
@@ -118,8 +119,35 @@ internal sealed class TieringPart : IBrokerPart
         _stopping.Cancel();
         _manager?.Dispose();
         _reads.Dispose();
-        return _catalog.StopAsync();
+        return Task.WhenAll(_catalog.StopAsync(), _ownerFile.CloseAsync());
     }
+
+    private static RemoteCatalog NewCatalog(NodeCore core, BrokerServices broker) => new(new CatalogServices
+    {
+        BrokerId = core.Config.NodeId,
+        Options = CatalogOptions.From(core.Config),
+        Peers = core.Peers,
+        Storage = core.Environment.Storage,
+        Directory = core.Config.MetadataDirectory,
+        Time = broker.Clock,
+        Logger = core.Environment.Loggers.CreateLogger("kraftsharp.tiering"),
+        Conditions = core.Conditions,
+        OnFatalError = core.Environment.OnFatalError,
+    });
+
+    private StoreTenure NewTenure(TierServices open) => new(new TenureServices
+    {
+        Place = _claim.Place,
+        Tokens = new OwnerTokens(open.Objects, open.Own),
+        File = _ownerFile,
+        Membership = () => Membership.In(open.Image(), open.BrokerId, _broker.IncarnationId),
+        IntervalMs = () => open.Options().TaskIntervalMs,
+        Conditions = open.Conditions,
+        Stopping = open.Stopping,
+    });
+
+    private void AddIncarnation(IApiMessage describeLogDirs, IApiMessage response) =>
+        response.UnknownTags = OwnMessages.TierIncarnation.Response.ToFields($"{_broker.IncarnationId}");
 
     private void AddSizes(IApiMessage describeLogDirs, IApiMessage response)
     {

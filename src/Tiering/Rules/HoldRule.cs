@@ -24,10 +24,14 @@ internal static class HoldRule
     }
 
     /// <summary>Tests that a description is from metadata that is lost, and had other rules for deleting.</summary>
-    /// <remarks>A broker's epoch is the offset of its registration. If the described metadata reaches past that offset
-    /// and lacks the epoch, the cluster has continued from an older copy.</remarks>
     public static bool HasLostConfigs(LogDescription stored, long? brokerEpoch, IEnumerable<DescribedConfig> configs) =>
-        brokerEpoch is { } epoch && epoch < stored.MetadataEnd && stored.BrokerEpochs?.Contains(epoch) == false
+        brokerEpoch is { } epoch && IsOfOtherMetadata(stored, epoch)
         && configs.Any(now => DeletingKeys.Contains(now.Name)
             && Array.Exists(stored.Configs, old => old.Name == now.Name && old.Value != now.Value));
+
+    /// <summary>Tests that a description is from metadata that this cluster does not have.</summary>
+    /// <remarks>A broker's epoch is the offset of its registration. If the described metadata reaches past that offset
+    /// and lacks the epoch, the cluster has continued from an older copy.</remarks>
+    public static bool IsOfOtherMetadata(LogDescription stored, long brokerEpoch) =>
+        brokerEpoch < stored.MetadataEnd && stored.BrokerEpochs?.Contains(brokerEpoch) == false;
 }

@@ -7,7 +7,7 @@ namespace KRaftSharp.Tiering.Tasks;
 /// <remarks>Its absence from the metadata is none, because the metadata can be an older copy. The proof is its
 /// RemoveTopicRecord. A snapshot drops that record, so a node that has read it leaves a mark in the store. The tool
 /// writes such marks for strays.</remarks>
-internal sealed class DeletionProofs(TierServices services, PrefixClaim claim)
+internal sealed class DeletionProofs(TierServices services, StoreGate gate)
 {
     private const int MaxRemembered = 100_000;
 
@@ -33,7 +33,7 @@ internal sealed class DeletionProofs(TierServices services, PrefixClaim claim)
     /// <summary>Returns the partitions with a proof. Each has a mark in the store afterwards.</summary>
     public async Task<List<RemotePartition>> ProveAsync(List<RemotePartition> partitions)
     {
-        await claim.VerifyAsync();
+        await gate.VerifyAsync();
         HashSet<string> marks = [];
         await foreach (ObjectEntry entry in services.Objects.ListAsync(services.Own.Deletions, services.Stopping))
         {

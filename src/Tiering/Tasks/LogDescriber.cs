@@ -12,7 +12,7 @@ namespace KRaftSharp.Tiering.Tasks;
 /// <remarks>Older metadata can bring back a short retention, or end the tiering, which moves the log start. Neither
 /// proves a deletion. The hold remembers this until a user ends it, also when the configs are repaired.</remarks>
 internal sealed class LogDescriber(
-    Partition partition, TierServices services, PrefixClaim claim, CancellationToken cancellation)
+    Partition partition, TierServices services, StoreGate gate, CancellationToken cancellation)
 {
     // Each write costs money, and the end of a log changes all the time.
     private const int RoundsPerEnd = 10;
@@ -41,7 +41,7 @@ internal sealed class LogDescriber(
         int epoch = partition.View.LeaderEpoch;
         if (_unheldEpoch != epoch)
         {
-            await claim.VerifyAsync();
+            await gate.VerifyAsync();
             _isHeld = await services.Own.IsHeldAsync(_name, cancellation);
             if (!_isHeld && await services.Own.ReadDescriptionAsync(_name, cancellation) is { } stored
                 && HasLostConfigs(stored, services.Image())
@@ -65,7 +65,6 @@ internal sealed class LogDescriber(
 
     public async Task RemoveAsync()
     {
-        await claim.VerifyAsync();
         _written = null;
         await services.Objects.DeleteAsync([services.Own.DescriptionOf(_name)], cancellation);
         HasDescribed = false;
@@ -79,7 +78,6 @@ internal sealed class LogDescriber(
             return;
         }
 
-        await claim.VerifyAsync();
         (_written, HasDescribed) = (null, true);
         await services.Objects.WriteAsync(
             services.Own.DescriptionOf(_name), new BytesContent(now.ToBytes()), cancellation);

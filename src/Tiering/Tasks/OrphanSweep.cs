@@ -10,9 +10,10 @@ using KRaftSharp.Tiering.Rules;
 namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Compares the store with the catalog, and deletes what late writes of failed copies have left.</summary>
-/// <remarks>It leaves the partitions that the metadata lacks to <see cref="DeletedTopics"/>.</remarks>
+/// <remarks>It leaves the partitions that the metadata lacks to <see cref="DeletedTopics"/>, and the objects that the
+/// store lacks to <see cref="CopyWatch"/>.</remarks>
 internal sealed class OrphanSweep(
-    TierServices services, PrefixClaim claim, SegmentRemover remover, DeletedTopics deleted)
+    TierServices services, StoreGate gate, SegmentRemover remover, DeletedTopics deleted, CopyProbe probe)
 {
     private volatile string[] _unlistedTopics = [];
 
@@ -23,8 +24,8 @@ internal sealed class OrphanSweep(
 
     public async Task RunAsync()
     {
-        claim.Doubt();
-        await claim.VerifyAsync();
+        gate.Doubt();
+        await gate.VerifyAsync();
         await services.Catalog.CatchUpAllAsync(services.Stopping);
         List<StoredObject> unlisted = [];
         HashSet<RemotePartition> gone = [];
@@ -110,12 +111,15 @@ internal sealed class OrphanSweep(
     private async Task<bool> IsFailedUploadAsync(StoredObject last, int count) => services.Catalog.IsComplete
         && await LogStartAsync(last.Name) is { } start
         && (OrphanRule.IsFragment(count, last.Age)
-            || OrphanRule.IsReplaced(last.Name.StartOffset, ListOf(last.Name), start));
+            || (OrphanRule.IsReplaced(last.Name.StartOffset, ListOf(last.Name), start)
+                && Math.Max(last.Name.StartOffset, start) is var first
+                && await probe.HasCopiesAsync(ListOf(last.Name), first, first)));
 
     // If this node has missed records, other nodes may use the segment. Then only the log start counts.
     private async Task<bool> IsReplacedAsync(ObjectName name) => await LogStartAsync(name) is { } start
         && await services.Segments.TryDescribeAsync(name, services.Stopping) is { } segment
-        && OrphanRule.IsReplaced(segment, services.Catalog.IsComplete ? ListOf(name) : RemoteSegmentList.Empty, start);
+        && OrphanRule.IsReplaced(segment, services.Catalog.IsComplete ? ListOf(name) : RemoteSegmentList.Empty, start)
+        && await probe.HasCopiesAsync(ListOf(name), Math.Max(segment.StartOffset, start), segment.EndOffset);
 
     /// <summary>Returns null if the start is unknown, or proves no deletion.</summary>
     private async Task<long?> LogStartAsync(ObjectName name)

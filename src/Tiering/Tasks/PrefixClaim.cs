@@ -25,6 +25,10 @@ internal sealed class PrefixClaim(TierServices services)
     /// <summary>The reason why the last check found the prefix to be another cluster's, or null.</summary>
     public string? Error => _error;
 
+    /// <summary>The store and its prefix, as the subject of a sentence.</summary>
+    public string Place =>
+        $"The store {services.Objects.Name}" + (services.KeyPrefix.Length > 0 ? $", under {services.KeyPrefix}," : "");
+
     /// <summary>Claims an unused prefix. It needs neither the metadata nor the catalog.</summary>
     /// <exception cref="NodeConfigException">Another cluster has claimed the prefix.</exception>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
@@ -42,7 +46,7 @@ internal sealed class PrefixClaim(TierServices services)
         }
     }
 
-    /// <summary>Completes if this node may change the store. It asks the store once, and again after each
+    /// <summary>Completes if the store has this cluster's ids. It asks the store once, and again after each
     /// <see cref="Doubt"/>.</summary>
     /// <exception cref="ObjectStoreException">The store failed, or the prefix is another cluster's.</exception>
     public Task VerifyAsync()
@@ -130,9 +134,6 @@ internal sealed class PrefixClaim(TierServices services)
 
         return services.Image().Topics.ByName.GetValueOrDefault(TopicNames.RemoteLogMetadata).ToString();
     }
-
-    private string Place =>
-        $"The store {services.Objects.Name}" + (services.KeyPrefix.Length > 0 ? $", under {services.KeyPrefix}," : "");
 
     private string ClaimedBy(string owner) =>
         $"{Place} belongs to the cluster {owner}, and this is the cluster {services.ClusterId}. Give each cluster a "

@@ -13,7 +13,7 @@ namespace KRaftSharp.Tiering.Tasks;
 /// <summary>Moves the start of a partition that this node leads, and deletes the remote segments that it no longer
 /// needs (KIP-405, KIP-950). One run at a time.</summary>
 internal sealed class RemoteExpiry(
-    Partition partition, TierServices services, SegmentRemover remover, LogDescriber describer,
+    Partition partition, TierServices services, SegmentRemover remover, LogDescriber describer, CopyProbe probe,
     CancellationToken cancellation)
 {
     private volatile PartitionTier _measures = new(partition.TopicPartition);
@@ -86,7 +86,7 @@ internal sealed class RemoteExpiry(
                 services.Logger, partition.TopicPartition, "remote offsets", log.StartOffset, start - 1, reason);
         }
 
-        List<RemoteSegment> unneeded = Measure(moved);
+        List<RemoteSegment> unneeded = await ConfirmAsync(Measure(moved), moved);
 
         // First the new start, or a restore would take the deleted segments for a loss.
         await services.AttemptAsync(describer.DescribeAsync);
@@ -99,6 +99,24 @@ internal sealed class RemoteExpiry(
                 DeleteLagBytes = _measures.DeleteLagBytes - batch.Sum(static segment => (long)segment.SizeBytes),
             };
         }
+    }
+
+    /// <summary>Keeps an unfinished copy while the store lacks one that replaces it. It may be that one's repair.
+    /// </summary>
+    private async Task<List<RemoteSegment>> ConfirmAsync(List<RemoteSegment> unneeded, TieredLogView log)
+    {
+        List<RemoteSegment> confirmed = [];
+        foreach (RemoteSegment segment in unneeded)
+        {
+            long first = Math.Max(segment.StartOffset, log.StartOffset);
+            if (segment.State != RemoteSegmentState.CopyStarted
+                || await probe.HasCopiesAsync(log.Segments, first, segment.EndOffset))
+            {
+                confirmed.Add(segment);
+            }
+        }
+
+        return confirmed;
     }
 
     /// <summary>Returns null unless this replica leads a tiered log whose segments are known.</summary>

@@ -10,8 +10,8 @@ using KRaftSharp.Tiering.Status;
 
 namespace KRaftSharp.Tiering.Tasks;
 
-/// <summary>Copies the closed segments of the partitions that this node leads (KIP-405). Thread-safe.</summary>
-internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, SegmentRemover remover)
+/// <summary>Copies the closed segments of this node's replicas (KIP-405). Thread-safe.</summary>
+internal sealed class SegmentCopier(TierServices services, StoreGate gate, SegmentRemover remover)
 {
     // A wait for the quota ends this often, because the quota can change.
     private const int MaxQuotaWaitMs = 1000;
@@ -30,7 +30,7 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
         return log.ClosedFrom(listed.In(log.Epochs.Entries, log.LogEndOffset).CopiedEnd(log.LocalStartOffset));
     }
 
-    /// <summary>Copies the segments that are due, one after the other.</summary>
+    /// <summary>Copies a leader's segments that are due, one after the other.</summary>
     public async Task CopyAsync(Partition partition, CancellationToken cancellation)
     {
         if (NextDue(partition) is null)
@@ -40,12 +40,12 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
 
         try
         {
-            await claim.VerifyAsync();
+            await gate.VerifyAsync();
             await services.Catalog.CatchUpAsync(partition.TopicId, partition.TopicPartition.Partition, cancellation);
             while (NextDue(partition) is { } due)
             {
                 await AwaitQuotaAsync(due.SizeBytes, cancellation);
-                if (!await Slots.RunAsync(() => TryCopyNextAsync(partition, cancellation)))
+                if (!await Slots.RunAsync(() => TryCopyChosenAsync(partition, NextDue, cancellation)))
                 {
                     return;
                 }
@@ -57,6 +57,26 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
             services.Stats.Add(partition.TopicPartition.Topic, TierCounter.CopyErrors);
             throw;
         }
+    }
+
+    /// <summary>Copies the segment of any replica that holds an offset. Returns false if it cannot be copied yet.
+    /// </summary>
+    public async Task<bool> TryCopyAgainAsync(Partition partition, long offset, CancellationToken cancellation)
+    {
+        if (Holding(partition) is not { } segment)
+        {
+            return false;
+        }
+
+        await gate.VerifyAsync();
+        await AwaitQuotaAsync(segment.SizeBytes, cancellation);
+        return await Slots.RunAsync(() => TryCopyChosenAsync(partition, Holding, cancellation));
+
+        ClosedSegment? Holding(Partition replica) => replica.Log is { Options.Tiering.IsCopyDisabled: false } log
+            && log.ClosedFrom(offset).FirstOrDefault() is { } first
+            && first.BaseOffset <= offset && first.NextOffset <= log.LastStableOffset
+                ? first
+                : null;
     }
 
     private ClosedSegment? NextDue(Partition partition) =>
@@ -98,11 +118,12 @@ internal sealed class SegmentCopier(TierServices services, PrefixClaim claim, Se
         }
     }
 
-    private async Task<bool> TryCopyNextAsync(Partition partition, CancellationToken cancellation)
+    private async Task<bool> TryCopyChosenAsync(
+        Partition partition, Func<Partition, ClosedSegment?> choose, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         using SealedSegment? source = await services.OnStrandAsync(
-            partition, () => NextDue(partition) is { } due ? partition.Log.TakeSealed(due.BaseOffset) : null);
+            partition, () => choose(partition) is { } due ? partition.Log.TakeSealed(due.BaseOffset) : null);
         if (source is null)
         {
             return false;

@@ -6,7 +6,7 @@ namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Deletes remote segments. The catalog lists each until its objects are gone, so any node can finish a
 /// deletion that was cut off. Thread-safe.</summary>
-internal sealed class SegmentRemover(TierServices services, PrefixClaim claim)
+internal sealed class SegmentRemover(TierServices services, StoreGate gate)
 {
     /// <summary>The number of segments that share their requests to the catalog and the store.</summary>
     public const int BatchSize = 100;
@@ -16,7 +16,7 @@ internal sealed class SegmentRemover(TierServices services, PrefixClaim claim)
     /// <summary>Deletes at most <see cref="BatchSize"/> segments of one partition, and returns their number.</summary>
     public Task<int> RemoveAsync(RemoteSegment[] segments, CancellationToken cancellation) => Slots.RunAsync(async () =>
     {
-        await claim.VerifyAsync();
+        await gate.VerifyAsync();
         string topic = segments[0].Partition.Topic;
         services.Stats.Add(topic, TierCounter.DeleteRequests, segments.Length);
         try

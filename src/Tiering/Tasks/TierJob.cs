@@ -5,7 +5,7 @@ namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Work that each round starts, unless it is still running. It keeps its last error. Thread-safe.</summary>
 /// <param name="name">The subject of a report, such as "orders-0: copying".</param>
-internal sealed class TierJob(string name, Func<Task> work, TierServices services, PrefixClaim claim)
+internal sealed class TierJob(string name, Func<Task> work, TierServices services, StoreGate gate)
 {
     private int _isRunning;
     private volatile string? _error;
@@ -29,7 +29,7 @@ internal sealed class TierJob(string name, Func<Task> work, TierServices service
         ObjectStoreException? error = await services.AttemptAsync(work);
         if (error is not null)
         {
-            claim.Doubt();
+            gate.Doubt();
         }
 
         _error = error?.Message;

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>The services that the tasks of tiered storage share.</summary>
-internal sealed class TierServices
+internal sealed record TierServices
 {
     public required int BrokerId { get; init; }
 

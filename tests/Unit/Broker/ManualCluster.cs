@@ -69,6 +69,9 @@ internal sealed class ManualCluster : SynchronizationContext
 
     public StoreFaults StoreFaults { get; } = new();
 
+    /// <summary>Tells the keys that a node does not find in the store.</summary>
+    public Func<int, string, bool>? IsHidden { get; set; }
+
     public TimeProvider Time => _time;
 
     /// <summary>The error of each node's wall clock.</summary>
@@ -175,7 +178,10 @@ internal sealed class ManualCluster : SynchronizationContext
             Offload = _offload,
         };
         FaultyStore? store = TieringOptions.IsEnabled(config)
-            ? new FaultyStore(Store, _time, new Prng((ulong)id)) { Faults = StoreFaults }
+            ? new(new PartialStore(Store, key => IsHidden?.Invoke(id, key) == true), _time, new Prng((ulong)id))
+            {
+                Faults = StoreFaults,
+            }
             : null;
         PartFactory mirrors = MirrorPart.With((_, _) => MirrorSource!, SchemaTopicLog.Open);
         return new KafkaNode(environment, config, [TieringPart.With(store), mirrors]);

@@ -98,16 +98,15 @@ public sealed class CopyTests : TieredCase
     public void Store_IsNotShared_TheFollowersKeepTheirSegmentsAndSayWhy()
     {
         Create();
-        Faults.Before = (call, key) => call == StoreCall.Read && ObjectNames.TryParse(key, "", out _)
-            ? throw StoreErrors.Of(ObjectStoreError.Missing, Cluster.Store, "read", key)
-            : Task.CompletedTask;
+        Cluster.IsHidden = (node, key) => node != 1 && ObjectNames.TryParse(key, "", out _);
         Write((2 * PerSegment) + 1);
-        Cluster.Advance(10 * RoundMs);
+        Cluster.Advance(50 * RoundMs);
 
         Assert.Equal([2 * PerSegment, 0, 0], Enumerable.Range(1, 3).Select(id => Cluster.Log(id).LocalStartOffset));
         Assert.Contains("Broker 1 has written it", Cluster.Nodes[2].TierStats()!.Blocked, StringComparison.Ordinal);
+        Assert.Equal(6, Objects.Count);
 
-        Faults.Before = null;
+        Cluster.IsHidden = null;
         AwaitTiered();
         Cluster.AdvanceUntil(() => Cluster.Nodes[2].TierStats()!.Blocked is null);
     }

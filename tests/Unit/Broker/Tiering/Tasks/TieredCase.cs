@@ -37,6 +37,13 @@ public abstract class TieredCase
     protected List<ObjectEntry> Objects =>
         [.. Cluster.Store.Entries.Where(static entry => ObjectNames.TryParse(entry.Key, "", out _))];
 
+    /// <summary>Returns the causes that the brokers report with a code of the health.</summary>
+    protected string[] Causes(string code) =>
+    [
+        .. Cluster.Nodes.SelectMany(static node => node.Conditions.Read()).Where(one => one.Code == code)
+            .Select(static one => one.Cause),
+    ];
+
     /// <param name="configs">More lines of server.properties.</param>
     protected void StartNodes(params string[] configs) => Cluster = TieredOrders.Cluster(
         configs: ["rlmm.config.remote.log.metadata.topic.min.isr=1", .. configs]);

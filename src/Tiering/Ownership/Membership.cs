@@ -1,0 +1,18 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Tiering.Ownership;
+
+/// <summary>A broker's place in its metadata.</summary>
+/// <param name="Epoch">The offset of its registration.</param>
+/// <param name="Incarnations">Those of all registered brokers.</param>
+internal sealed record Membership(string Incarnation, long Epoch, long MetadataEnd, IReadOnlyList<string> Incarnations)
+{
+    /// <summary>Returns null if the image lacks the registration of this process.</summary>
+    public static Membership? In(MetadataImage image, int brokerId, Uuid incarnation) =>
+        image.Cluster.Broker(brokerId) is { } own && own.IncarnationId == incarnation
+            ? new Membership(
+                $"{incarnation}", own.Epoch, image.Provenance.EndOffset,
+                [.. image.Cluster.Brokers.Values.Select(static broker => $"{broker.IncarnationId}")])
+            : null;
+}

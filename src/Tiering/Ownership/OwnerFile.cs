@@ -1,0 +1,87 @@
+using System.Text;
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Tiering.Ownership;
+
+/// <summary>The last thing that a broker knew of a store's owner.</summary>
+/// <param name="IsRefused">True if it has found another cluster's token, and none of its own since.</param>
+/// <param name="Tokens">The last token of its cluster, and the one that it was about to write.</param>
+internal sealed record Recollection(bool IsRefused, IReadOnlyList<OwnerToken> Tokens)
+{
+    public static Recollection None { get; } = new(false, []);
+
+    public static Recollection Refused { get; } = new(true, []);
+}
+
+/// <summary>The file that keeps a broker's <see cref="Recollection"/> over a restart. Thread-safe.</summary>
+/// <remarks>The token and the metadata decide all ordinary cases, so no failure of the file stops anything.</remarks>
+/// <param name="place">The store and its prefix. What the file says of another place does not count.</param>
+internal sealed class OwnerFile(IStorage storage, string directory, string place)
+{
+    public const string Name = "kraftsharp-remote-owner";
+
+    private const string RefusedLine = "refused";
+
+    private readonly Lock _lock = new();
+    private readonly string _path = $"{directory}/{Name}";
+    private volatile Recollection? _current;
+    private string? _saved;
+    private bool _isClosed;
+
+    public async Task<Recollection> ReadAsync()
+    {
+        if (_current is null)
+        {
+            await AccessAsync(Load);
+        }
+
+        return _current ??= Recollection.None;
+    }
+
+    public Task WriteAsync(Recollection now)
+    {
+        _current = now;
+        IEnumerable<string> lines = now.IsRefused ? [RefusedLine] : now.Tokens.Select(static token => token.Name);
+        string text = $"{place}\n{string.Join('\n', lines)}\n";
+        return AccessAsync(() =>
+        {
+            if (text != _saved)
+            {
+                storage.WriteAtomically(_path, Encoding.UTF8.GetBytes(text), isDurable: now.IsRefused);
+                _saved = text;
+            }
+        });
+    }
+
+    /// <summary>Completes when no disk access follows.</summary>
+    public Task CloseAsync() => AccessAsync(() => _isClosed = true);
+
+    private void Load()
+    {
+        if (storage.FileExists(_path)
+            && Encoding.UTF8.GetString(storage.ReadAllBytes(_path)).Split('\n') is [var first, .. var lines]
+            && first == place)
+        {
+            _current = new Recollection(
+                lines.Contains(RefusedLine), [.. lines.Select(OwnerToken.Named).OfType<OwnerToken>()]);
+        }
+    }
+
+    private Task AccessAsync(Action access) => storage.RunFlushesAsync(() =>
+    {
+        lock (_lock)
+        {
+            try
+            {
+                if (!_isClosed)
+                {
+                    access();
+                }
+            }
+            catch (StorageException)
+            {
+                // The health names a full or failed disk, and the next round writes again.
+            }
+        }
+    });
+}

@@ -1,0 +1,52 @@
+namespace KRaftSharp.Tiering.Ownership;
+
+/// <summary>The meanings of a store's newest token for one broker.</summary>
+internal enum Standing
+{
+    /// <summary>The store has no token.</summary>
+    Unclaimed,
+
+    /// <summary>The token names this broker's process, so its cluster has written it.</summary>
+    Named,
+
+    /// <summary>The token can be from before this broker's start. It is another's if somebody keeps renewing it.
+    /// </summary>
+    Earlier,
+
+    /// <summary>The token is from metadata that this cluster does not have.</summary>
+    Foreign,
+}
+
+/// <summary>Decides whose token a store has.</summary>
+internal static class OwnerRule
+{
+    /// <summary>The intervals for which an earlier token must stay unchanged. A living owner needs at most two for a
+    /// renewal, also when its writer dies.</summary>
+    public const int QuietIntervals = 3;
+
+    /// <remarks>All metadata of this cluster that reaches past a registration has it. So a token from such metadata
+    /// that lacks the broker is of another history.</remarks>
+    public static Standing Judge(OwnerToken? token, Membership broker, Recollection past)
+    {
+        if (token?.Incarnations.Contains(broker.Incarnation) == true)
+        {
+            return Standing.Named;
+        }
+
+        // A clone's metadata grows too, and a later start would make the owner's token look like an earlier one.
+        if (past.IsRefused)
+        {
+            return Standing.Foreign;
+        }
+
+        if (token is null)
+        {
+            return Standing.Unclaimed;
+        }
+
+        // After a recovery, the metadata can lack what the cluster's own token was made from.
+        bool isOwn = past.Tokens.Any(known => known.Name == token.Name);
+        bool wasTakenOver = past.Tokens is [var last, ..] && token.Term > last.Term;
+        return !isOwn && (token.MetadataEnd > broker.Epoch || wasTakenOver) ? Standing.Foreign : Standing.Earlier;
+    }
+}

@@ -1,0 +1,51 @@
+using System.Globalization;
+using System.Text;
+
+namespace KRaftSharp.Tiering.Ownership;
+
+/// <summary>The sign of life that the owner of a store leaves there in each round. Stored data.</summary>
+/// <remarks>It names the incarnations of the cluster's brokers. Each is random and made when its process starts, so a
+/// copy of the disks cannot have the same.</remarks>
+/// <param name="Term">The number of takeovers.</param>
+/// <param name="Number">The number of renewals.</param>
+/// <param name="Writer">The incarnation that wrote it, so that no two writers use one name.</param>
+internal sealed record OwnerToken(long Term, long Number, string Writer)
+{
+    private const int Digits = 18;
+    private const long DefaultIntervalMs = 30_000;
+
+    /// <summary>The end offset of the metadata that has these incarnations.</summary>
+    public long MetadataEnd { get; init; }
+
+    /// <summary>The time between two renewals.</summary>
+    public long IntervalMs { get; init; } = DefaultIntervalMs;
+
+    public IReadOnlyList<string> Incarnations { get; init; } = [];
+
+    /// <summary>The name of its object. A newer token sorts later.</summary>
+    public string Name => string.Create(CultureInfo.InvariantCulture, $"{Term:D18}.{Number:D18}.{Writer}");
+
+    /// <summary>Returns a token without its content, or null for the name of another object.</summary>
+    public static OwnerToken? Named(string name) =>
+        name.Split('.') is [{ Length: Digits } first, { Length: Digits } second, var writer]
+        && NumberIn(first) is { } term && NumberIn(second) is { } number
+            ? new OwnerToken(term, number, writer)
+            : null;
+
+    /// <summary>Returns the token that gives the store to the cluster of some brokers.</summary>
+    public static OwnerToken Takeover(OwnerToken? newest, IReadOnlyList<string> incarnations) =>
+        new((newest?.Term ?? 0) + 1, 0, incarnations[0]) { Incarnations = incarnations };
+
+    /// <summary>Adds the content of the object. A damaged one names no broker.</summary>
+    public OwnerToken With(ReadOnlySpan<byte> bytes) =>
+        Encoding.UTF8.GetString(bytes).Split('\n') is [var first, var second, var third, ..]
+        && NumberIn(first) is { } end && NumberIn(second) is { } intervalMs
+            ? this with { MetadataEnd = end, IntervalMs = intervalMs, Incarnations = third.Split(' ') }
+            : this;
+
+    public byte[] ToBytes() => Encoding.UTF8.GetBytes(string.Create(
+        CultureInfo.InvariantCulture, $"{MetadataEnd}\n{IntervalMs}\n{string.Join(' ', Incarnations)}\n"));
+
+    private static long? NumberIn(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+}

@@ -1,0 +1,77 @@
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+
+namespace KRaftSharp.Tiering.Ownership;
+
+/// <summary>The tokens in a store. Only the newest counts. Thread-safe.</summary>
+/// <remarks>Each is an object of its own. So none needs a conditional write or replaces another, and a write that
+/// lands late changes nothing.</remarks>
+internal sealed class OwnerTokens(IObjectStore store, OwnObjects own)
+{
+    private const int MaxBytes = 1 << 20;
+
+    private volatile OwnerToken? _known;
+
+    public async Task<TokenListing> ListAsync(CancellationToken cancellation)
+    {
+        List<ObjectEntry> entries = [];
+        await foreach (ObjectEntry entry in store.ListAsync(own.Tokens, cancellation))
+        {
+            if (TokenOf(entry) is not null)
+            {
+                entries.Add(entry);
+            }
+        }
+
+        entries.Sort(static (left, right) => string.CompareOrdinal(left.Key, right.Key));
+        return entries is [.., var last]
+            ? new TokenListing(
+                await ReadAsync(last, cancellation), last.WrittenAt,
+                [.. entries.SkipLast(1).Select(static entry => entry.Key)])
+            : new TokenListing(null, default, []);
+    }
+
+    public async Task WriteAsync(OwnerToken token, CancellationToken cancellation)
+    {
+        await store.WriteAsync(own.Tokens + token.Name, new BytesContent(token.ToBytes()), cancellation);
+        _known = token;
+    }
+
+    /// <summary>Deletes all tokens of a listing but its newest, which a listing that runs now may need.</summary>
+    public Task DeleteOlderAsync(TokenListing listing, CancellationToken cancellation) =>
+        listing.OlderKeys.Count == 0 ? Task.CompletedTask : store.DeleteAsync(listing.OlderKeys, cancellation);
+
+    /// <summary>Returns the description that was written last. A release without tokens leaves only those.</summary>
+    public async Task<LogDescription?> ReadNewestDescriptionAsync(CancellationToken cancellation)
+    {
+        (RemotePartition? Partition, DateTimeOffset WrittenAt) newest = default;
+        await foreach (ObjectEntry entry in store.ListAsync(own.Topics, cancellation))
+        {
+            if (entry.WrittenAt >= newest.WrittenAt && own.PartitionOf(entry.Key) is { } partition
+                && entry.Key == own.DescriptionOf(partition))
+            {
+                newest = (partition, entry.WrittenAt);
+            }
+        }
+
+        return newest.Partition is null ? null : await own.ReadDescriptionAsync(newest.Partition, cancellation);
+    }
+
+    private OwnerToken? TokenOf(ObjectEntry entry) => OwnerToken.Named(entry.Key[own.Tokens.Length..]);
+
+    private async Task<OwnerToken> ReadAsync(ObjectEntry entry, CancellationToken cancellation)
+    {
+        if (_known is { } known && entry.Key == own.Tokens + known.Name)
+        {
+            return known;
+        }
+
+        byte[] bytes = new byte[Math.Clamp(entry.Size, 1, MaxBytes)];
+        ObjectRead read = await store.ReadAsync(entry.Key, 0, bytes, cancellation);
+        return _known = TokenOf(entry)!.With(bytes.AsSpan(0, read.Count));
+    }
+}
+
+/// <summary>The tokens that a store had at one moment.</summary>
+/// <param name="WrittenAt">The time of the newest, by the store's clock.</param>
+internal sealed record TokenListing(OwnerToken? Newest, DateTimeOffset WrittenAt, IReadOnlyList<string> OlderKeys);

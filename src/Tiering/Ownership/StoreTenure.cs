@@ -1,0 +1,188 @@
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Tiering.Catalog;
+using KRaftSharp.Tiering.Rules;
+
+namespace KRaftSharp.Tiering.Ownership;
+
+/// <summary>Keeps the proof that a broker's cluster is the one living owner of its store, and not a copy of it.
+/// Thread-safe.</summary>
+/// <remarks>A cluster that starts cannot know whether it is the original. So it continues an earlier token only after
+/// nobody has renewed that for some time.</remarks>
+internal sealed class StoreTenure(TenureServices services)
+{
+    // A broker of this cluster names a newcomer at once. Only a late write or two can come before that.
+    private const int MaxUnnamedRenewals = 4;
+
+    private const string Remedy =
+        "If this cluster is a copy, give it a store of its own. If it replaces the other one for good, stop that and "
+        + "run 'kraftsharp tier take-over URL'.";
+
+    private static readonly ConditionKind Foreign = new(
+        "remote-store-foreign", "Another cluster with the same id owns the remote store", Remedy)
+    {
+        PatienceMs = 0,
+    };
+
+    private readonly ChangeSignal _rounds = new();
+    private volatile ObjectStoreException? _failure;
+    private volatile string? _error;
+    private volatile bool _isHeld;
+
+    // The name of the token that a full store has kept this broker from continuing.
+    private volatile string? _unrenewed;
+    private string? _lastName;
+    private long _quietMs;
+    private int _unnamedRenewals;
+
+    /// <summary>The reason why the last round found the store to be another cluster's, or null.</summary>
+    public string? Error => _error;
+
+    /// <summary>Completes if the last round has shown the ownership. It waits while that is undecided.</summary>
+    /// <exception cref="ObjectStoreException">The store failed, or is another cluster's.</exception>
+    public async Task VerifyAsync()
+    {
+        while (_rounds.Next is var round && !_isHeld)
+        {
+            if (_failure is { } failure)
+            {
+                throw new ObjectStoreException(failure.Error, failure.Message);
+            }
+
+            await round.WaitAsync(services.Stopping);
+        }
+    }
+
+    /// <summary>Completes if the store shows the ownership now. A round can be long ago, as in a paused process.
+    /// </summary>
+    /// <exception cref="ObjectStoreException">The store failed, or is another cluster's.</exception>
+    public async Task ConfirmAsync()
+    {
+        while (true)
+        {
+            await VerifyAsync();
+            if (IsHeldBy((await services.Tokens.ListAsync(services.Stopping)).Newest))
+            {
+                return;
+            }
+
+            _isHeld = false;
+        }
+    }
+
+    /// <summary>Judges the newest token, and writes the next one if that is due. One run at a time, in each round.
+    /// </summary>
+    /// <param name="checkIds">Fails if the store has the ids of another cluster.</param>
+    /// <exception cref="ObjectStoreException">The store failed, or is another cluster's.</exception>
+    public async Task RenewAsync(Func<Task> checkIds)
+    {
+        try
+        {
+            await checkIds();
+            if (services.Membership() is { } broker)
+            {
+                await KeepAsync(broker, await services.Tokens.ListAsync(services.Stopping));
+            }
+
+            _failure = null;
+        }
+        catch (ObjectStoreException error)
+        {
+            // The owner may have met the same outage, so its silence proves nothing.
+            (_failure, _quietMs) = (error, 0);
+            throw;
+        }
+        finally
+        {
+            _rounds.Raise();
+        }
+    }
+
+    private static string NameOf(OwnerToken? token) => token?.Name ?? "";
+
+    private bool IsHeldBy(OwnerToken? token) => NameOf(token) == _unrenewed
+        || (services.Membership() is { } broker && token?.Incarnations.Contains(broker.Incarnation) == true);
+
+    private async Task KeepAsync(Membership broker, TokenListing listing)
+    {
+        OwnerToken? token = listing.Newest;
+        bool isNew = NameOf(token) != _lastName;
+        (_lastName, _isHeld) = (NameOf(token), IsHeldBy(token));
+        _quietMs = isNew ? 0 : _quietMs + services.IntervalMs();
+        Standing standing = await JudgeAsync(token, broker);
+        if (standing == Standing.Foreign)
+        {
+            _isHeld = false;
+            await services.File.WriteAsync(Recollection.Refused);
+            string reason = $"{services.Place} has writes of another cluster with the same id, such as the one whose "
+                + "disks this one started from. So this cluster writes and deletes nothing there";
+            services.Conditions.Raise(Foreign, services.Place, new(reason));
+            throw Refusal($"{reason}. {Remedy}");
+        }
+
+        if (standing == Standing.Earlier && !_isHeld && _quietMs / OwnerRule.QuietIntervals < token!.IntervalMs)
+        {
+            _unnamedRenewals += isNew ? 1 : 0;
+            if (isNew && _unnamedRenewals > MaxUnnamedRenewals)
+            {
+                throw Refusal($"{services.Place} is in use by a broker that does not know this one: one of a cluster "
+                    + "with the same id, or one that cannot reach the controller. So this broker changes nothing.");
+            }
+
+            return;
+        }
+
+        (_error, _unnamedRenewals) = (null, 0);
+        services.Conditions.Clear(Foreign, services.Place);
+
+        // One writer is enough, and one with older metadata would drop a newcomer.
+        if (standing == Standing.Named && (token!.MetadataEnd > broker.MetadataEnd
+            || (isNew && token.Incarnations.SequenceEqual(broker.Incarnations))))
+        {
+            await services.File.WriteAsync(new Recollection(false, [token]));
+            return;
+        }
+
+        await WriteNextAsync(broker, listing);
+    }
+
+    private async Task<Standing> JudgeAsync(OwnerToken? token, Membership broker)
+    {
+        Standing standing = OwnerRule.Judge(token, broker, await services.File.ReadAsync());
+        return standing == Standing.Unclaimed
+            && await services.Tokens.ReadNewestDescriptionAsync(services.Stopping) is { } description
+            && HoldRule.IsOfOtherMetadata(description, broker.Epoch)
+                ? Standing.Foreign
+                : standing;
+    }
+
+    private async Task WriteNextAsync(Membership broker, TokenListing listing)
+    {
+        OwnerToken? token = listing.Newest;
+        OwnerToken next = new(token?.Term ?? 0, (token?.Number ?? 0) + 1, broker.Incarnation)
+        {
+            MetadataEnd = broker.MetadataEnd,
+            IntervalMs = services.IntervalMs(),
+            Incarnations = broker.Incarnations,
+        };
+        await services.File.WriteAsync(new Recollection(false, token is null ? [next] : [token, next]));
+        try
+        {
+            await services.Tokens.WriteAsync(next, services.Stopping);
+        }
+        catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Full)
+        {
+            // Only deletions make room.
+            (_unrenewed, _isHeld) = (NameOf(token), true);
+            throw;
+        }
+
+        (_lastName, _unrenewed) = (next.Name, null);
+
+        // Another cluster may have begun at the same moment.
+        _isHeld = _isHeld || IsHeldBy((await services.Tokens.ListAsync(services.Stopping)).Newest);
+        await services.Tokens.DeleteOlderAsync(listing, services.Stopping);
+    }
+
+    private ObjectStoreException Refusal(string reason) => new(ObjectStoreError.Denied, _error = reason);
+}

@@ -1,0 +1,15 @@
+namespace KRaftSharp.Tiering.Rules;
+
+/// <summary>Decides in which rounds a listing of the store is compared with the catalog.</summary>
+internal static class SweepRule
+{
+    // Ten minutes and six hours, at the default interval.
+    private const int FirstRound = 20;
+    private const int RoundsBetween = 720;
+
+    public static bool IsRegular(long round) => round % RoundsBetween == FirstRound;
+
+    /// <summary>Tests for the more frequent rounds of a node with a finding, so that the health follows a repair.
+    /// </summary>
+    public static bool IsRepeat(long round) => round % FirstRound == 0;
+}

@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+
+namespace KRaftSharp.Tiering.Tasks;
+
+/// <summary>Looks whether the store has the copies that the catalog lists. Thread-safe.</summary>
+internal sealed class CopyProbe(TierServices services)
+{
+    private readonly ConcurrentDictionary<int, bool> _seenBrokers = new();
+
+    /// <summary>Limits the partitions that look at the same time.</summary>
+    public TaskSlots Slots { get; } = new(() => services.Options().MaxExpirations, services.Offload);
+
+    /// <summary>Tests that a broker is known to use the same store, because this node has found a copy of it.
+    /// </summary>
+    /// <remarks>Their URLs can lead to different places, such as a folder on each machine.</remarks>
+    public bool SharesStoreWith(int broker) => broker == services.BrokerId || _seenBrokers.ContainsKey(broker);
+
+    /// <summary>Notes the brokers whose copies a listing shows.</summary>
+    public void Note(RemoteSegmentList listed, IReadOnlyDictionary<string, ObjectEntry> listing)
+    {
+        foreach (RemoteSegment segment in listed.All.Where(one => one.State == RemoteSegmentState.CopyFinished
+            && !SharesStoreWith(one.BrokerId) && services.Segments.IsShownBy(one, listing)))
+        {
+            _seenBrokers[segment.BrokerId] = true;
+        }
+    }
+
+    /// <summary>Returns the reason why a copy cannot be read, or null. It reads the manifest and two bytes.</summary>
+    /// <param name="listing">The objects of the partition, if they were just listed. That saves the reads.</param>
+    /// <exception cref="ObjectStoreException">The store failed.</exception>
+    public async Task<string?> FindFaultAsync(
+        RemoteSegment segment, IReadOnlyDictionary<string, ObjectEntry>? listing = null)
+    {
+        try
+        {
+            if (listing is null || !services.Segments.IsShownBy(segment, listing))
+            {
+                StoredSegment stored = await services.Segments.OpenAsync(segment, services.Stopping);
+                await stored.CheckSizesAsync(services.Stopping);
+            }
+        }
+        catch (ObjectStoreException error) when (error.IsUnreadableObject)
+        {
+            return error.Message;
+        }
+
+        _seenBrokers[segment.BrokerId] = true;
+        return null;
+    }
+
+    /// <summary>Tests that the store has all finished copies of some offsets, before another one of them is deleted.
+    /// </summary>
+    public async Task<bool> HasCopiesAsync(RemoteSegmentList listed, long firstOffset, long lastOffset)
+    {
+        foreach (RemoteSegment segment in listed.All.Where(one => one.State == RemoteSegmentState.CopyFinished
+            && Math.Max(one.StartOffset, firstOffset) <= Math.Min(one.EndOffset, lastOffset)))
+        {
+            if (await FindFaultAsync(segment) is not null)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,161 @@
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Tiering.Ownership;
+
+namespace KRaftSharp.Tests.Unit.Broker.Tiering.Ownership;
+
+/// <summary>A cluster and a copy of its disks on one store, under crashes, lost disks and a faulty store.</summary>
+public sealed class TenureTests
+{
+    private const int Seeds = 80;
+    private const int StepMs = 10;
+    private const int CalmMs = 20 * TenureCluster.RoundMs;
+    private const int StormMs = 60 * TenureCluster.RoundMs;
+
+    /// <summary>The danger is a clone that starts at once: it finds the token that its own disks remember.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Clone_StartsAfterTheOriginal_NeverOwnsTheStoreUntilItTakesOver(bool isCopiedCold)
+    {
+        for (ulong seed = 1; seed <= Seeds; seed++)
+        {
+            World world = new(seed);
+            TenureCluster original = world.Start(new(world.Store, world.Time, world.Random.Fork()));
+            world.Run(StormMs, world.Disturb);
+            world.Calm();
+            Assert.True(original.OwnsEverywhere, $"seed {seed}: the owner is locked out");
+
+            TenureCluster clone = original.Snapshot();
+            if (isCopiedCold)
+            {
+                world.Start(original);
+            }
+
+            int delayMs = world.Random.Below(3) * world.Random.Below(300);
+            world.Run(delayMs + (isCopiedCold ? 2 * TenureCluster.RoundMs : 0));
+            world.Start(clone);
+            world.Run(CalmMs);
+
+            // From now on every start of the clone is later than the original's metadata.
+            clone.MetadataEnd += 1_000_000;
+            world.Run(StormMs, cluster => world.Disturb(cluster, losesDisks: cluster == original));
+            world.Calm();
+            Assert.False(original.WasRefused, $"seed {seed}: the owner is taken for a clone");
+            Assert.True(original.OwnsEverywhere, $"seed {seed}: the clone has locked the owner out");
+            Assert.True(clone is { HasOwned: false, WasRefused: true }, $"seed {seed}: the clone is not refused");
+
+            world.TakeOver(clone);
+            world.Run(CalmMs);
+            original.HasOwned = false;
+            world.Run(CalmMs);
+            Assert.True(clone.OwnsEverywhere && !original.HasOwned, $"seed {seed}: the takeover has failed");
+        }
+    }
+
+    [Fact]
+    public void Clone_FindsOnlyEarlierTokensThatAreRenewed_Waits()
+    {
+        World world = new(1) { IsMetadataIdle = true };
+        TenureCluster original = world.Start(new(world.Store, world.Time, world.Random.Fork()));
+        world.Run(CalmMs);
+        TenureCluster clone = world.Start(original.Snapshot());
+        world.Run(StormMs);
+
+        // The clone gets the store back first, and finds the token of before the outage.
+        original.Faults.Outage = clone.Faults.Outage = ObjectStoreError.Unavailable;
+        world.Run(CalmMs);
+        clone.Faults.Heal();
+        world.Run(TenureCluster.RoundMs);
+        world.Calm();
+
+        Assert.True(original.OwnsEverywhere && !clone.HasOwned);
+    }
+
+    private sealed class World
+    {
+        private readonly List<TenureCluster> _clusters = [];
+
+        public World(ulong seed) => (Random, Store) = (new Prng(seed), new MemoryStore(Time));
+
+        public ManualTime Time { get; } = new();
+
+        public Prng Random { get; }
+
+        public MemoryStore Store { get; }
+
+        public bool IsMetadataIdle { get; init; }
+
+        public TenureCluster Start(TenureCluster cluster)
+        {
+            if (!_clusters.Contains(cluster))
+            {
+                _clusters.Add(cluster);
+            }
+
+            for (int id = 0; id < TenureCluster.Size; id++)
+            {
+                cluster.Restart(id);
+            }
+
+            return cluster;
+        }
+
+        public void Run(int ms, Action<TenureCluster>? disturb = null)
+        {
+            for (int left = ms; left > 0; left -= StepMs)
+            {
+                Time.Advance(StepMs);
+                foreach (TenureCluster cluster in _clusters)
+                {
+                    cluster.MetadataEnd += IsMetadataIdle ? 0 : 1;
+                    disturb?.Invoke(cluster);
+                    cluster.Step();
+                }
+            }
+        }
+
+        public void Disturb(TenureCluster cluster) => Disturb(cluster, losesDisks: true);
+
+        public void Disturb(TenureCluster cluster, bool losesDisks)
+        {
+            (int id, StoreFaults faults) = (Random.Below(TenureCluster.Size), cluster.Faults);
+            Action fault = Random.Below(300) switch
+            {
+                0 => () => cluster.Stop(id),
+                1 or 2 => () => cluster.Restart(id, losesDisks && Random.Below(2) == 0),
+                3 => () => Start(cluster),
+                4 => () => cluster.CutOff = id,
+                5 => () => faults.Outage = ObjectStoreError.Unavailable,
+                6 => () => faults.DelayMs = (2, Random.Between(10, 400)),
+                7 => () => (faults.ErrorShare, faults.LostShare, faults.LateShare) = (0.1, 0.2, 0.2),
+                8 or 9 or 10 => faults.Heal,
+                _ => static () => { },
+            };
+            fault();
+        }
+
+        public void Calm()
+        {
+            foreach (TenureCluster cluster in _clusters)
+            {
+                cluster.Faults.Heal();
+                cluster.CutOff = -1;
+                cluster.StartStopped();
+            }
+
+            Run(2 * CalmMs);
+        }
+
+        public void TakeOver(TenureCluster cluster)
+        {
+            OwnerTokens tokens = new(Store, new OwnObjects(Store, ""));
+            Assert.True(WriteAsync().IsCompletedSuccessfully);
+
+            async Task WriteAsync() => await tokens.WriteAsync(
+                OwnerToken.Takeover((await tokens.ListAsync(default)).Newest, cluster.Incarnations), default);
+        }
+    }
+}

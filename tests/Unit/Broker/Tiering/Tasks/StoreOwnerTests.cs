@@ -1,0 +1,173 @@
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Tiering.Ownership;
+
+namespace KRaftSharp.Tests.Unit.Broker.Tiering.Tasks;
+
+/// <summary>A cluster changes its store only while the newest token there is its own.</summary>
+public sealed class StoreOwnerTests : TieredCase
+{
+    private const string Code = "remote-store-foreign";
+
+    // Longer than the barrier of a deletion, and than the wait for the first sweep.
+    private const int LongMs = 10_000;
+
+    private OwnObjects Own => new(Cluster.Store, "");
+
+    private string[] TokenKeys =>
+    [
+        .. Cluster.Store.Entries.Select(static entry => entry.Key)
+            .Where(key => key.StartsWith(Own.Tokens, StringComparison.Ordinal)),
+    ];
+
+    private OwnerToken Newest => OwnerToken.Named(TokenKeys[^1][Own.Tokens.Length..])!;
+
+    [Theory]
+    [InlineData("topic")]
+    [InlineData("retention")]
+    [InlineData("switch")]
+    public void Store_HasATokenOfOtherMetadata_IsChangedOnlyAfterATakeover(string deletion)
+    {
+        Fill();
+        Cluster.Store[RemoteDeletionTests.KeyOf(Orders.Name, LeaderLog.TopicId, 0, ObjectNames.Log)] = [1];
+        PlantForeign();
+        Cluster.AdvanceUntil(() => Causes(Code).Length == 3);
+        ObjectEntry[] before = [.. Cluster.Store.Entries];
+
+        Write(PerSegment);
+        Delete(deletion);
+        Cluster.Advance(LongMs);
+        Assert.Equal(before, Cluster.Store.Entries);
+
+        string incarnation = OwnMessages.TierIncarnation.Response.Read(
+            Cluster.Call<DescribeLogDirsResponse>(OwnRequests.TierIncarnation(), node: 2).UnknownTags)!;
+        Plant(OwnerToken.Takeover(Newest, [incarnation]));
+        Cluster.AdvanceUntil(() => Causes(Code).Length == 0 && Objects.Count <= 1);
+    }
+
+    [Fact]
+    public void Owner_ChangesBetweenTheRoundAndADeletion_NothingIsDeleted()
+    {
+        Fill();
+        Faults.Before = (call, key) =>
+        {
+            // The leader describes its new start just before it deletes.
+            if (call == StoreCall.Write && LogDescription.TryParse(Cluster.Store[key]) is not null
+                && LeaderLog.LogStartOffset > 0)
+            {
+                PlantForeign();
+            }
+
+            return Task.CompletedTask;
+        };
+
+        Delete("retention");
+        Cluster.AdvanceUntil(() => Causes(Code).Length == 3);
+
+        Assert.Equal(6, Objects.Count);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Store_OfAReleaseWithoutTokens_IsClaimedUnlessOtherMetadataHasDescribedIt(bool isOwn)
+    {
+        Fill();
+        string key = Own.DescriptionOf(new(Orders.Name, LeaderLog.TopicId, 0));
+        LogDescription stored = LogDescription.TryParse(Cluster.Store[key])!;
+        Cluster.Store[key] = (isOwn ? stored : stored with { BrokerEpochs = [] }).ToBytes();
+
+        Array.ForEach(TokenKeys, token => Cluster.Store[token] = null);
+        Cluster.Advance(3 * RoundMs);
+
+        Assert.Equal((isOwn, !isOwn), (TokenKeys.Length > 0, Causes(Code).Length > 0));
+    }
+
+    [Fact]
+    public void Store_ForbidsOverwritesAndConditionalWrites_StaysOwnedWithFewTokens()
+    {
+        Fill();
+        Faults.Before = (call, key) =>
+            call == StoreCall.Create || (call == StoreCall.Write && Cluster.Store[key] is not null)
+                ? throw StoreErrors.Of(ObjectStoreError.Locked, Cluster.Store, "write", key)
+                : Task.CompletedTask;
+        long number = Newest.Number;
+
+        Write(PerSegment);
+        AwaitTiered();
+        Cluster.Advance(10 * RoundMs);
+
+        Assert.InRange(Newest.Number - number, 10, long.MaxValue);
+        Assert.InRange(TokenKeys.Length, 1, 3);
+    }
+
+    [Fact]
+    public void Store_IsFullAndHasAnEarlierToken_RetentionStillMakesRoom()
+    {
+        Fill();
+        Faults.Before = (call, key) => call == StoreCall.Write
+            ? throw StoreErrors.Of(ObjectStoreError.Full, Cluster.Store, "write", key)
+            : Task.CompletedTask;
+        Plant(new OwnerToken(0, Newest.Number + 1, "former") { IntervalMs = RoundMs });
+
+        Delete("retention");
+
+        Cluster.AdvanceUntil(() => Objects.Count == 0);
+    }
+
+    [Theory]
+    [InlineData(7, 0, false, false, nameof(Standing.Earlier))]
+    [InlineData(8, 0, false, false, nameof(Standing.Foreign))]
+    [InlineData(8, 0, true, false, nameof(Standing.Earlier))] // the metadata was recovered
+    [InlineData(7, 1, false, false, nameof(Standing.Foreign))] // a cluster with less metadata has taken over
+    [InlineData(7, 0, false, true, nameof(Standing.Foreign))] // a clone has restarted
+    public void Token_LacksTheBroker_IsJudgedByItsMetadataAndThePast(
+        long metadataEnd, long term, bool isRemembered, bool wasRefused, string expected)
+    {
+        OwnerToken token = new(term, 5, "other") { MetadataEnd = metadataEnd, Incarnations = ["other"] };
+        Recollection past = wasRefused ? Recollection.Refused : new(false, [isRemembered ? token : new(0, 1, "old")]);
+
+        Assert.Equal(expected, $"{OwnerRule.Judge(token, new("own", 7, 100, ["own"]), past)}");
+    }
+
+    [Fact]
+    public void Token_HasItsReleasedForm()
+    {
+        OwnerToken token = new(1, 2, "w") { MetadataEnd = 3, IntervalMs = 4, Incarnations = ["w", "x"] };
+
+        Assert.Equal("000000000000000001.000000000000000002.w", token.Name);
+        Assert.Equal("3\n4\nw x\n"u8.ToArray(), OwnerToken.Named(token.Name)!.With(token.ToBytes()).ToBytes());
+        Assert.Empty(OwnerToken.Named(token.Name)!.With("3\n"u8).Incarnations);
+    }
+
+    private void Fill()
+    {
+        Create();
+        Write((2 * PerSegment) + 1);
+        AwaitTiered();
+    }
+
+    private void Delete(string deletion)
+    {
+        if (deletion == "topic")
+        {
+            DeleteTopic();
+            return;
+        }
+
+        Configure(deletion == "retention"
+            ? ["retention.bytes=1"]
+            : ["remote.storage.enable=false", "remote.log.delete.on.disable=true"]);
+    }
+
+    private void PlantForeign() => Plant(new OwnerToken(0, Newest.Number + 10, "original")
+    {
+        MetadataEnd = Cluster.Nodes[0].Image.Provenance.EndOffset,
+        Incarnations = ["original"],
+    });
+
+    private void Plant(OwnerToken token) => Cluster.Store[Own.Tokens + token.Name] = token.ToBytes();
+}

@@ -16,6 +16,8 @@ internal sealed class BrokerVerification(int broker, IReadOnlyList<TopicPartitio
     /// <summary>Those of the partitions that have other replicas.</summary>
     public IReadOnlyList<TopicPartition> Replicated { get; init; } = [];
 
+    public IReadOnlyList<TopicPartition> Partitions => partitions;
+
     public int ReplicaCount => partitions.Count;
 
     /// <summary>The broker's last response. Any thread.</summary>

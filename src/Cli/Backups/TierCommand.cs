@@ -5,7 +5,8 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Cli.Backups;
 
-/// <summary><c>tier strays</c>: lists and deletes the strays in the store of tiered storage.</summary>
+/// <summary><c>tier</c>: lists and deletes the strays in the store of tiered storage, and takes the store over.
+/// </summary>
 internal sealed class TierCommand
 {
     private readonly Argument<string> _url = BackupSession.UrlArgument();
@@ -34,14 +35,24 @@ internal sealed class TierCommand
                 _url, _topic, _layout.Option, _execute,
             }.Run(options, DeleteAsync),
         },
+        new Command("take-over", "Make a cluster from snapshots the owner of its store; a dry run by default")
+        {
+            _url, _layout.Option, _execute,
+        }.Run(options, TakeOverAsync),
     });
 
     private Task<int> ListAsync(ToolContext context, CancellationToken cancellation) =>
-        RunAsync(context, async (_, strays) => Show(context, await strays.FindAsync(cancellation)), cancellation);
+        RunAsync(context, async (_, strays, _) => Show(context, await strays.FindAsync(cancellation)), cancellation);
+
+    private Task<int> TakeOverAsync(ToolContext context, CancellationToken cancellation) => RunAsync(
+        context,
+        async (session, strays, owner) => await owner.TakeOverAsync(
+            context, session, await strays.FindAsync(cancellation), context.Value(_execute), cancellation),
+        cancellation);
 
     private Task<int> DeleteAsync(ToolContext context, CancellationToken cancellation) => RunAsync(
         context,
-        async (session, strays) =>
+        async (session, strays, owner) =>
         {
             string name = context.Required(_topic);
             StrayTopic[] chosen = Array.FindAll(
@@ -65,6 +76,7 @@ internal sealed class TierCommand
                 return;
             }
 
+            await owner.RequireAsync(cancellation);
             foreach (StrayTopic stray in chosen)
             {
                 await strays.DeleteAsync(stray, cancellation);
@@ -75,13 +87,15 @@ internal sealed class TierCommand
         cancellation);
 
     private Task<int> RunAsync(
-        ToolContext context, Func<BackupSession, TierStrays, Task> action, CancellationToken cancellation) =>
+        ToolContext context, Func<BackupSession, TierStrays, TierOwner, Task> action, CancellationToken cancellation) =>
         BackupSession.RunAsync(context, context.Required(_url), createsFolder: false, async session =>
         {
             TierContents contents =
                 await TierContents.ListAsync(session.Archive, _layout.Read(context).KeyPrefix, cancellation);
             await using KafkaAdmin admin = context.Admin();
-            await action(session, new TierStrays(session.Archive, contents, admin));
+            await action(
+                session, new TierStrays(session.Archive, contents, admin),
+                new TierOwner(session.Archive.Store, contents, admin));
             return 0;
         });
 }

@@ -54,7 +54,29 @@ internal sealed class VerifyCommand(ClusterOptions options)
         await all;
         Finding[] findings = Merge(brokers);
         Show(context.Screen, findings);
-        return Conclude(context, brokers, findings);
+        bool isTiered = await NoteRemoteAsync(context, brokers, cancellation);
+        return Conclude(context, brokers, findings, isTiered ? "local records" : "records");
+    }
+
+    /// <summary>Names the records in the remote store, which no broker has read. Returns true if there are any.
+    /// </summary>
+    private static async Task<bool> NoteRemoteAsync(
+        ToolContext context, BrokerVerification[] brokers, CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.SideAdmin(context.DetailTimeout);
+        var tiers = await new StoredRecords(admin, cancellation).ListTiersAsync(topic: null);
+        long[] sizes =
+        [
+            .. brokers.SelectMany(one => one.Partitions).Distinct()
+                .Select(partition => tiers.GetValueOrDefault(partition)?.RemoteBytes ?? 0).Where(bytes => bytes > 0),
+        ];
+        if (sizes.Length > 0)
+        {
+            context.Warn($"not checked: {Amounts.Bytes(sizes.Sum())} of {Amounts.Of(sizes.Length, "partition")} in "
+                + "the remote store; 'kraftsharp cluster health' names the segments that the brokers miss there");
+        }
+
+        return sizes.Length > 0;
     }
 
     private async Task<BrokerVerification[]> PlanAsync(
@@ -133,7 +155,7 @@ internal sealed class VerifyCommand(ClusterOptions options)
         _ => ((Cell)"unverified").As(Tone.Bad),
     };
 
-    private static int Conclude(ToolContext context, BrokerVerification[] brokers, Finding[] findings)
+    private static int Conclude(ToolContext context, BrokerVerification[] brokers, Finding[] findings, string what)
     {
         string replicas = Amounts.Of(brokers.Sum(one => one.ReplicaCount), "replica");
         (int damaged, int unverified) = (Count(FindingKind.Damaged), Count(FindingKind.Unverified));
@@ -151,7 +173,7 @@ internal sealed class VerifyCommand(ClusterOptions options)
         // A comparison reads some records again.
         long bytes = brokers.Sum(one => Math.Min(one.Progress.DoneBytes, one.Progress.TotalBytes));
         context.Warn($"verified {replicas} ({Amounts.Bytes(bytes)}): "
-            + (brokers.Length > 0 ? "all records are intact" : "there is no topic that you may describe"));
+            + (brokers.Length > 0 ? $"all {what} are intact" : "there is no topic that you may describe"));
         return 0;
 
         int Count(FindingKind kind) =>

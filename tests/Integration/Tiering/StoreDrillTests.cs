@@ -2,6 +2,7 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
+using KRaftSharp.Tiering.Ownership;
 
 namespace KRaftSharp.Tests.Integration.Tiering;
 
@@ -52,6 +53,38 @@ public sealed class StoreDrillTests : IAsyncLifetime
         Assert.Contains("are lost", holed.Output + holed.Error);
         Assert.DoesNotContain("holed", string.Concat(await RunAsync(_fresh, "topics list")));
         await RunAsync(_fresh, $"restore {_store} --rename orders=holed --accept-loss --execute");
+    }
+
+    [Fact]
+    public async Task TakeOver_OfAStoreWithAnotherToken_WritesOnlyWithExecute()
+    {
+        await _lost.FillAsync("orders");
+        CopyStore();
+        DirectoryInfo tokens = _store.CreateSubdirectory(new OwnObjects(_lost.Nodes.RemoteStore, "").Tokens);
+        OwnerToken other = new(5, 1, "other") { Incarnations = ["other"] };
+        await File.WriteAllBytesAsync(Path.Combine(tokens.FullName, other.Name), other.ToBytes());
+        int count = tokens.GetFiles().Length;
+
+        ToolRun dry = await _lost.ToolAsync($"tier take-over {_store}");
+        Assert.Equal((0, count), (dry.Code, tokens.GetFiles().Length));
+        Assert.Contains("orders", dry.Output);
+        Assert.Equal(1, (await _fresh.ToolAsync($"tier take-over {_store} --execute")).Code);
+
+        await RunAsync(_lost, $"tier take-over {_store} --execute");
+        ToolRun again = await _lost.ToolAsync($"tier take-over {_store} --execute");
+        Assert.Equal(count + 1, tokens.GetFiles().Length);
+        Assert.Contains("already", again.Output + again.Error);
+    }
+
+    [Fact]
+    public async Task Verify_OfATieredTopic_NamesWhatItHasNotRead()
+    {
+        await _lost.FillAsync("orders");
+
+        ToolRun run = await _lost.ToolAsync("partitions verify orders");
+
+        Assert.Contains("of 3 partitions in the remote store", run.Error);
+        Assert.DoesNotContain("all records", run.Error);
     }
 
     private static async Task<string[]> RunAsync(HistoryCluster cluster, string line)

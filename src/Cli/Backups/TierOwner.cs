@@ -1,0 +1,97 @@
+using KRaftSharp.Backup.Tier;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Log.Remote;
+using KRaftSharp.Tiering.Ownership;
+
+namespace KRaftSharp.Cli.Backups;
+
+/// <summary>Finds out whether a cluster owns the store of tiered storage, and makes it the owner.</summary>
+internal sealed class TierOwner(IObjectStore store, TierContents contents, KafkaAdmin admin)
+{
+    private static readonly string[] Effects =
+    [
+        "a topic that the cluster lacks stays as a stray, unless somebody has deleted it in this cluster: then all its "
+        + "objects are deleted",
+        "in the other topics, this cluster's retention runs again",
+        "a segment that only the other cluster knows is deleted when the log start has passed it, or when this cluster "
+        + "has uploaded its offsets in the same leader epoch. To keep such records, first run 'kraftsharp restore URL'",
+        "a segment that the other cluster has deleted is named in the health",
+    ];
+
+    private readonly OwnerTokens _tokens = new(store, contents.Own);
+
+    /// <summary>Fails if the store's token is not the cluster's. To a clone, the original's new topics look like
+    /// strays.</summary>
+    public async Task RequireAsync(CancellationToken cancellation)
+    {
+        if (await IncarnationsAsync(cancellation) is [_, ..] own
+            && (await _tokens.ListAsync(cancellation)).Newest is { } token && !token.Incarnations.Intersect(own).Any())
+        {
+            throw new ToolException(
+                $"this cluster does not own {store.Name} at present",
+                "after a start, wait some minutes; if the health shows remote-store-foreign, see "
+                + "'kraftsharp tier take-over URL'");
+        }
+    }
+
+    /// <param name="strays">The partitions in the store that the cluster lacks, or that have a hold.</param>
+    public async Task TakeOverAsync(
+        ToolContext context, BackupSession session, StrayTopic[] strays, bool executes, CancellationToken cancellation)
+    {
+        if (await IncarnationsAsync(cancellation) is not [_, ..] own)
+        {
+            throw new ToolException(
+                "no broker of this cluster keeps a token in a store",
+                "the brokers need remote.log.storage.system.enable=true, and release 0.4 or later");
+        }
+
+        TokenListing listing = await _tokens.ListAsync(cancellation);
+        if (listing.Newest?.Incarnations.Intersect(own).Any() == true)
+        {
+            session.Note($"this cluster owns {store.Name} already");
+            return;
+        }
+
+        Show(context, strays);
+        if (listing.Newest is not null)
+        {
+            session.Note($"the owner last renewed its token at {listing.WrittenAt.UtcDateTime:u}. If it still runs, "
+                + "it can then neither upload nor delete, and this cluster deletes what it still needs");
+        }
+
+        Array.ForEach(Effects, session.Note);
+        if (!executes)
+        {
+            context.Warn("nothing was changed: add --execute if the other cluster is gone for good");
+            return;
+        }
+
+        await _tokens.WriteAsync(OwnerToken.Takeover(listing.Newest, own), cancellation);
+        session.Note($"this cluster owns {store.Name} now. Its brokers continue in their next round");
+    }
+
+    private void Show(ToolContext context, StrayTopic[] strays) => context.Screen.Show(
+        new Report("topic", "topic id", "state", "segments", "bytes") { Empty = "the store has no topics" }.AddRange(
+            contents.Topics.Select(Cell[] (topic) =>
+            [
+                topic.Label, topic.Id, StateOf(topic, strays), topic.Logs.Sum(log => log.Manifests.Count()),
+                Cell.Bytes(topic.Logs.SelectMany(log => log.Objects).Sum(entry => entry.Size)),
+            ])));
+
+    private static string StateOf(StoredTopic topic, StrayTopic[] strays) =>
+        Array.FindAll(strays, stray => stray.Topic.Id == topic.Id) switch
+        {
+            [] => "known",
+            var some => Array.TrueForAll(some, stray => stray.IsKnown) ? "held" : "unknown",
+        };
+
+    /// <summary>Returns those of the live brokers that have tiered storage.</summary>
+    private async Task<string[]> IncarnationsAsync(CancellationToken cancellation)
+    {
+        ClusterDescription cluster = await admin.Cluster.DescribeAsync(includeFenced: false, cancellation);
+        string?[] all = await Task.WhenAll(
+            cluster.Brokers.Select(broker => admin.Logs.TierIncarnationAsync(broker.Id, cancellation)));
+        return [.. all.OfType<string>()];
+    }
+}

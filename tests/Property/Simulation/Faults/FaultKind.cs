@@ -164,4 +164,7 @@ internal enum FaultKind
 
     /// <summary>The target's disk reports a size of zero.</summary>
     ReportNoNumbers,
+
+    /// <summary>An object of each segment that is uploaded meanwhile can vanish from the store, or be cut.</summary>
+    LoseObjects,
 }

@@ -9,16 +9,19 @@ using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.World;
+using KRaftSharp.Tiering;
 using KRaftSharp.Tiering.Catalog;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tiering;
 
 /// <summary>Compares, after each event, what replicas delete with what the logs of the metadata topic record and the
 /// store holds. It uses no node's catalog.</summary>
-internal sealed class CopyChecker(SimWorld world, MemoryStore store, IReadOnlyList<TieredTopic> topics)
+internal sealed class CopyChecker(
+    SimWorld world, MemoryStore store, LostObjects lost, IReadOnlyList<TieredTopic> topics)
 {
     private readonly Dictionary<Uuid, RemoteSegment> _segments = [];
     private readonly HashSet<(Uuid TopicId, int Epoch, long Offset)> _copied = [];
+    private readonly HashSet<(Uuid TopicId, int Epoch, long Offset)> _present = [];
     private readonly Dictionary<int, long> _recordedTo = [];
     private readonly Dictionary<(int Node, TieredTopic Topic), Seen> _seen = [];
 
@@ -35,8 +38,28 @@ internal sealed class CopyChecker(SimWorld world, MemoryStore store, IReadOnlyLi
         where name is not null
         select (entry.Key, name.Value);
 
+    /// <summary>Acts as the operator, who puts back the objects whose records their leader no longer has.</summary>
+    public void PutBackLost()
+    {
+        foreach (RemoteSegment segment in Segments.Where(one => IsFinished(one.Id) && lost.Has(one)))
+        {
+            if (topics.FirstOrDefault(one => one.Id == segment.Partition.TopicId)?.Leader?.Replica.Log is { } log
+                && Math.Max(segment.StartOffset, log.LogStartOffset) < log.LocalStartOffset)
+            {
+                lost.PutBack(segment);
+                CheckCopy(segment);
+            }
+        }
+    }
+
     public void Inspect(ClusterMachine machine)
     {
+        if (machine.Node?.TierStats()?.Blocked is { } cause
+            && cause.Contains("another cluster", StringComparison.Ordinal))
+        {
+            world.Violations.Add(TierProperties.OwnerStays, $"node {machine.Id}: {cause}");
+        }
+
         foreach (Partition replica in machine.Partitions)
         {
             if (replica.TopicPartition.Topic == TopicNames.RemoteLogMetadata)
@@ -80,12 +103,16 @@ internal sealed class CopyChecker(SimWorld world, MemoryStore store, IReadOnlyLi
         long start = topic.MayLoseItsStart && log.Epochs.Entries is [var first, ..] ? first.StartOffset : 0;
         long end = topic.MayLoseItsStart ? Math.Min(now.LocalStart, before?.End ?? 0) : now.LocalStart;
         start = Math.Max(start, Math.Max(log.LogStartOffset, before?.LocalStart ?? 0));
+
+        // A replica that starts from the tier has deleted nothing.
+        long deletedEnd = before?.Truncations == now.Truncations ? before.End : 0;
         for (long offset = start; offset < end; offset++)
         {
-            if (!_copied.Contains((replica.TopicId, log.Epochs.EpochOf(offset), offset)))
+            (Uuid, int, long) record = (replica.TopicId, log.Epochs.EpochOf(offset), offset);
+            if (!(offset < deletedEnd ? _present : _copied).Contains(record))
             {
                 world.Violations.Add(
-                    TierProperties.CopyFirst,
+                    _copied.Contains(record) ? TierProperties.CopyPresent : TierProperties.CopyFirst,
                     $"node {node} has {topic} from {now.LocalStart}, but offset {offset} of epoch "
                         + $"{log.Epochs.EpochOf(offset)} has no copy");
                 return;
@@ -122,6 +149,7 @@ internal sealed class CopyChecker(SimWorld world, MemoryStore store, IReadOnlyLi
             world.Say("catalog", $"{next.State} {next} by node {next.BrokerId}");
             if (next.State == RemoteSegmentState.CopyFinished)
             {
+                FinishedCount++;
                 CheckCopy(next);
             }
             else if (next.State == RemoteSegmentState.DeleteFinished)
@@ -133,20 +161,22 @@ internal sealed class CopyChecker(SimWorld world, MemoryStore store, IReadOnlyLi
 
     private void CheckCopy(RemoteSegment segment)
     {
-        FinishedCount++;
-        string path = ObjectNames.PathOf(segment);
         TieredTopic? topic = topics.FirstOrDefault(one => one.Id == segment.Partition.TopicId && !one.IsDeleted);
         long next = segment.StartOffset;
-        foreach (WrittenBatch batch in WrittenBatch.AllOf(store[path + ObjectNames.Log]))
+        foreach (WrittenBatch batch in WrittenBatch.AllOf(lost.Written(segment, ObjectNames.Log)))
         {
             for (; next <= batch.LastOffset && batch.IsSameAs(topic?.Written(batch.Epoch, next) ?? batch); next++)
             {
                 _copied.Add((segment.Partition.TopicId, batch.Epoch, next));
+                if (!lost.Has(segment))
+                {
+                    _present.Add((segment.Partition.TopicId, batch.Epoch, next));
+                }
             }
         }
 
-        bool hasAllObjects =
-            store[path + ObjectNames.Indexes] is not null && store[path + ObjectNames.Manifest] is not null;
+        bool hasAllObjects = lost.Written(segment, ObjectNames.Indexes) is not null
+            && lost.Written(segment, ObjectNames.Manifest) is not null;
         world.Violations.Require(
             topic is null || (hasAllObjects && next == segment.EndOffset + 1), TierProperties.WholeCopy,
             () => $"{segment} holds the offsets below {next}; it has all objects: {hasAllObjects}");

@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Metadata;
@@ -17,11 +18,14 @@ internal sealed class TierFaults
     private readonly IReadOnlyList<ClusterMachine> _machines;
     private readonly ClusterFaults _roles;
     private readonly StoreFaults[] _stores;
+    private readonly LostObjects _lost;
     private bool _isHealed;
 
-    public TierFaults(SimWorld world, IReadOnlyList<ClusterMachine> machines, ClusterFaults roles, MemoryStore store)
+    public TierFaults(
+        SimWorld world, IReadOnlyList<ClusterMachine> machines, ClusterFaults roles, MemoryStore store,
+        LostObjects lost)
     {
-        (_world, _machines, _roles) = (world, machines, roles);
+        (_world, _machines, _roles, _lost) = (world, machines, roles, lost);
         _stores = [.. machines.Select(_ => new StoreFaults { DelayMs = UsualDelayMs })];
         foreach (ClusterMachine machine in machines)
         {
@@ -30,7 +34,8 @@ internal sealed class TierFaults
         }
     }
 
-    public static bool Covers(FaultKind kind) => kind is >= FaultKind.StoreOutage and <= FaultKind.LoseBranch;
+    public static bool Covers(FaultKind kind) =>
+        kind is (>= FaultKind.StoreOutage and <= FaultKind.LoseBranch) or FaultKind.LoseObjects;
 
     /// <param name="unclean">The topics that can lose a branch.</param>
     public void Schedule(IEnumerable<Fault> faults, IReadOnlyList<TieredTopic> unclean)
@@ -67,6 +72,12 @@ internal sealed class TierFaults
         if (fault.Kind == FaultKind.KillAtStoreCall)
         {
             KillAtCall(random.Below(2) == 0 ? StoreCall.Write : StoreCall.Delete, fault.DurationMs);
+            return;
+        }
+
+        if (fault.Kind == FaultKind.LoseObjects)
+        {
+            LoseObjects(_world.Scheduler.NowMs + fault.DurationMs, random);
             return;
         }
 
@@ -111,6 +122,20 @@ internal sealed class TierFaults
             };
         }
     }
+
+    // At the end of the upload, because a replica that has just seen the objects may drop its segment.
+    private void LoseObjects(long endMs, Prng random) => Array.ForEach(_stores, store => store.After = (call, key) =>
+    {
+        if (!_isHealed && _world.Scheduler.NowMs < endMs && call == StoreCall.Write
+            && key.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal)
+            && ObjectNames.TryParse(key, "", out ObjectName name) && random.Below(2) == 0)
+        {
+            _world.Say("fault", $"loses an object beside {key}");
+            _lost.Lose(name, random);
+        }
+
+        return Task.CompletedTask;
+    });
 
     private void LoseBranch(TieredTopic topic, int durationMs, Prng random)
     {

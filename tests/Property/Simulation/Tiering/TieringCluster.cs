@@ -43,7 +43,9 @@ internal sealed class TieringCluster
         world.IsRecovering = () => _roles.IsRecovering;
         _store = new(new SimTimeProvider(world.Scheduler, world.Scheduler.World, TimeSpan.Zero, 0));
         _faults = new FaultInjector(world, _roles);
-        _tierFaults = new TierFaults(world, _machines, _roles, _store);
+        LostObjects lost = new(_store);
+        world.IsExplained = lost.IsNamedIn;
+        _tierFaults = new TierFaults(world, _machines, _roles, _store, lost);
         _topics =
         [
             new("kept", _machines),
@@ -55,7 +57,7 @@ internal sealed class TieringCluster
             },
             new("switched", _machines) { IsSwitched = true },
         ];
-        _copies = new CopyChecker(world, _store, _topics);
+        _copies = new CopyChecker(world, _store, lost, _topics);
         _restores = new RestoreChecker(_store);
         world.Scheduler.Ran = context =>
         {
@@ -134,6 +136,7 @@ internal sealed class TieringCluster
 
     private IEnumerable<string?> Unfinished()
     {
+        _copies.PutBackLost();
         if (Array.Find(_machines, machine => !machine.HasStarted || machine.IsStopping) is { } down)
         {
             return [$"node {down.Id} does not serve"];

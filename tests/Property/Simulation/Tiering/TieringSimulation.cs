@@ -5,8 +5,8 @@ using KRaftSharp.Tests.Property.Simulation.World;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tiering;
 
-/// <summary>Simulates tiered storage: leader changes, unclean elections and a faulty store during uploads, retention
-/// and deletion.</summary>
+/// <summary>Simulates tiered storage: leader changes, unclean elections and a faulty store that loses objects, during
+/// uploads, retention and deletion.</summary>
 internal sealed class TieringSimulation : ISimulation
 {
     public string Name => "tiering";
@@ -28,13 +28,14 @@ internal sealed class TieringSimulation : ISimulation
     }
 
     private static Fault DrawFault(Prng random, int nodes, int durationMs) =>
-        (random.Below(12), Scenario.DrawFault(random, nodes, durationMs)) switch
+        (random.Below(14), Scenario.DrawFault(random, nodes, durationMs)) switch
         {
             (0, var fault) => fault with { Kind = FaultKind.StoreOutage },
             (1, var fault) => fault with { Kind = FaultKind.SlowStore },
             (2 or 3, var fault) => fault with { Kind = FaultKind.StoreErrors },
             (4 or 5, var fault) => fault with { Kind = FaultKind.KillAtStoreCall },
             (6 or 7, var fault) => fault with { Kind = FaultKind.LoseBranch, DurationMs = random.Between(1500, 5000) },
+            (8 or 9, var fault) => fault with { Kind = FaultKind.LoseObjects },
             (_, var fault) => fault,
         };
 }

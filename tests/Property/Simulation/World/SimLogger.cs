@@ -27,7 +27,7 @@ internal sealed class SimLogger(SimWorld world, SimMachine machine, string categ
 
         string text = $"[{_category}] {formatter(state, exception)}{(exception is null ? "" : " " + exception)}";
         world.Say(_name, text);
-        if (isViolation)
+        if (isViolation && !world.IsExplained(text))
         {
             world.Violations.Add("no code fails", $"{_name}: {text}");
         }

@@ -51,6 +51,9 @@ internal sealed class SimWorld
     /// <summary>Returns true while a machine recovers from a power loss. No other fault is allowed then.</summary>
     public Func<bool> IsRecovering { get; set; } = static () => false;
 
+    /// <summary>Tells the logged errors that a fault outside the nodes explains.</summary>
+    public Func<string, bool> IsExplained { get; set; } = static _ => false;
+
     /// <summary>The number of injected faults per kind.</summary>
     public IReadOnlyDictionary<FaultKind, int> Struck => _struck;
 

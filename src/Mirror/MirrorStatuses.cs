@@ -26,15 +26,16 @@ internal static class MirrorStatuses
 
         foreach (MirroredTopicStatus copy in copies)
         {
+            string name = copy.Topic;
             string?[] reasons = copy.State == MirrorState.Writable
-                ? [copy.Lack, left.GetValueOrDefault($"{node.Image.Topics.ByName.GetValueOrDefault(copy.Topic)}")]
-                : [copy.Reason, copy.Lack, blocked.GetValueOrDefault(copy.Topic), configs.GetValueOrDefault(copy.Topic)];
+                ? [copy.Lack, left.GetValueOrDefault($"{node.Image.Topics.ByName.GetValueOrDefault(name)}")]
+                : [copy.Reason, copy.Lack, blocked.GetValueOrDefault(name), configs.GetValueOrDefault(name)];
             string reason = string.Join(". ", reasons.OfType<string>().Select(one => one.TrimEnd('.')));
             bool isAsking =
                 copy is { State: MirrorState.Unreachable } or { State: MirrorState.Mirroring, IsLagKnown: true };
             long lag = copy.IsLagKnown ? copy.Lag : TopicStatus.UnknownLag;
-            topics[copy.Topic] = new TopicStatus(
-                copy.Topic, NameOf(copy.State), lag, copy.Lost, reason.Length > 0 ? reason : null, copy.LagAgeMs,
+            topics[name] = new TopicStatus(
+                name, NameOf(copy.State), lag, copy.Lost, reason.Length > 0 ? reason : null, copy.LagAgeMs,
                 copy.Copied, isAsking ? copy.SilentMs : null);
         }
 

@@ -55,10 +55,12 @@ internal static class DifferentialTester
         .SelectMany(file => ("\n" + File.ReadAllText(file)).Split("\ncase: ").Skip(1))
         .ToLookup(NeedOf, text => text[..text.IndexOf('\n')].Trim());
 
-    private static Need NeedOf(string text) =>
-        text.Contains("\nexclusive: true", StringComparison.Ordinal) ? Need.WholeNode
-        : text.Split("GroupHeartbeat: {").Length > 2 ? Need.QuickResponses
-        : Need.Nothing;
+    private static Need NeedOf(string text) => text switch
+    {
+        _ when text.Contains("\nexclusive: true", StringComparison.Ordinal) => Need.WholeNode,
+        _ when text.Split("GroupHeartbeat: {").Length > 2 => Need.QuickResponses,
+        _ => Need.Nothing,
+    };
 
     /// <returns>The differences.</returns>
     private static async Task<IReadOnlyList<string>> RunAsync(

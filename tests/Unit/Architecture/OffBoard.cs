@@ -72,7 +72,7 @@ internal static class OffBoard
             "BrokerRequests", "PeerSocketChannel", "ShareStateClient", "DeadLetterTopics", "MetadataBarrier",
             "PartitionVerifier", "RegistryNode", "KafkaGateway", "OffsetCalls", "RecordCalls", "QuorumRoutes",
             "LeaderScans", "SearchRun", "NodeCluster", "MirrorAlteration", "MirrorCreation", "MirrorService",
-            "MirrorSwitch", "StartMonitor", "GroupMetrics",
+            "MirrorSwitch", "StartMonitor", "GroupMetrics", "CommittedReader", "MirrorVerifications",
         ],
         ["It is a step of a loop whose owner reports"] =
         [

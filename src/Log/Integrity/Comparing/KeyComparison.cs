@@ -56,7 +56,8 @@ public sealed class KeyComparison(DigestRange range, long salt, int maxSlots = 1
             }
 
             long value = (RecordDigests.Of(record) & -(2 * CopyBit)) | LiveBit | (uint)range.PartOf(record.Offset);
-            _keys.Put(isCopy ? key + 1 : key, !record.HasValue ? 0 : isCopy ? value | CopyBit : value);
+            (key, value) = isCopy ? (key + 1, value | CopyBit) : (key, value);
+            _keys.Put(key, record.HasValue ? value : 0);
         }
 
         RecordDigests.CheckEnd(records, batch);

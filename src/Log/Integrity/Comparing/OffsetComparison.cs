@@ -89,9 +89,12 @@ public sealed class OffsetComparison(long end)
         internal Queue<(long Offset, long Digest)> Records { get; } = [];
 
         /// <summary>The lowest offset at which the side can still have a record.</summary>
-        internal long Position => Records.TryPeek(out var record) ? record.Offset
-            : Batches.TryPeek(out var batch) ? BatchOrder.BaseOffsetOf(batch.Span)!.Value
-            : ReadTo;
+        internal long Position => this switch
+        {
+            { Records.Count: > 0 } => Records.Peek().Offset,
+            { Batches.Count: > 0 } => BatchOrder.BaseOffsetOf(Batches.Peek().Span)!.Value,
+            _ => ReadTo,
+        };
 
         /// <summary>Turns the next batch into records, unless some are left.</summary>
         internal bool TryOpen()

@@ -22,6 +22,9 @@ internal sealed class AdminCluster(KafkaAdmin admin, CancellationToken cancellat
     private ClusterState? _state;
     private bool? _listsFenced;
 
+    /// <summary>The value of <see cref="BalanceConfigs.DiskMaxPercent"/>, for a caller that plans moves.</summary>
+    public int DiskMaxPercent { get; set; } = 100;
+
     private AdminCalls Calls => admin.Users.Calls;
 
     public async Task<ClusterState> DescribeAsync(IReadOnlyCollection<string>? topics)
@@ -52,7 +55,7 @@ internal sealed class AdminCluster(KafkaAdmin admin, CancellationToken cancellat
     public Task<BrokerDisks> DescribeDirsAsync(int broker, IReadOnlyCollection<PartitionId>? partitions) =>
         Calls.BrokerAsync(
             broker, BrokerDisks.Request(partitions),
-            (DescribeLogDirsResponse response) => BrokerDisks.Of(response) is { } disks
+            (DescribeLogDirsResponse response) => BrokerDisks.Of(response, DiskMaxPercent) is { } disks
                 ? Outcome.Of(disks)
                 : Outcome.Failed<BrokerDisks>(
                     response.ErrorCode == ErrorCode.None ? ErrorCode.ClusterAuthorizationFailed : response.ErrorCode),

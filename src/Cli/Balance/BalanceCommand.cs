@@ -46,8 +46,10 @@ internal sealed class BalanceCommand
         long? throttle = context.Value(_throttle) is { } text ? UnitOption.ParseThrottle(text) : null;
         await using KafkaAdmin admin = context.Admin();
         AdminCluster cluster = new(admin, cancellation);
-        Survey survey = await Survey.TakeAsync(cluster);
         var configs = (await cluster.DescribeConfigsAsync(Resource.DefaultBroker))!;
+        BalanceOptions options = BalanceOptions.Of(configs.GetValueOrDefault);
+        cluster.DiskMaxPercent = options.DiskMaxPercent;
+        Survey survey = await Survey.TakeAsync(cluster);
         RunRecord record = RunRecord.Of(configs.Keys);
         if (survey.CheckDrain(drained) is { } error)
         {
@@ -64,14 +66,14 @@ internal sealed class BalanceCommand
 
         survey = survey.WithCordon([.. drained, .. record.Cordons]);
         PlanReport report = new(survey, survey.Plan(id => record.Owns(id, survey.State)));
-        long rate = throttle ?? BalanceOptions.Of(configs.GetValueOrDefault).ThrottleBytes;
+        long rate = throttle ?? options.ThrottleBytes;
         bool hasWork = report.Plan.Moves.Count > 0 || drained.Length > 0 || record.Head is not null;
         BalanceOutput.Show(context, report, rate);
         await (hasWork ? new PlanChecks(admin, cancellation).RequireAlterClusterAsync() : Task.CompletedTask);
         if (context.Value(_execute))
         {
             RunHead head = RunHead.After(record.Head, $"{RunHead.Tool}-{Guid.NewGuid().ToString("N")[..8]}", rate);
-            return await ExecuteAsync(context, report, head, drained, cancellation);
+            return await ExecuteAsync(context, report, head, drained, options.DiskMaxPercent, cancellation);
         }
 
         if (rest is not null || record.Head is not null)
@@ -88,14 +90,15 @@ internal sealed class BalanceCommand
     }
 
     private static async Task<int> ExecuteAsync(
-        ToolContext context, PlanReport plan, RunHead head, int[] drained, CancellationToken cancellation)
+        ToolContext context, PlanReport plan, RunHead head, int[] drained, int diskMaxPercent,
+        CancellationToken cancellation)
     {
         // The run outlasts a change of the controller, so its client must not give up at an outage.
         await using KafkaAdmin admin =
             KafkaAdmin.Create(context.Config(warns: false).Build(AdminOptions.FromProperties));
         using BalanceOutput output = new(context, plan);
-        RunServices services = new(
-            new AdminCluster(admin, CancellationToken.None), TimeProvider.System, _ => new(head.Rate), output.Warn)
+        AdminCluster cluster = new(admin, CancellationToken.None) { DiskMaxPercent = diskMaxPercent };
+        RunServices services = new(cluster, TimeProvider.System, _ => new(head.Rate), output.Warn)
         {
             Planned = output.Planned,
             Progressed = output.Progressed,

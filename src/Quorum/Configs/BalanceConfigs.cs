@@ -8,6 +8,7 @@ public static class BalanceConfigs
     public const string IntervalMs = "kraftsharp.balance.interval.ms";
     public const string ThrottleBytes = "kraftsharp.balance.throttle.bytes";
     public const string HealAfterMs = "kraftsharp.balance.heal.after.ms";
+    public const string DiskMaxPercent = "kraftsharp.balance.disk.max.percent";
 
     /// <summary>The start of the undeclared keys in which the balancer stores its work in progress.</summary>
     public const string RunPrefix = "kraftsharp.balance.run|";

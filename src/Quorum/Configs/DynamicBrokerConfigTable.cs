@@ -29,5 +29,8 @@ internal static class DynamicBrokerConfigTable
         new(BalanceConfigs.HealAfterMs, ConfigType.Long, "1800000", new ConfigValidator.Range(-1, null),
             "The time after which the replicas of a fenced broker are created on other brokers. Disabled by -1.")
         { UpdateMode = UpdateMode.ClusterWide },
+        new(BalanceConfigs.DiskMaxPercent, ConfigType.Int, "85", new ConfigValidator.Range(1, 100),
+            "The percentage of a disk above which the balancer moves no replica onto it.")
+        { UpdateMode = UpdateMode.ClusterWide },
     ];
 }

@@ -36,7 +36,8 @@ internal sealed class NodeBalancer : IMetadataSubscriber, IDisposable
         Board = new BalanceBoard(() => node.Image, node.Environment.Time);
         node.OwnHandlers.Serve(ListenerKind.Controller, OwnMessages.DirReport, (dirs, _, carrier) =>
         {
-            Board.AddReport(((AssignReplicasToDirsRequest)carrier).BrokerId, BrokerDisks.Of(dirs));
+            Board.AddReport(
+                ((AssignReplicasToDirsRequest)carrier).BrokerId, BrokerDisks.Of(dirs, Board.Options.DiskMaxPercent));
             return Task.FromResult<TaggedFields?>(null);
         });
         node.Subscribe(this);

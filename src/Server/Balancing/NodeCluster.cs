@@ -78,9 +78,10 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
             return report;
         }
 
+        int maxPercent = board.Options.DiskMaxPercent;
         BrokerDisks? disks = await RequestsOf(node).SendAsync(
             broker, BrokerDisks.Request(partitions),
-            static (DescribeLogDirsResponse? dirs) => dirs is null ? null : BrokerDisks.Of(dirs));
+            (DescribeLogDirsResponse? dirs) => dirs is null ? null : BrokerDisks.Of(dirs, maxPercent));
         return disks ?? throw new KafkaException(
             ErrorCode.NetworkException, $"broker {broker} has not reported the sizes of its replicas");
     }

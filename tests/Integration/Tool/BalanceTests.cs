@@ -14,7 +14,6 @@ namespace KRaftSharp.Tests.Integration.Tool;
 public sealed class BalanceTests : IAsyncLifetime
 {
     private const int Partitions = 12;
-    private const string SharedMemory = "/dev/shm";
     private const string ReportCarrier = "request=\"AssignReplicasToDirs\"";
 
     private static readonly (string, string) Endpoint = ("kraftsharp.admin.listeners", "http://127.0.0.1:0");
@@ -22,7 +21,7 @@ public sealed class BalanceTests : IAsyncLifetime
     private readonly List<TestServer> _nodes = [];
     private readonly HttpClient _http = new();
     private readonly string _file = Path.GetTempFileName();
-    private readonly DirectoryInfo _data = Directory.CreateDirectory(Path.Combine(RoomyFolder(), $"{Guid.NewGuid()}"));
+    private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("kraftsharp-balance-");
     private KafkaAdmin _admin = null!;
 
     private string Bootstrap => $"127.0.0.1:{_nodes[1].ClientPort}";
@@ -40,6 +39,10 @@ public sealed class BalanceTests : IAsyncLifetime
             ("listener.security.protocol.map", "INSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT")))));
         _http.BaseAddress = _nodes[1].AdminAddress;
         _admin = KafkaAdmin.Create(new() { BootstrapServers = Bootstrap });
+
+        // The disk of a developer can be fuller than the default allows.
+        await _admin.Configs.AlterAsync(
+            ConfigResource.AllBrokers, [ConfigChange.Set(BalanceConfigs.DiskMaxPercent, "100")]);
         await FillAsync(_admin, KafkaProducer.Create(new() { BootstrapServers = Bootstrap }), [2, 3]);
     }
 
@@ -151,13 +154,6 @@ public sealed class BalanceTests : IAsyncLifetime
         return string.Join(
             ' ', Enumerable.Range(first, 3).Select(id => partitions.Count(one => one.Replicas.Contains(id))));
     }
-
-    /// <summary>The balancer moves nothing onto a disk that is 85 % full, as that of a developer can be.</summary>
-    private static string RoomyFolder() =>
-        new DriveInfo(Path.GetTempPath()) is var disk && disk.AvailableFreeSpace < disk.TotalSize / 5
-        && Directory.Exists(SharedMemory)
-            ? SharedMemory
-            : Path.GetTempPath();
 
     private static void AssertEnds(int code, string words, ToolRun run) =>
         Assert.True(run.Code == code && run.Error.Contains(words), $"{run.Code}: {run.Error}");

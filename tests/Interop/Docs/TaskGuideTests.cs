@@ -43,6 +43,8 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
             {{steps[0]}} &>out &
             pids[4]=$!
             for n in 1 2 3 4; do ready ../machine$n/out ${pids[n]}; done
+            # The disk of a developer can be fuller than the default allows.
+            kraftsharp configs alter broker default --set kraftsharp.balance.disk.max.percent=100
             kraftsharp topics create orders --partitions 4
             seq 1000 | kraftsharp produce orders
             kraftsharp consume orders --group readers --from-beginning --max-messages 1

@@ -31,7 +31,7 @@ public sealed class BalanceRulesTests
         RunPermit permit = AutoRules.Decide(
             [.. brokers.Select((letter, id) =>
                 new PlacementBroker(id, $"{char.ToLowerInvariant(letter)}", !char.IsLower(letter), letter == '!'))],
-            new BalanceOptions(true, 1000, 1, healAfterMs), id => brokers[id] == '?' ? 999 : 1000);
+            new BalanceOptions(true, 1000, 1, healAfterMs, 85), id => brokers[id] == '?' ? 999 : 1000);
 
         Assert.Equal((cause, dead), (permit.Rest?.Cause, permit.Dead.Count));
     }
@@ -39,7 +39,7 @@ public sealed class BalanceRulesTests
     [Fact]
     public void Options_NotSetOrInvalid_AreTheDefaults()
     {
-        Assert.Equal(new(false, 60_000, 52_428_800, 1_800_000), BalanceOptions.Of(_ => null));
+        Assert.Equal(new(false, 60_000, 52_428_800, 1_800_000, 85), BalanceOptions.Of(_ => null));
         Assert.Equal(BalanceOptions.Of(_ => null), BalanceOptions.Of(_ => "-5"));
         Assert.True(BalanceOptions.Of(key => key == BalanceConfigs.Enable ? " TRUE " : null).IsEnabled);
     }
@@ -47,7 +47,7 @@ public sealed class BalanceRulesTests
     [Fact]
     public void Disks_SeveralDirectories_HaveTheRoomOfTheFullestThatTakesReplicas()
     {
-        BrokerDisks disks = BrokerDisks.Of(new DescribeLogDirsResponse
+        DescribeLogDirsResponse response = new()
         {
             Results =
             [
@@ -55,7 +55,8 @@ public sealed class BalanceRulesTests
                 new() { TotalBytes = 1000, UsableBytes = 200, LogDir = "/full" },
                 new() { TotalBytes = 1000, UsableBytes = 10, IsCordoned = true },
             ],
-        })!;
+        };
+        BrokerDisks disks = BrokerDisks.Of(response, maxPercent: 85)!;
 
         PartitionState[] held =
             [.. Enumerable.Range(0, 4).Select(i => new PartitionState(new("t", i), [1], [1], 1, []))];
@@ -67,7 +68,7 @@ public sealed class BalanceRulesTests
                 [2] = disks,
             });
 
-        Assert.Equal(50, disks.RoomBytes);
+        Assert.Equal((50, 200), (disks.RoomBytes, BrokerDisks.Of(response, maxPercent: 100)!.RoomBytes));
         Assert.All([survey, survey.WithCordon([1])], one =>
         {
             PlanReport report = new(one, one.Plan(_ => false));

@@ -3,7 +3,8 @@ using KRaftSharp.Quorum.Configs;
 namespace KRaftSharp.Operations.Balancing.Planning;
 
 /// <summary>The values of the <see cref="BalanceConfigs"/>.</summary>
-internal sealed record BalanceOptions(bool IsEnabled, long IntervalMs, long ThrottleBytes, long HealAfterMs)
+internal sealed record BalanceOptions(
+    bool IsEnabled, long IntervalMs, long ThrottleBytes, long HealAfterMs, int DiskMaxPercent)
 {
     /// <param name="valueOf">Returns a cluster-wide dynamic config. Apache Kafka stores invalid values too, which
     /// count as not set.</param>
@@ -11,7 +12,8 @@ internal sealed record BalanceOptions(bool IsEnabled, long IntervalMs, long Thro
     {
         return new(
             Read(BalanceConfigs.Enable) is true, (long)Read(BalanceConfigs.IntervalMs),
-            (long)Read(BalanceConfigs.ThrottleBytes), (long)Read(BalanceConfigs.HealAfterMs));
+            (long)Read(BalanceConfigs.ThrottleBytes), (long)Read(BalanceConfigs.HealAfterMs),
+            (int)Read(BalanceConfigs.DiskMaxPercent));
 
         object Read(string name)
         {

@@ -11,8 +11,8 @@ namespace KRaftSharp.Operations.Balancing.Planning;
 internal sealed record BrokerDisks(
     Dictionary<TopicPartition, long> Sizes, double RoomBytes, IReadOnlyList<string> Dirs, long StrayBytes)
 {
-    /// <summary>No move fills more of a disk.</summary>
-    public const int MaxPercent = 85;
+    /// <summary>The percentage of a disk up to which <see cref="RoomBytes"/> counts.</summary>
+    public int MaxPercent { get; private init; } = 100;
 
     /// <param name="partitions">Null for all partitions and the stray logs.</param>
     public static DescribeLogDirsRequest Request(IEnumerable<TopicPartition>? partitions) => partitions is null
@@ -28,7 +28,7 @@ internal sealed record BrokerDisks(
         };
 
     /// <summary>Returns null if the broker has rejected the request.</summary>
-    public static BrokerDisks? Of(DescribeLogDirsResponse response)
+    public static BrokerDisks? Of(DescribeLogDirsResponse response, int maxPercent)
     {
         // Before version 3, a denied request gets no error and no directory.
         if (response.ErrorCode != ErrorCode.None || response.Results.Count == 0)
@@ -49,11 +49,14 @@ internal sealed record BrokerDisks(
             .OrderBy(RoomOf).ToList();
         return new BrokerDisks(
             sizes, usable.Select(RoomOf).FirstOrDefault(), usable.ConvertAll(dir => dir.LogDir),
-            response.Results.Sum(dir => OwnMessages.StrayBytes.Read(dir.UnknownTags) ?? 0));
-    }
+            response.Results.Sum(dir => OwnMessages.StrayBytes.Read(dir.UnknownTags) ?? 0))
+        {
+            MaxPercent = maxPercent,
+        };
 
-    // Free bytes include what sizes do not show, such as stray logs.
-    private static double RoomOf(DescribeLogDirsResponse.DescribeLogDirsResult dir) => dir.TotalBytes <= 0
-        ? double.PositiveInfinity
-        : dir.UsableBytes - (dir.TotalBytes * (100.0 - MaxPercent) / 100);
+        // Free bytes include what sizes do not show, such as stray logs.
+        double RoomOf(DescribeLogDirsResponse.DescribeLogDirsResult dir) => dir.TotalBytes <= 0
+            ? double.PositiveInfinity
+            : dir.UsableBytes - (dir.TotalBytes * (100.0 - maxPercent) / 100);
+    }
 }

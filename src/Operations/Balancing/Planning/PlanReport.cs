@@ -70,7 +70,7 @@ internal sealed record PlanReport(Survey Survey, BalancePlan Plan)
 
     private string DiskLimit(PlacementBroker broker)
     {
-        string limit = $"of broker {broker.Id} must stay below {BrokerDisks.MaxPercent} %";
+        string limit = $"of broker {broker.Id} must stay below {Survey.Disks[broker.Id].MaxPercent} %";
         return Survey.Disks[broker.Id].Dirs is [var fullest, _, ..]
             ? $"the disk {fullest} {limit} (add it to that broker's {BalanceConfigs.Cordon} to fill only the others)"
             : $"the disk {limit}";

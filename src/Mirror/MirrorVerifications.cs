@@ -55,7 +55,10 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
     private async Task RunAsync(MirrorDefinition mirror, TopicPattern chosen, ComparisonRun run)
     {
         await node.Environment.OtherThread;
-        List<VerifyFinding> uncopied = await FindUncopiedAsync(mirror, chosen, run.PatienceMs);
+        await using SourceReader source = new(
+            logins.Read(mirror.Servers, node.Image.Mirrors.LoginOf(mirror.Name)),
+            TimeSpan.FromMilliseconds(run.PatienceMs));
+        List<VerifyFinding> uncopied = await FindUncopiedAsync(SyncRound.Of(node, mirror, source, default), chosen);
         string[] names =
         [
             .. new MirroredTopics(node.Image, mirror.Name).Own.Select(topic => topic.Name),
@@ -69,18 +72,26 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
         }
 
         run.Add(uncopied);
-        await node.Mirrors().CompareAsync(mirror.Name, chosen.Matches, run);
+        HashSet<string> compacted = await FindCompactedAsync(source, names.Where(chosen.Matches).Distinct());
+        await node.Mirrors().CompareAsync(mirror.Name, chosen.Matches, compacted, run);
     }
 
+    /// <summary>A source that does not tell its configs gets the stricter comparison, by offset.</summary>
+    private static async Task<HashSet<string>> FindCompactedAsync(SourceReader source, IEnumerable<string> topics) =>
+    [
+        .. from topic in await source.ConfigsAsync(topics, default)
+           where topic.Value.IsOk
+           from entry in topic.Value.Value
+           where entry.Name == "cleanup.policy" && entry.Value?.Contains("compact", StringComparison.Ordinal) == true
+           select topic.Key,
+    ];
+
     /// <summary>Asks the source for the topics and partitions that the mirror should have, and has not.</summary>
-    private async Task<List<VerifyFinding>> FindUncopiedAsync(MirrorDefinition mirror, TopicPattern chosen, int limitMs)
+    private async Task<List<VerifyFinding>> FindUncopiedAsync(SyncRound round, TopicPattern chosen)
     {
-        await using SourceReader source = new(
-            logins.Read(mirror.Servers, node.Image.Mirrors.LoginOf(mirror.Name)), TimeSpan.FromMilliseconds(limitMs));
-        SyncRound round = SyncRound.Of(node, mirror, source, default);
         var topics = await round.ReadSourceAsync(null);
         MetadataImage image = node.Image;
-        MirroredTopics ours = new(image, mirror.Name);
+        MirroredTopics ours = new(image, round.Mirror.Name);
         return
         [
             .. from topic in topics

@@ -1,6 +1,7 @@
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Running;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Archive;
 
@@ -59,6 +60,14 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
         ObjectRead read = await TryReadAsync(key, position, buffer, cancellation)
             ?? throw DamagedFileException.Missing(key);
         DamagedFileException.ThrowUnless(read.Count == buffer.Length && read.Size == size, key, "its size is wrong");
+    }
+
+    /// <summary>Reads a data file into the front of a buffer, and checks its checksum.</summary>
+    public async Task ReadWholeAsync(string key, DataFile file, byte[] buffer, CancellationToken cancellation)
+    {
+        await ReadAsync(key, file.Size, 0, buffer.AsMemory(0, file.Size), cancellation);
+        DamagedFileException.ThrowUnless(
+            Crc32C.Compute(buffer.AsSpan(0, file.Size)) == file.Checksum, key, "its checksum is wrong");
     }
 
     /// <summary>Returns null if the file is missing.</summary>

@@ -8,23 +8,29 @@ namespace KRaftSharp.Backup.Archive;
 /// the first byte of each, which also shows its size and whether it may be read.</summary>
 internal sealed class NeededFiles
 {
-    private readonly Dictionary<string, int> _sizes = [];
+    private readonly Dictionary<string, DataFile> _files = [];
 
-    public void Add(IndexView view) => Array.ForEach(view.Index.Files, file => _sizes[view.KeyOf(file)] = file.Size);
+    public void Add(IndexView view) =>
+        Array.ForEach(view.Index.Files, file => _files[view.KeyOf(file)] = file with { Pieces = [] });
 
-    public bool Contains(string key) => _sizes.ContainsKey(key);
+    public bool Contains(string key) => _files.ContainsKey(key);
 
-    /// <summary>Returns the files that are missing, archived or of another size, by their keys.</summary>
-    public async Task<List<DamagedFileException>> FindDamageAsync(BackupArchive archive, CancellationToken cancellation)
+    /// <summary>Returns the files that are missing, archived or damaged, by their keys.</summary>
+    /// <param name="readsAll">True for the number of a point whose files are read whole, for their checksums.</param>
+    public async Task<List<DamagedFileException>> FindDamageAsync(
+        BackupArchive archive, Predicate<int> readsAll, CancellationToken cancellation)
     {
         ConcurrentQueue<DamagedFileException> found = [];
+        ReadBuffers buffers = new(archive.Services);
         await TaskGroup.ForEachAsync(
-            [.. _sizes.Keys], FilesAhead.Width,
+            [.. _files.Keys], FilesAhead.Width,
             async (key, token) =>
             {
                 try
                 {
-                    await archive.ReadAsync(key, _sizes[key], 0, new byte[1], token);
+                    await (readsAll(BackupKeys.NumberOf(BackupKeys.RunOf(key)!))
+                        ? ReadAsync(key, _files[key], token)
+                        : archive.ReadAsync(key, _files[key].Size, 0, new byte[1], token));
                 }
                 catch (DamagedFileException damage)
                 {
@@ -33,5 +39,18 @@ internal sealed class NeededFiles
             },
             cancellation);
         return [.. found.OrderBy(damage => damage.Key, StringComparer.Ordinal)];
+
+        async Task ReadAsync(string key, DataFile file, CancellationToken token)
+        {
+            byte[] buffer = await buffers.RentAsync(file.Size, token);
+            try
+            {
+                await archive.ReadWholeAsync(key, file, buffer, token);
+            }
+            finally
+            {
+                buffers.Return(buffer);
+            }
+        }
     }
 }

@@ -20,6 +20,20 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
     public async Task<RestorePlan> PlanAsync(CancellationToken cancellation)
     {
         PointChoice choice = await PointChoice.FindAsync(archive, target, options, cancellation);
+        try
+        {
+            return await PlanAsync(choice, cancellation);
+        }
+        catch (DamagedFileException damage) when (choice.IsResumed)
+        {
+            throw new BackupException(
+                $"this continues the restore of the point {PointTime.TextOf(choice.Point.Time)}, and {damage.Message}",
+                "take the file from a copy of the backup. For another point, first delete the unfinished topics");
+        }
+    }
+
+    private async Task<RestorePlan> PlanAsync(PointChoice choice, CancellationToken cancellation)
+    {
         BackupPoint point = choice.Point;
         SavedTopic[] saved = Array.FindAll(point.Topics, topic => options.Topics.Matches(topic.Name));
         CheckNames(saved, choice);
@@ -27,7 +41,8 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         RestoredPartition[][] partitions = Array.ConvertAll(saved, PartitionsOf);
         RestoredRecords records =
             await RestoredRecords.FindAsync(archive, [.. partitions.SelectMany(all => all)], cut, cancellation);
-        if (!options.HasReadFiles && await records.Files.FindDamageAsync(archive, cancellation) is [var damage, ..])
+        if (!options.HasReadFiles
+            && await records.Files.FindDamageAsync(archive, readsAll: _ => false, cancellation) is [var damage, ..])
         {
             throw damage;
         }

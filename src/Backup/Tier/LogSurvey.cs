@@ -27,6 +27,12 @@ internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retri
 
     public long Start { get; private set; }
 
+    /// <summary>True if a cluster has taken the store over, so that it can have two histories.</summary>
+    public bool WasTakenOver { get; init; }
+
+    /// <summary>The number of segments that are left out as a <see cref="FormerHistory"/>.</summary>
+    public int FormerSegments { get; private set; }
+
     /// <summary>Tells a fault of one object from a failure of the store, which proves no loss.</summary>
     public static bool IsLoss(ObjectStoreException error) =>
         error.Error is ObjectStoreError.Missing or ObjectStoreError.Damaged;
@@ -42,7 +48,9 @@ internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retri
             async (i, token) =>
                 opened[i] = await TryAsync(names[i].StartOffset, () => OpenAsync(names[i], token), token),
             cancellation);
-        Segments = [.. opened.OfType<StoredSegment>()];
+        HashSet<RemoteSegment> former = FindFormer(opened, own.DescriptionOf(Partition));
+        Segments = [.. opened.OfType<StoredSegment>().Where(one => !former.Contains(one.Segment))];
+        FormerSegments = former.Count;
 
         int described = Description?.Epochs is [.., var last] ? last.Epoch : -1;
         IReadOnlyList<EpochEntry>? newer =
@@ -61,6 +69,14 @@ internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retri
             Description?.Start ?? names.Select(name => name.StartOffset).DefaultIfEmpty().Min(),
             newer is null ? 0 : Epochs[0].StartOffset);
     }
+
+    /// <param name="opened">One for each manifest.</param>
+    private HashSet<RemoteSegment> FindFormer(StoredSegment?[] opened, string descriptionKey) =>
+        !WasTakenOver || Description is null ? [] : FormerHistory.Find(
+            from pair in opened.Zip(log.Manifests)
+            where pair.First is not null
+            select (pair.First!.Segment, pair.Second.WrittenAt),
+            Description, Array.Find(log.Objects, entry => entry.Key == descriptionKey).WrittenAt);
 
     private async Task<StoredSegment> OpenAsync(ObjectName name, CancellationToken cancellation)
     {

@@ -32,7 +32,8 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
         BackupServices services = store.Services;
         Retries retries = new(services, services.RetryMs);
         SegmentStore segments = new(store.Store, layout);
-        LogSurvey[] surveys = Array.ConvertAll(logs, one => new LogSurvey(one.Log, segments, retries));
+        LogSurvey[] surveys = Array.ConvertAll(
+            logs, one => new LogSurvey(one.Log, segments, retries) { WasTakenOver = contents.WasTakenOver });
         await TaskGroup.ForEachAsync(
             surveys, Width, (one, token) => one.ReadAsync(contents.Own, layout.KeyPrefix, token), cancellation);
 

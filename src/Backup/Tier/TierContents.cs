@@ -27,6 +27,9 @@ internal sealed record StoredTopic(string Label, StoredLog[] Logs)
 /// <param name="Deleted">The names of the topics with partitions that only wait for their removal.</param>
 internal sealed record TierContents(OwnObjects Own, string? Owner, StoredTopic[] Topics, string[] Deleted)
 {
+    /// <inheritdoc cref="LogSurvey.WasTakenOver"/>
+    public bool WasTakenOver { get; private init; }
+
     public static async Task<TierContents> ListAsync(BackupArchive store, string prefix, CancellationToken cancellation)
     {
         OwnObjects own = new(store.Store, prefix);
@@ -49,6 +52,9 @@ internal sealed record TierContents(OwnObjects Own, string? Owner, StoredTopic[]
         return new TierContents(
             own, keys.Contains(own.ClusterIdKey) ? await own.ReadTextAsync(own.ClusterIdKey, cancellation) : null,
             [.. topics.OrderBy(topic => topic.Label, StringComparer.Ordinal)],
-            [.. logs.Where(log => log.IsDeleted).Select(log => log.Partition.Topic).Distinct()]);
+            [.. logs.Where(log => log.IsDeleted).Select(log => log.Partition.Topic).Distinct()])
+        {
+            WasTakenOver = keys.Any(own.IsTokenOfSuccessor),
+        };
     }
 }

@@ -8,6 +8,7 @@ namespace KRaftSharp.Backup.Tier;
 internal static class TierGaps
 {
     private const string ProduceAgain = "Produce them again, if you have their source";
+    private const string DumpThem = "'kraftsharp dump' prints a .log object that is not encrypted or compressed";
 
     public static IEnumerable<PlanItem> Of(ILookup<string, LogPieces> topics, IEnumerable<string> deleted) =>
     [
@@ -78,6 +79,13 @@ internal static class TierGaps
                 "If deleted records return, use 'kraftsharp topics delete-records'");
         }
 
+        if (survey.FormerSegments > 0)
+        {
+            yield return LeftOut(
+                name, $"records in {Amounts.Of(survey.FormerSegments, "segment")} are from before 'tier take-over', "
+                + "and the new owner has other segments in their place", DumpThem);
+        }
+
         if (log.Open.Any())
         {
             yield return LeftOut(
@@ -92,7 +100,7 @@ internal static class TierGaps
         {
             yield return LeftOut(
                 name, $"records in {Amounts.Of(lost, "segment")} were not in the log of the last leader, as after an "
-                + "unclean election", "'kraftsharp dump' prints a .log object that is not encrypted or compressed");
+                + "unclean election", DumpThem);
         }
     }
 }

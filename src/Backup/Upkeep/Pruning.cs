@@ -174,7 +174,9 @@ internal sealed class Pruning
     /// is only named, because it would otherwise stop all pruning until its points are too old.</summary>
     private async Task CheckKeptAsync(CancellationToken cancellation)
     {
-        if (await _keptFiles.FindDamageAsync(_archive, cancellation) is not [var first, ..] damage)
+        // The oldest point that stays needs these files, and a removed one does not. So each file is read only once.
+        bool IsAdded(int point) => point > Removed[0].Number && point <= _lastRemoved + 1;
+        if (await _keptFiles.FindDamageAsync(_archive, IsAdded, cancellation) is not [var first, ..] damage)
         {
             return;
         }
@@ -189,8 +191,8 @@ internal sealed class Pruning
         {
             throw new BackupException(
                 $"{needed.Message}, and the newest restore point of a topic needs it; nothing was removed",
-                "take the file from a copy of the backup, or run 'kraftsharp backup create', which saves its "
-                + "partitions again");
+                "take the file from a copy of the backup. Or delete it and run 'kraftsharp backup create', which "
+                + "saves its partitions again");
         }
 
         _archive.Services.Warn($"{first.Message}, so older restore points that stay cannot be restored; "

@@ -1,7 +1,6 @@
 using KRaftSharp.Backup.Archive;
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Running;
-using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Upkeep;
 
@@ -121,9 +120,7 @@ internal sealed class Verification
 
     private async Task CheckFileAsync(string key, DataFile file, byte[] buffer, CancellationToken cancellation)
     {
-        await _archive.ReadAsync(key, file.Size, 0, buffer.AsMemory(0, file.Size), cancellation);
-        DamagedFileException.ThrowUnless(
-            Crc32C.Compute(buffer.AsSpan(0, file.Size)) == file.Checksum, key, "its checksum is wrong");
+        await _archive.ReadWholeAsync(key, file, buffer, cancellation);
         foreach (Piece piece in file.Pieces)
         {
             BackupFiles.CheckPiece(key, piece, buffer.AsSpan(piece.Position, piece.Size));

@@ -10,7 +10,10 @@ namespace KRaftSharp.Mirror.Comparing;
 
 /// <summary>Compares topics with the source of their mirror, and stores the differences in their records of lacks.
 /// </summary>
-internal sealed class MirrorComparison(MirrorDefinition mirror, MirrorServices services, ComparisonRun run)
+/// <param name="compacted">The topics that the source compacts. In any other, the copy must have each record, whatever
+/// its own config says.</param>
+internal sealed class MirrorComparison(
+    MirrorDefinition mirror, IReadOnlySet<string> compacted, MirrorServices services, ComparisonRun run)
 {
     private const int Width = 4;
 
@@ -54,11 +57,10 @@ internal sealed class MirrorComparison(MirrorDefinition mirror, MirrorServices s
                 : [new(name.Topic, -1, -1, -1, VerifyStates.Uncompared, "an older release made the switch")];
         }
 
-        string? policy = image.Configs.For(ConfigResource.Topic(name.Topic)).GetValueOrDefault("cleanup.policy");
         using PartitionComparison comparison = new(
             name, source.Open(name, topic.Copy.SourceTopicId), new OwnLog(topic.Topic.Id, index, services.Peers), run)
         {
-            IsCompacted = policy?.Contains("compact", StringComparison.Ordinal) == true,
+            IsCompacted = compacted.Contains(name.Topic),
             SwitchedAt = switchedAt,
         };
         return await comparison.RunAsync();

@@ -56,8 +56,8 @@ internal sealed class MirrorOperations(MirrorServices services, MirrorLeaders? l
             .RehearseAsync(timeoutMs);
 
     /// <inheritdoc cref="MirrorComparison.RunAsync"/>
-    public Task CompareAsync(string mirror, Func<string, bool> selects, ComparisonRun run) =>
-        new MirrorComparison(services.Find(mirror), services, run).RunAsync(selects);
+    public Task CompareAsync(string mirror, Func<string, bool> selects, HashSet<string> compacted, ComparisonRun run) =>
+        new MirrorComparison(services.Find(mirror), compacted, services, run).RunAsync(selects);
 
     /// <inheritdoc cref="Failover.RunAsync"/>
     public Task<SwitchResult> FailoverAsync(string mirror, Func<string, bool> selects, int timeoutMs) =>

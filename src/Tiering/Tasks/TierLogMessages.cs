@@ -17,7 +17,7 @@ internal static partial class TierLogMessages
         "{Partition}: continues at offset {Offset}; the offsets from {LogStart} up to there are in the store")]
     public static partial void StartedFromTier(ILogger logger, TopicPartition partition, long offset, long logStart);
 
-    [LoggerMessage(4855, LogLevel.Information, "deleted {Count} objects that failed copies had left in the store")]
+    [LoggerMessage(4855, LogLevel.Information, "deleted {Count} objects of failed or replaced copies from the store")]
     public static partial void Swept(ILogger logger, int count);
 
     [LoggerMessage(4856, LogLevel.Warning,

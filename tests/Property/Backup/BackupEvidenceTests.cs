@@ -41,6 +41,17 @@ public sealed class BackupEvidenceTests
     }
 
     [Fact]
+    public void Prune_WouldLeaveOnlyPointsWithChangedBytes_IsRefused()
+    {
+        Save();
+        _world.Store[_world.Store.Entries.Select(file => file.Key).Order(StringComparer.Ordinal)
+            .Last(key => Path.GetExtension(key) == ".batches")]![^1] ^= 1;
+        Save();
+
+        Assert.Contains("checksum is wrong", Assert.Throws<BackupException>(() => Prune(long.MaxValue)).Message);
+    }
+
+    [Fact]
     public void Topic_IsLeftOutByAnotherJob_IsALossUntilItIsDeletedOrPruned()
     {
         long last = Save().Time;

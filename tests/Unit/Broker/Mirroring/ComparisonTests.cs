@@ -108,7 +108,7 @@ public sealed class ComparisonTests
     private List<VerifyFinding> Compare()
     {
         ComparisonRun run = new(_mirror.Cluster.Time, patienceMs: 1000);
-        _mirror.Run(mirrors => mirrors.CompareAsync(MirroredCluster.Name, _ => true, run));
+        _mirror.Run(mirrors => mirrors.CompareAsync(MirroredCluster.Name, _ => true, compacted: [], run));
         return run.Report(isDone: true).Findings;
     }
 

@@ -90,6 +90,32 @@ public sealed class TierBackupTests
         Assert.Empty(Read().Losses);
     }
 
+    [Theory]
+    [InlineData("", 2)]
+    [InlineData("tc", 4)]
+    [InlineData("tctctc", 8)]
+    public void Store_WasTakenOver_GivesTheNewOwnersRecordsAndNamesTheOthers(string uploaded, int end)
+    {
+        Upload(0, "pp");
+        Upload(2, "ppp");
+        Upload(5, "pp");
+        _store.Entries.ToList().ForEach(old => _store.Put(old.Key, _store[old.Key], old.WrittenAt.AddHours(-1)));
+        _store[$"{Own.Tokens}{1:D18}.{0:D18}.successor"] = [];
+        byte[] expected = [.. $"pp{uploaded}".SelectMany((kind, offset) => BatchOf(kind, offset))];
+        if (uploaded.Length > 0)
+        {
+            Upload(2, uploaded);
+        }
+
+        Describe(start: 0, tieredEnd: end, new EpochEntry(0, 0));
+
+        TierPoint point = Read();
+
+        Assert.Equal(expected, point.Batches);
+        Assert.Empty(point.Losses);
+        Assert.Contains(point.Gaps, gap => gap.Detail.Contains("2 segments are from before 'tier take-over'"));
+    }
+
     [Fact]
     public void Hole_HidesAnAbort_TheNextCommitDoesNotShowItsRecords()
     {

@@ -32,7 +32,7 @@ public static class ErrorJudge
         (404 or 410, HttpService.CloudTokens) => true,
 
         // Kafka's client repeats these too.
-        (< 400 or > 415, HttpService.OAuth) => true,
+        (_, HttpService.OAuth) => status is < 400 or > 415,
         _ => false,
     };
 

@@ -122,7 +122,7 @@ public sealed class TenureTests
         public void Disturb(TenureCluster cluster, bool losesDisks)
         {
             (int id, StoreFaults faults) = (Random.Below(TenureCluster.Size), cluster.Faults);
-            Action fault = Random.Below(300) switch
+            Action? fault = Random.Below(300) switch
             {
                 0 => () => cluster.Stop(id),
                 1 or 2 => () => cluster.Restart(id, losesDisks && Random.Below(2) == 0),
@@ -132,9 +132,9 @@ public sealed class TenureTests
                 6 => () => faults.DelayMs = (2, Random.Between(10, 400)),
                 7 => () => (faults.ErrorShare, faults.LostShare, faults.LateShare) = (0.1, 0.2, 0.2),
                 8 or 9 or 10 => faults.Heal,
-                _ => static () => { },
+                _ => null,
             };
-            fault();
+            fault?.Invoke();
         }
 
         public void Calm()

@@ -13,7 +13,7 @@ internal sealed record BalanceOptions(
         return new(
             Read(BalanceConfigs.Enable) is true, (long)Read(BalanceConfigs.IntervalMs),
             (long)Read(BalanceConfigs.ThrottleBytes), (long)Read(BalanceConfigs.HealAfterMs),
-            (int)Read(BalanceConfigs.DiskMaxPercent));
+            (int)(long)Read(BalanceConfigs.DiskMaxPercent));
 
         object Read(string name)
         {

@@ -18,7 +18,8 @@ internal static class LackText
         string place = lack.IsInherited ? "in its original, " : "";
         return lack.Kind switch
         {
-            LackKind.Skipped => $"the source deleted {Amounts.Of(lack.End, "offset")} before {mirror} could copy them",
+            LackKind.Skipped =>
+                $"{mirror} has lost {Amounts.Of(lack.End, "offset")}: the source deleted them too early",
             LackKind.Tombstones =>
                 $"{mirror} was away during a compaction, so tombstones may be missing, and deleted keys still be there",
             LackKind.GivenUp => $"{place}{OffsetsOf(lack)} were damaged, and are given up",

@@ -57,7 +57,7 @@ public sealed class StandbyTests
         _mirror.Source.Origin = new() { Mirror = "first", Clusters = ["far"], Lost = 7 };
         _mirror.Source.Add();
         _mirror.Start().CatchUp();
-        Assert.Contains("deleted 7 offsets", Assert.Single(Reasons()).Details![0]);
+        Assert.Contains("lost 7 offsets", Assert.Single(Reasons()).Details![0]);
 
         _mirror.Run(mirrors => new MirrorFindings(Image, MirroredCluster.Name).AcceptAsync(mirrors.Store));
         Assert.Empty(Reasons());
@@ -65,7 +65,7 @@ public sealed class StandbyTests
         _mirror.Source.Add(30);
         (_mirror.Source.Start, _mirror.Source.Origin.Lost) = (31, 37);
         _mirror.CatchUp();
-        Assert.Contains("deleted 37 offsets", Assert.Single(Reasons()).Details![0]);
+        Assert.Contains("lost 37 offsets", Assert.Single(Reasons()).Details![0]);
 
         _mirror.Failover();
         Assert.Empty(Reasons());

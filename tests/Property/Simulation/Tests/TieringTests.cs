@@ -8,7 +8,7 @@ public sealed class TieringTests
 {
     [Fact]
     public void Tiering_FixedSeeds_BreakNoInvariant() =>
-        SimulationAssert.Seeds(new TieringSimulation(), 1, 7, minAcknowledged: 30);
+        SimulationAssert.Seeds(new TieringSimulation(), 1, 8, minAcknowledged: 30);
 
     [Fact]
     public void Tiering_SameSeed_Repeats() => SimulationAssert.Repeats(new TieringSimulation(), 1);

@@ -7,6 +7,10 @@ public sealed record ListenerAddress(string Name, string Host, int Port)
     /// <summary>True if the host stands for all addresses of the machine.</summary>
     public bool IsWildcard => Host is "" or "0.0.0.0" or "::";
 
+    internal bool IsLoopback => IsLoopbackHost(Host);
+
+    internal static bool IsLoopbackHost(string host) => host is "localhost" or "127.0.0.1" or "::1";
+
     /// <summary>The prefix of the keys that apply to this listener only.</summary>
     public string KeyPrefix => $"listener.name.{Name.ToLowerInvariant()}.";
 

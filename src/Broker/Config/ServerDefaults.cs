@@ -36,7 +36,7 @@ public static class ServerDefaults
         // Bootstrap servers other than this node mean that a quorum exists: a default voter would found a second one.
         if (List("controller.quorum.bootstrap.servers").Select(AddressText.ParseBootstrapServer).All(server =>
             server.Port == own?.Port && (server.Host == own.Host
-                || (IsLoopback(server.Host) && (own.IsWildcard || IsLoopback(own.Host))))))
+                || (ListenerAddress.IsLoopbackHost(server.Host) && (own.IsWildcard || own.IsLoopback)))))
         {
             properties.TryAdd(Voters, own is null
                 ? "1@127.0.0.1:9093"
@@ -54,6 +54,4 @@ public static class ServerDefaults
 
         IReadOnlyList<string> List(string key) => ConfigValue.ParseList(properties.GetValueOrDefault(key, ""));
     }
-
-    private static bool IsLoopback(string host) => host is "localhost" or "127.0.0.1" or "::1";
 }

@@ -57,6 +57,9 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
 
     public string ClientSoftwareVersion { get; set; } = UnknownSoftware;
 
+    /// <summary>Runs a callback on the strand of the connection's requests. Null until it has a pipeline.</summary>
+    internal Action<Action>? Post { get; set; }
+
     /// <summary>Null where memory is not limited, as in the simulator.</summary>
     internal ConnectionMemory? Memory { get; set; }
 

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Apis;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Formatting;
+using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Membership;
 using KRaftSharp.Broker.Network;
@@ -134,6 +135,8 @@ internal sealed class BrokerRole
 
     /// <summary>The latency of log flushes.</summary>
     public LatencyHistogram Flushes => _directories.Flushes;
+
+    public GroupCoordinator Groups => _groups.Coordinator;
 
     public bool IsLoadingCoordinators => _groups.IsLoading || _transactions.Coordinator.Runtime.IsLoading;
 

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Clocks;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Formatting;
+using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Liveness;
@@ -148,6 +149,9 @@ public sealed class KafkaNode
 
     /// <summary>Null on a node that is only a broker.</summary>
     internal ControllerRole? Controller => _controller;
+
+    /// <summary>Null on a dedicated controller.</summary>
+    internal GroupCoordinator? Groups => _broker?.Groups;
 
     internal ControllerChannel ToController => _userChannel;
 

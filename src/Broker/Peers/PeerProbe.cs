@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
@@ -102,7 +103,7 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
         ApiVersionsRequest request = new()
         {
             ClientSoftwareName = "kraftsharp",
-            ClientSoftwareVersion = "unknown",
+            ClientSoftwareVersion = ClientTraffic.NodeVersion,
             UnknownTags = OwnMessages.Clock.ToFields(true),
         };
         _sentAt = time.GetTimestamp();

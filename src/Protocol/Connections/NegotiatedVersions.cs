@@ -24,14 +24,16 @@ public sealed class NegotiatedVersions
 
     /// <summary>Sends ApiVersions, and again at a lower version while the peer rejects it (KIP-511).</summary>
     /// <param name="exchange">Sends a request with <see cref="HandshakeCorrelationId"/>; returns the response.</param>
+    /// <param name="softwareVersion">Null for the version of this library.</param>
     /// <exception cref="InvalidDataException">The response is malformed or holds an error.</exception>
     public static async Task<NegotiatedVersions> RequestAsync(
-        short version, Func<IApiMessage, short, Task<byte[]>> exchange)
+        short version, Func<IApiMessage, short, Task<byte[]>> exchange, string? softwareVersion = null)
     {
         ApiVersionsRequest request = new()
         {
             ClientSoftwareName = "kraftsharp",
-            ClientSoftwareVersion = typeof(NegotiatedVersions).Assembly.GetName().Version?.ToString(3) ?? "0",
+            ClientSoftwareVersion =
+                softwareVersion ?? typeof(NegotiatedVersions).Assembly.GetName().Version?.ToString(3) ?? "0",
         };
         byte[] frame = await exchange(request, version);
         bool isRejected = version > 0 && frame.Length >= sizeof(int) + sizeof(short)
@@ -41,7 +43,7 @@ public sealed class NegotiatedVersions
         if (isRejected)
         {
             int offered = response?.ApiKeys.Find(api => (ApiKey)api.ApiKey == ApiKey.ApiVersions)?.MaxVersion ?? 0;
-            return await RequestAsync((short)Math.Clamp(offered, 0, version - 1), exchange);
+            return await RequestAsync((short)Math.Clamp(offered, 0, version - 1), exchange, softwareVersion);
         }
 
         return response is { ErrorCode: ErrorCode.None }

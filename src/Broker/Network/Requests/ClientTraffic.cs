@@ -8,8 +8,13 @@ namespace KRaftSharp.Broker.Network.Requests;
 internal sealed class ClientTraffic
 {
     private const string NodePrefix = "node-";
+    private const string NodeMark = "-node";
 
     private long _requests;
+
+    /// <summary>The software version that a node announces. A user can choose a client id, but not this.</summary>
+    public static string NodeVersion { get; } =
+        (typeof(ClientTraffic).Assembly.GetName().Version?.ToString(3) ?? "0") + NodeMark;
 
     public long Requests => Interlocked.Read(ref _requests);
 
@@ -26,6 +31,12 @@ internal sealed class ClientTraffic
 
     public static bool IsNode(string clientId) => clientId.StartsWith(NodePrefix, StringComparison.Ordinal)
         && !clientId.AsSpan(NodePrefix.Length).ContainsAnyExceptInRange('0', '9');
+
+    /// <summary>True if the sender has announced itself as a node, in this request or an earlier one.</summary>
+    public static bool HasNodeMark(RequestContext context, IApiMessage request) =>
+        (request is ApiVersionsRequest { ClientSoftwareVersion: [_, ..] announced }
+            ? announced
+            : context.Connection.ClientSoftwareVersion).EndsWith(NodeMark, StringComparison.Ordinal);
 
     private static bool HasRecords(IApiMessage? response) => response switch
     {

@@ -93,6 +93,14 @@ public sealed class RequestContext(
 
     internal bool ClosesConnection { get; private set; }
 
+    /// <summary>True if no later request of the connection may start before this one ends. Set before the first
+    /// await.</summary>
+    internal bool RunsAlone { get; set; }
+
+    /// <summary>Ends the wait of a parked request when one of another API waits behind it. Null to let that wait.
+    /// </summary>
+    internal Action? GiveWay { get; set; }
+
     internal bool IsExemptFromQuotas { get; private set; }
 
     /// <summary>True if authorization rejected the whole request.</summary>

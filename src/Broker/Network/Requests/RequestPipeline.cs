@@ -43,6 +43,7 @@ public sealed class RequestPipeline
         Watcher = processor.NewWatcher?.Invoke();
         _strand = new Strand { OnFatalError = processor.OnFatalError };
         _throttle = new PipelineThrottle(processor.Clock, () => _strand.Post(OnThrottleDue));
+        connection.Post = Post;
         processor.Pipelines.Add(this);
     }
 
@@ -174,6 +175,12 @@ public sealed class RequestPipeline
             var key = (ApiKey)RequestProcessor.KeyOf(frame.Bytes);
             if (_isClosed || _sink.IsCongested || IsThrottled || !MayStart(key))
             {
+                if (_oldest is { IsDone: false, Context.GiveWay: { } giveWay } parked && parked.Entry.Key != key)
+                {
+                    parked.Context.GiveWay = null;
+                    giveWay();
+                }
+
                 return null;
             }
 
@@ -240,7 +247,9 @@ public sealed class RequestPipeline
         _onlyOverlappingRun = decoded.Entry.MayOverlap;
         _running++;
         Scheduler?.OnRequest(_turn.Lane);
-        if (request.Start())
+        bool isDone = request.Start();
+        _onlyOverlappingRun &= !context.RunsAlone;
+        if (isDone)
         {
             Finish(request);
             SendCompleted();

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Network.Scheduling;
 using KRaftSharp.Broker.Network.Streams;
 using KRaftSharp.Protocol;
@@ -119,7 +120,8 @@ internal sealed class ChannelSession(
     private Task<NegotiatedVersions> NegotiateAsync()
     {
         setup.Enter(SetupStep.Versions);
-        return NegotiatedVersions.RequestAsync(ApiVersionsVersion, ExchangeAsync);
+        return NegotiatedVersions.RequestAsync(
+            ApiVersionsVersion, ExchangeAsync, ClientTraffic.IsNode(clientId) ? ClientTraffic.NodeVersion : null);
     }
 
     private async Task<NegotiatedVersions> LogInAsync(IPeerSecurity security)

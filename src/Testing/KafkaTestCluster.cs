@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using System.Text;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
-using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Sharing;
@@ -12,9 +10,11 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
-using KRaftSharp.Protocol.Records;
 using KRaftSharp.Testing.Nodes;
+using KRaftSharp.Testing.Records;
+using KRaftSharp.Testing.Services;
 using KRaftSharp.Testing.Storage;
+using KRaftSharp.Testing.Waiting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -23,11 +23,11 @@ namespace KRaftSharp.Testing;
 /// <summary>An in-process Kafka cluster for tests. Its real brokers listen on free loopback ports.</summary>
 /// <remarks>
 /// <code>
-/// await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(nodes: 3);
-/// await cluster.CreateTopicAsync("orders", partitions: 3);
-/// await using KafkaProducer producer = cluster.CreateProducer();
-/// await cluster.Nodes[0].KillAsync();
-/// await cluster.Clock.AdvanceAsync(TimeSpan.FromSeconds(45));
+/// await using KafkaTestCluster kafka = await KafkaTestCluster.StartAsync();
+/// TestTopic orders = await kafka.AddTopicAsync("orders");
+/// kafka.StartService(stopping => Billing.RunAsync(kafka.BootstrapServers, stopping));
+/// await orders.ProduceAsync("alice", "tea");
+/// await kafka.Group("billing").CaughtUpAsync();
 /// </code>
 /// Any Kafka client can connect to <see cref="BootstrapServers"/>.
 /// </remarks>
@@ -40,7 +40,10 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     private readonly ConcurrentQueue<Exception> _failures = new();
     private readonly List<TestNode> _nodes = [];
     private readonly string? _folder;
-    private KafkaProducer? _producer;
+    private readonly CancellationTokenSource _closing = new();
+    private readonly IPartitioner? _partitioner;
+    private readonly Lazy<KafkaProducer> _plainProducer;
+    private readonly SpareThreads _threads;
 
     private KafkaTestCluster(TestClusterOptions options)
     {
@@ -52,6 +55,13 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         _folder = options.Storage == TestStorage.Disk
             ? Directory.CreateTempSubdirectory("kraftsharp-test-").FullName
             : null;
+        _partitioner = options.Partitioner == TestPartitioner.Crc32 ? new Crc32Partitioner() : null;
+        _plainProducer = new(() => CreateProducer(new() { ClientId = PlainClientId, Partitioner = _partitioner }));
+        Own = new OwnClients(this, options.WaitTimeout, _partitioner);
+        Deadline = new Deadline(options.WaitTimeout, () => ClusterReport.OfAsync(this), _closing.Token);
+        Faults = new TestFaults(Deadline, PlainClientId);
+        Requests = new ClientRequests(this);
+        Services = new ServiceRunner(ExpireAllAsync);
         foreach (NodeConfig config in NodeSetup.Configs(options, DirectoryOf, Secrets))
         {
             foreach (ListenerAddress listener in config.Listeners)
@@ -61,6 +71,8 @@ public sealed class KafkaTestCluster : IAsyncDisposable
 
             _nodes.Add(new TestNode(this, config, _folder is null ? new MemoryStorage() : new DiskStorage(), _network));
         }
+
+        _threads = new SpareThreads();
     }
 
     /// <summary>The comma-separated host:port addresses of all nodes.</summary>
@@ -78,7 +90,11 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     public TestClock Clock { get; }
 
     /// <summary>Fault injection for client requests.</summary>
-    public TestFaults Faults { get; } = new();
+    public TestFaults Faults { get; }
+
+    /// <summary>The exceptions with which a service of <c>StartService</c> has ended, before it was started again.
+    /// </summary>
+    public IReadOnlyList<Exception> ServiceFailures => Services.Failures;
 
     /// <summary>The node that leads the metadata quorum; null while there is none.</summary>
     public TestNode? Controller => _nodes.Find(
@@ -90,6 +106,18 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         this, Secrets ?? throw new InvalidOperationException("the cluster was started without Secure = true"));
 
     internal ClusterSecrets? Secrets { get; }
+
+    internal OwnClients Own { get; }
+
+    /// <summary>The client id of this class's calls for topics and records, which only a rule for an API hits.
+    /// </summary>
+    internal string PlainClientId => $"{Own.ClientId}-plain";
+
+    internal Deadline Deadline { get; }
+
+    internal ClientRequests Requests { get; }
+
+    internal ServiceRunner Services { get; }
 
     /// <summary>The store of tiered storage, unless the properties name a folder.</summary>
     internal MemoryStore RemoteStore { get; }
@@ -104,6 +132,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     public static async Task<KafkaTestCluster> StartAsync(TestClusterOptions options)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Nodes, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.WaitTimeout, TimeSpan.Zero);
         for (int attempt = 1; ; attempt++)
         {
             KafkaTestCluster cluster = new(options);
@@ -148,59 +177,65 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         return KafkaAdmin.Create(own, RuntimeOf(own));
     }
 
-    /// <summary>Creates a topic and waits until it is in the metadata of every running node.</summary>
+    /// <summary>Creates a topic, waits until it is in the metadata of every running node, and returns it.</summary>
+    public Task<TestTopic> AddTopicAsync(
+        string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null) =>
+        CreateTopicAsync(Own.Admin, name, partitions, configs);
+
+    /// <summary>Returns a topic, which the application may still have to create.</summary>
+    public TestTopic Topic(string name) => new(this, name);
+
+    /// <summary>Returns a consumer group, which need not exist yet.</summary>
+    public TestGroup Group(string id) => new(this, id);
+
+    /// <summary>Runs the application on a thread of its own until the cluster is disposed. If it ends earlier, it is
+    /// started again, as by an orchestrator. A sweep can crash it.</summary>
+    /// <param name="run">Creates the application's clients, and works until the token is cancelled.</param>
+    public void StartService(Func<CancellationToken, Task> run) => Services.Start(run);
+
+    /// <inheritdoc cref="StartService(Func{CancellationToken, Task})"/>
+    public void StartService(Action<CancellationToken> run) => Services.Start(stopping =>
+    {
+        run(stopping);
+        return Task.CompletedTask;
+    });
+
+    /// <summary>Crashes all services of <c>StartService</c>, expires the members of all groups, and starts the services
+    /// again.</summary>
+    /// <remarks>Until the old code has returned, no node serves the connections that any client of the application has
+    /// opened since that code began.</remarks>
+    /// <exception cref="InvalidOperationException">No service was started.</exception>
+    public Task CrashServicesAsync() => Services.CrashAsync();
+
+    /// <summary>Like <see cref="AddTopicAsync"/>, but the rules for an API, such as <c>Faults.Fail</c>, hit it.
+    /// </summary>
     public async Task CreateTopicAsync(
         string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)
     {
-        await using KafkaAdmin admin = CreateAdmin();
-        NewTopic topic = new(name) { Partitions = partitions };
-        await admin.Topics.CreateAsync(configs is null ? topic : topic with { Configs = configs });
-        await Wait.UntilAsync(() => _nodes.TrueForAll(
-            node => node.Node is not { } running || running.Image.Topics.TryGet(name, out _)));
+        await using KafkaAdmin admin = CreateAdmin(new AdminOptions { ClientId = PlainClientId });
+        await CreateTopicAsync(admin, name, partitions, configs);
     }
 
-    /// <summary>Sends a record with a UTF-8 key and value, and waits for its acknowledgement.</summary>
-    public async Task<RecordMetadata> ProduceAsync(string topic, string? key, string? value)
-    {
-        _producer ??= CreateProducer();
-        return await _producer.SendAsync(new ProducerRecord { Topic = topic, Key = Bytes(key), Value = Bytes(value) });
-    }
+    /// <summary>Sends a record with a UTF-8 key and value, and waits for its acknowledgement. The rules for an API hit
+    /// it.</summary>
+    public Task<RecordMetadata> ProduceAsync(string topic, string? key, string? value) => Deadline.RunAsync(
+        () => $"the acknowledgement of a record for {topic}",
+        async limit => await _plainProducer.Value.SendAsync(
+            new NewTestRecord { Key = key, Value = value }.For(topic, Clock.GetUtcNow()), limit));
 
-    /// <summary>Returns all current records of a topic, sorted by partition and offset.</summary>
+    /// <summary>Returns all current records of a topic, sorted by partition and offset. The rules for an API hit its
+    /// fetches.</summary>
     /// <param name="isolation">The consumer options, for example to set the isolation level.</param>
-    public async Task<IReadOnlyList<TestRecord>> ReadAllAsync(string topic, ConsumerOptions? isolation = null)
-    {
-        await using KafkaConsumer consumer = CreateConsumer(isolation);
-        TopicView view = await consumer.TopicAsync(topic);
-        TopicPartition[] partitions = [.. view.Partitions.Select(entry => new TopicPartition(topic, entry.Index))];
-
-        // The last stable offset could still be before a transaction that has just been committed.
-        await using KafkaConsumer lookup = CreateConsumer(
-            (isolation ?? new()) with { IsolationLevel = IsolationLevel.ReadUncommitted });
-        IReadOnlyDictionary<TopicPartition, OffsetAndTimestamp> ends = await lookup.EndOffsetsAsync(partitions);
-        consumer.Assign(partitions);
-        foreach (TopicPartition partition in partitions)
+    public Task<IReadOnlyList<TestRecord>> ReadAllAsync(string topic, ConsumerOptions? isolation = null) =>
+        Deadline.RunAsync(() => $"the records of {topic}", async limit =>
         {
-            consumer.SeekToBeginning(partition);
-        }
-
-        List<TestRecord> records = [];
-        while (partitions.Any(partition => (consumer.Position(partition) ?? -1) < ends[partition].Offset))
-        {
-            using FetchedRecords fetched = await consumer.PollAsync(TimeSpan.FromMilliseconds(100));
-            foreach (PartitionRecords part in fetched.Partitions)
-            {
-                foreach (RecordView record in part)
-                {
-                    records.Add(new TestRecord(
-                        part.Partition.Partition, record.Offset, Text(record.HasKey, record.Key),
-                        Text(record.HasValue, record.Value)));
-                }
-            }
-        }
-
-        return [.. records.OrderBy(record => record.Partition).ThenBy(record => record.Offset)];
-    }
+            ConsumerOptions options = isolation ?? new();
+            await using KafkaConsumer consumer =
+                CreateConsumer(options with { ClientId = PlainClientId, OffsetReset = OffsetReset.Earliest });
+            await consumer.TopicAsync(topic, limit);
+            TopicReader reader = new(Own.Admin, topic, options.IsolationLevel == IsolationLevel.ReadCommitted);
+            return await TopicReader.ReadAsync(consumer, await reader.RangesAsync(limit), limit);
+        });
 
     /// <summary>Blocks traffic between two nodes until <see cref="Heal"/>. Clients still reach both.</summary>
     public void Partition(TestNode one, TestNode other) => _network.Cut(one.Id, other.Id);
@@ -218,41 +253,28 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     /// <summary>Restores traffic between all nodes.</summary>
     public void Heal() => _network.HealAll();
 
-    /// <summary>Kills the nodes and deletes their data.</summary>
+    /// <summary>Stops the services, kills the nodes and deletes their data.</summary>
     /// <exception cref="AggregateException">A node failed unexpectedly during the test.</exception>
+    /// <exception cref="InvalidOperationException">A <see cref="TestFault"/> has never hit.</exception>
     public async ValueTask DisposeAsync()
     {
+        Exception[] unhit = Faults.End();
         await CloseAsync();
         if (!_failures.IsEmpty)
         {
             throw new AggregateException("a node of the test cluster failed unexpectedly", _failures);
         }
-    }
 
-    internal IObjectStore Wrap(int node, IObjectStore store, TimeProvider time) =>
-        _options.WrapStore?.Invoke(node, store, time) ?? store;
-
-    internal void Failed(TestNode node, Exception error) =>
-        _failures.Enqueue(new InvalidOperationException($"node {node.Id}: {error.Message}", error));
-
-    private async Task CloseAsync()
-    {
-        if (_producer is not null)
+        if (unhit is [var first, ..])
         {
-            await _producer.CloseAsync(TimeSpan.Zero);
-        }
-
-        await Task.WhenAll(_nodes.Select(node => node.KillAsync()));
-        Clock.Dispose();
-        if (_folder is not null)
-        {
-            BusyFiles.DeleteTree(_folder);
+            throw first;
         }
     }
 
-    private string DirectoryOf(int id) => _folder is null ? "/data" : Path.Combine(_folder, $"{id}");
+    internal bool HasTopic(string name) =>
+        _nodes.TrueForAll(node => node.Node is not { } running || running.Image.Topics.TryGet(name, out _));
 
-    private T ConfigureClient<T>(T options)
+    internal T ConfigureClient<T>(T options)
         where T : ClientOptions => (Secrets?.Complete(options) ?? options) with
         {
             BootstrapServers = BootstrapServers,
@@ -263,11 +285,47 @@ public sealed class KafkaTestCluster : IAsyncDisposable
             Loggers = ReferenceEquals(options.Loggers, NullLoggerFactory.Instance) ? Loggers : options.Loggers,
         };
 
+    internal IObjectStore Wrap(int node, IObjectStore store, TimeProvider time) =>
+        _options.WrapStore?.Invoke(node, store, time) ?? store;
+
+    internal void Failed(TestNode node, Exception error) =>
+        _failures.Enqueue(new InvalidOperationException($"node {node.Id}: {error.Message}", error));
+
+    private Task<TestTopic> CreateTopicAsync(
+        KafkaAdmin admin, string name, int partitions, IReadOnlyDictionary<string, string>? configs) =>
+        Deadline.RunAsync(() => $"the topic {name} on every running node", async limit =>
+        {
+            NewTopic topic = new(name) { Partitions = partitions };
+            await admin.Topics.CreateAsync(configs is null ? topic : topic with { Configs = configs }, false, limit);
+            await Wait.PollAsync(() => Task.FromResult(HasTopic(name)), limit);
+            return Topic(name);
+        });
+
+    private Task ExpireAllAsync() => Deadline.RepeatAsync(
+        static () => "the members of a crashed service to expire",
+        async limit => await Task.WhenAll((await Own.Admin.Groups.ListAsync(cancellation: limit))
+            .Select(group => Group(group.Id).ExpireAsync(clientId: null, limit))));
+
+    private async Task CloseAsync()
+    {
+        await _closing.CancelAsync();
+        await Services.StopAsync();
+        await Own.CloseAsync();
+        if (_plainProducer.IsValueCreated)
+        {
+            await _plainProducer.Value.CloseAsync(TimeSpan.Zero);
+        }
+
+        _threads.Dispose();
+        await Task.WhenAll(_nodes.Select(node => node.KillAsync()));
+        Clock.Dispose();
+        if (_folder is not null)
+        {
+            BusyFiles.DeleteTree(_folder);
+        }
+    }
+
+    private string DirectoryOf(int id) => _folder is null ? "/data" : Path.Combine(_folder, $"{id}");
+
     private ClientRuntime RuntimeOf(ClientOptions options) => SocketRuntime.Create(options) with { Time = Clock };
-
-    private static ReadOnlyMemory<byte>? Bytes(string? text) =>
-        text is null ? null : (ReadOnlyMemory<byte>?)Encoding.UTF8.GetBytes(text);
-
-    private static string? Text(bool isThere, ReadOnlySpan<byte> bytes) =>
-        isThere ? Encoding.UTF8.GetString(bytes) : null;
 }

@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Server.Faults;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing.Nodes;
 using KRaftSharp.Testing.Storage;
@@ -61,20 +62,23 @@ public sealed class TestNode
         NodeLifetime life = _life = new NodeLifetime();
         _files = new KillableStorage(_storage, life);
         NodeTime time = new(_cluster.Clock, life);
+        FaultInterceptor faults = new(() => _cluster.Faults.List.Faults, time);
+        KafkaServer? server = null;
         ServerServices services = new(
-            _files, time, inner => new NodeTransport(inner, Id, life, _network, time),
-            inner => new NodeStream(inner, life),
+            _files, time, inner => new NodeTransport(inner, life), inner => new NodeStream(inner, life),
             (context, request, handler) =>
             {
                 _cluster.Clock.Heartbeats.Observe(request, context.ConnectionId, _config, time.MonotonicMs());
-                return _cluster.Faults.InterceptAsync(Id, time, context, request, handler);
+                return _cluster.Requests.InterceptAsync(
+                    Id, server!.Node.Image.Topics, faults, context, request, handler);
             })
         {
+            IsCut = peer => _network.IsCut(Id, peer.Port),
             DefaultStore = _cluster.RemoteStore,
             Objects = store => new NodeObjects(_cluster.Wrap(Id, store, time), life),
         };
-        _server = new KafkaServer(_config, _cluster.Loggers, error => OnNodeError(life, error), levels: null, services);
-        await _server.StartAsync();
+        _server = server = new(_config, _cluster.Loggers, error => OnNodeError(life, error), levels: null, services);
+        await server.StartAsync();
     }
 
     /// <summary>Stops the node with a controlled shutdown, which first moves its leaderships.</summary>

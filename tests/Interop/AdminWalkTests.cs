@@ -67,7 +67,7 @@ public sealed class AdminWalkTests(ThreeNodes cluster)
         int read = 0;
         foreach ((string path, JsonNode? operations) in document["paths"]!.AsObject())
         {
-            if (operations!["get"] is null || path == "/v1/events")
+            if (operations!["get"] is null || path is "/v1/events" or "/v1/groups/{group_id}/wait")
             {
                 continue;
             }

@@ -6,6 +6,7 @@ using KRaftSharp.Server.Admin.Metrics;
 using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Routes.Clients;
 using KRaftSharp.Server.Admin.Routes.Cluster;
+using KRaftSharp.Server.Admin.Routes.Dev;
 using KRaftSharp.Server.Admin.Routes.Mirrors;
 using KRaftSharp.Server.Admin.Routes.Placement;
 using KRaftSharp.Server.Admin.Routes.Records;
@@ -37,6 +38,7 @@ internal static class AdminRoutes
             .. new PlacementRoutes(services).Routes,
             .. new TransactionRoutes(services).Routes,
             .. new GroupAdminRoutes(services).Routes,
+            .. new GroupWaitRoutes(services).Routes,
             .. new BrowseRoutes(services).Routes,
             .. new SearchRoutes(services).Routes,
             .. new ListRoutes(services, history.Usage).Routes,
@@ -64,6 +66,7 @@ internal static class AdminRoutes
             .. new HistoryRoutes(services).Routes,
             .. new EventRoutes(services, hub).Routes,
             .. new ActivityRoutes(services).Routes,
+            .. services.Faults is { } faults ? new FaultRoutes(services, faults).Routes : [],
             .. RegistryExchange.Routes(services.Registry),
             .. ConsoleRoutes.Routes,
         ];

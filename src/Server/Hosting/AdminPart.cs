@@ -19,6 +19,7 @@ using KRaftSharp.Server.Admin.Live;
 using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.Balancing;
+using KRaftSharp.Server.Faults;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Tiering.Stores;
 using Microsoft.Extensions.Logging;
@@ -45,6 +46,9 @@ internal sealed class AdminPart(
 
     public required StoreFactory Stores { get; init; }
 
+    /// <summary>Null outside a <c>dev</c> cluster.</summary>
+    public FaultFile? Faults { get; init; }
+
     /// <summary>The bound URLs. Empty if no endpoint is configured.</summary>
     public IReadOnlyList<string> Addresses => _server?.Addresses ?? [];
 
@@ -65,6 +69,7 @@ internal sealed class AdminPart(
             Registry = _registry,
             Store = Store,
             Stores = Stores,
+            Faults = Faults,
             Mirrors = _mirrors,
             Balancer = _balancer,
         });

@@ -19,6 +19,7 @@ using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Faults;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Tiering;
 using KRaftSharp.Tiering.Stores;
@@ -61,8 +62,8 @@ public sealed class KafkaServer : IAsyncDisposable
         StoreConfig? store = StoreConfig.From(config, needsStore: services.DefaultStore is null);
         LogWarnings(config, store);
         AdminOptions admin = AdminOptions.From(config);
-        ITransport transport = NewTransport(Security.ToBrokers);
-        _monitor = new StartMonitor(config, NewTransport(Security.ToControllers), _logger)
+        ITransport transport = NewTransport(config, Security.ToBrokers, loggers);
+        _monitor = new StartMonitor(config, NewTransport(config, Security.ToControllers, loggers), _logger)
         {
             Image = () => Node!.Image,
             Wait = () => Node!.Quorum.Wait,
@@ -104,16 +105,8 @@ public sealed class KafkaServer : IAsyncDisposable
         {
             Store = _store?.MonitorFor(Node),
             Stores = services.Stores,
+            Faults = services.Faults,
         };
-
-        ITransport NewTransport(IPeerSecurity? security) => services.Transport(
-            new SocketTransport(ClientTraffic.IdOf(config.NodeId), time, loggers.CreateLogger("kraftsharp.transport"))
-            {
-                Security = security,
-                SetupTimeouts = new(
-                    config.GetLong("socket.connection.setup.timeout.ms"),
-                    config.GetLong("socket.connection.setup.timeout.max.ms")),
-            });
     }
 
     public KafkaNode Node { get; }
@@ -188,6 +181,20 @@ public sealed class KafkaServer : IAsyncDisposable
         _sockets.Dispose();
         _store?.Dispose();
         await _admin.DisposeAsync();
+    }
+
+    private ITransport NewTransport(NodeConfig config, IPeerSecurity? security, ILoggerFactory loggers)
+    {
+        ILogger logger = loggers.CreateLogger("kraftsharp.transport");
+        ITransport transport = _services.Transport(
+            new SocketTransport(ClientTraffic.IdOf(config.NodeId), _services.Time, logger)
+            {
+                Security = security,
+                SetupTimeouts = new(
+                    config.GetLong("socket.connection.setup.timeout.ms"),
+                    config.GetLong("socket.connection.setup.timeout.max.ms")),
+            });
+        return _services.IsCut is { } isCut ? new CutTransport(transport, isCut, _services.Time) : transport;
     }
 
     private PartFactory[] PartsOf(NodeConfig config) =>

@@ -26,8 +26,10 @@ public static class ServerRun
 
     /// <summary>Returns the process's exit code.</summary>
     /// <param name="stores">Opens the store of tiered storage. By default only folders can be opened.</param>
+    /// <param name="configFile">The file of the config. The faults of a <c>dev</c> cluster lie beside it.</param>
     public static async Task<int> RunAsync(
-        NodeConfig config, LogLevel level, bool usesBothLoopbacks = false, StoreFactory? stores = null)
+        NodeConfig config, LogLevel level, bool usesBothLoopbacks = false, StoreFactory? stores = null,
+        string? configFile = null)
     {
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
         RaiseMinThreads(Math.Max(MinThreads, 2 * Environment.ProcessorCount));
@@ -50,9 +52,10 @@ public static class ServerRun
         NodeMark.Show(config);
         try
         {
-            KafkaServer server = new(
-                config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels,
-                ServerServices.None with { Stores = stores ?? new() })
+            KafkaServer? server = null;
+            ServerServices services = DevFaults.AddTo(
+                ServerServices.None with { Stores = stores ?? new() }, config, configFile, () => server!.Node.Image);
+            server = new(config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels, services)
             {
                 UsesBothLoopbacks = usesBothLoopbacks,
             };

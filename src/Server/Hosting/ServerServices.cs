@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Network.Streams;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Server.Faults;
 using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Hosting;
@@ -29,6 +30,13 @@ internal sealed record ServerServices(
 
     /// <summary>The store for a config that turns tiered storage on and names none.</summary>
     public IObjectStore? DefaultStore { get; init; }
+
+    /// <summary>Returns true while a network partition separates this node from another. Null without faults.
+    /// </summary>
+    public Func<PeerEndpoint, bool>? IsCut { get; init; }
+
+    /// <summary>The faults of a <c>dev</c> cluster, or null.</summary>
+    public FaultFile? Faults { get; init; }
 
     /// <summary>Wraps the store.</summary>
     public Func<IObjectStore, IObjectStore> Objects { get; init; } = static store => store;

@@ -6,6 +6,7 @@ internal sealed class NodeLifetime
 {
     private readonly Lock _gate = new();
     private readonly Queue<Action> _held = new();
+    private readonly HashSet<IDisposable> _sockets = [];
     private TaskCompletionSource? _paused;
     private volatile bool _isDead;
 
@@ -67,10 +68,35 @@ internal sealed class NodeLifetime
         }
     }
 
+    /// <summary>Notes an outgoing connection, which a kill closes.</summary>
+    public void Own(IDisposable socket)
+    {
+        lock (_gate)
+        {
+            _sockets.Add(socket);
+        }
+    }
+
+    public void Disown(IDisposable socket)
+    {
+        lock (_gate)
+        {
+            _sockets.Remove(socket);
+        }
+    }
+
     /// <summary>Suppresses all further effects of the node.</summary>
     public void Kill()
     {
         _isDead = true;
         Resume();
+        IDisposable[] sockets;
+        lock (_gate)
+        {
+            sockets = [.. _sockets];
+        }
+
+        // While its connection is open, the controller waits for the end of the node's session.
+        Array.ForEach(sockets, static socket => socket.Dispose());
     }
 }

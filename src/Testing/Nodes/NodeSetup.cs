@@ -72,6 +72,9 @@ internal static class NodeSetup
             // Virtual time can pass faster than pulses cross the sockets.
             ["kraftsharp.silence.timeout.ms"] = "0",
 
+            // The application usually has the system's clock, and the cluster's can be far behind it.
+            ["log.message.timestamp.after.max.ms"] = $"{long.MaxValue}",
+
             // All nodes have one clock, and a shift of it must take effect at once.
             ["kraftsharp.clock.max.skew.ms"] = "0",
         };

@@ -29,6 +29,14 @@ public sealed record TestClusterOptions
     /// <summary>The initial time of the cluster's wall clock. Default: null, for the current time.</summary>
     public DateTimeOffset? StartTime { get; init; }
 
+    /// <summary>The time after which a call of the cluster, a topic, a group or a fault fails with a report. Default:
+    /// <see cref="Wait.Timeout"/>.</summary>
+    public TimeSpan WaitTimeout { get; init; } = Wait.Timeout;
+
+    /// <summary>How the test's records find the partition of their key. Choose that of the application's client if
+    /// both write the same keys. Default: <see cref="TestPartitioner.Murmur2"/>.</summary>
+    public TestPartitioner Partitioner { get; init; }
+
     /// <summary>Broker configs as in <c>server.properties</c>. They override the test defaults.</summary>
     public IReadOnlyDictionary<string, string> Properties { get; init; } = new Dictionary<string, string>();
 

@@ -114,6 +114,7 @@ public sealed class OpenApiTests(AdminFixture admin) : IClassFixture<AdminFixtur
     }
 
     private string Fill(string path, string name) => path
+        .Replace("/wait", "/wait?timeout_ms=1", StringComparison.Ordinal)
         .Replace("{cluster_id}", admin.ClusterId, StringComparison.Ordinal)
         .Replace("{broker_id}", name == "described" || name == "bodies" ? "1" : name, StringComparison.Ordinal)
         .Replace("{partition_id}", name == "described" || name == "bodies" ? "0" : name, StringComparison.Ordinal)

@@ -61,7 +61,7 @@ public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFi
                 await node.ExpectAsync(401, stranger, line);
                 string text = await node.ExpectAsync(expected, user, line);
                 Assert.True(path.Contains("classified") || !text.Contains("classified"), $"{line}: {text}");
-                if (method == "GET" && path != "/v1/events")
+                if (method == "GET" && path is not ("/v1/events" or "/v1/groups/classified/wait"))
                 {
                     Assert.True((await node.SendAsync(admin, $"GET {path}")).Status is 200 or 400 or 404, line);
                 }

@@ -72,7 +72,8 @@ internal static class OffBoard
             "BrokerRequests", "PeerSocketChannel", "ShareStateClient", "DeadLetterTopics", "MetadataBarrier",
             "PartitionVerifier", "RegistryNode", "KafkaGateway", "OffsetCalls", "RecordCalls", "QuorumRoutes",
             "LeaderScans", "SearchRun", "NodeCluster", "MirrorAlteration", "MirrorCreation", "MirrorService",
-            "MirrorSwitch", "StartMonitor", "GroupMetrics", "CommittedReader", "MirrorVerifications",
+            "MirrorSwitch", "StartMonitor", "GroupMetrics", "CommittedReader", "MirrorVerifications", "GroupWait",
+            "FaultControl",
         ],
         ["It is a step of a loop whose owner reports"] =
         [
@@ -90,6 +91,7 @@ internal static class OffBoard
         [
             "SilenceDetector", "PeerWatch", "LivenessProbes", "Elections", "RaftTiming", "LogReporter",
         ],
+        ["It injects a fault for a test"] = ["ClientRequest", "CutTransport", "FaultInterceptor"],
         ["The health judges its result: disk-full"] = ["ReplicaFitness"],
         ["The health judges its result: damaged-logs, scan-incomplete or offline-dirs"] =
         [

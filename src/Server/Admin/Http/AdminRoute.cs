@@ -35,8 +35,11 @@ internal sealed record AdminRoute(string Method, string Path, Right Right, strin
     /// end.</summary>
     public string[] Methods => Method == "GET" && Media != "text/event-stream" ? ["GET", "HEAD"] : [Method];
 
+    /// <summary>True if the response waits for something to happen, within a <see cref="WaitLimit"/>.</summary>
+    public bool IsWait { get; init; }
+
     /// <summary>True if the response is built whole from the node's state, so that its cost grows with that.</summary>
-    public bool IsListing => !IsChange && Role != AdminRole.None && Right != Right.OfRegistry
+    public bool IsListing => !IsChange && !IsWait && Role != AdminRole.None && Right != Right.OfRegistry
         && Media is not ("text/event-stream" or "application/x-ndjson");
 
     /// <summary>The OpenAPI tag that groups the route.</summary>

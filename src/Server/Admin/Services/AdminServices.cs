@@ -13,6 +13,7 @@ using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Balancing;
+using KRaftSharp.Server.Faults;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Tiering.Stores;
 
@@ -101,6 +102,9 @@ internal sealed class AdminServices : IDisposable
     public StoreMonitor? Store { get; init; }
 
     public required StoreFactory Stores { get; init; }
+
+    /// <summary>Null outside a <c>dev</c> cluster.</summary>
+    public FaultFile? Faults { get; init; }
 
     public required MirrorService Mirrors { get; init; }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 
 namespace KRaftSharp.Testing;
@@ -6,7 +5,7 @@ namespace KRaftSharp.Testing;
 /// <summary>Waits for a condition in a test by polling it on the system clock.</summary>
 public static class Wait
 {
-    private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(20);
+    internal static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>An alias of <see cref="Timeout"/>.</summary>
     public static TimeSpan Patience => Timeout;
@@ -23,18 +22,15 @@ public static class Wait
         Func<string>? seen = null,
         [CallerArgumentExpression(nameof(condition))] string wanted = "")
     {
-        long begun = Stopwatch.GetTimestamp();
-        TimeSpan pause = TimeSpan.FromMilliseconds(1);
-        while (!await condition())
+        using CancellationTokenSource limit = new(Timeout);
+        try
         {
-            if (Stopwatch.GetElapsedTime(begun) > Timeout)
-            {
-                string instead = seen is null ? "" : $"; actual: {seen()}";
-                throw new TimeoutException($"timed out after {Timeout.TotalSeconds} s waiting for {wanted}{instead}");
-            }
-
-            await Task.Delay(pause);
-            pause = pause * 2 < MaxPollInterval ? pause * 2 : MaxPollInterval;
+            await PollAsync(condition, limit.Token);
+        }
+        catch (OperationCanceledException over) when (over.CancellationToken == limit.Token)
+        {
+            string instead = seen is null ? "" : $"; actual: {seen()}";
+            throw new TimeoutException($"timed out after {Timeout.TotalSeconds} s waiting for {wanted}{instead}");
         }
     }
 
@@ -44,4 +40,14 @@ public static class Wait
         Func<string>? seen = null,
         [CallerArgumentExpression(nameof(condition))] string wanted = "") =>
         UntilAsync(() => Task.FromResult(condition()), seen, wanted);
+
+    internal static async Task PollAsync(Func<Task<bool>> condition, CancellationToken limit)
+    {
+        TimeSpan pause = TimeSpan.FromMilliseconds(1);
+        while (!await condition())
+        {
+            await Task.Delay(pause, limit);
+            pause = pause * 2 < MaxPollInterval ? pause * 2 : MaxPollInterval;
+        }
+    }
 }

@@ -1,0 +1,49 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Faults;
+
+namespace KRaftSharp.Server.Hosting;
+
+/// <summary>Gives a node of a <c>dev</c> cluster the faults in its folder. No config key does that, and a node that
+/// other machines can reach never has them.</summary>
+internal static class DevFaults
+{
+    /// <param name="configFile">The file from which the config came, or null.</param>
+    public static ServerServices AddTo(
+        ServerServices services, NodeConfig config, string? configFile, Func<MetadataImage> image)
+    {
+        if (configFile is null || !IsOnLoopback(config) || TryOpen(configFile) is not { } file)
+        {
+            return services;
+        }
+
+        int nodeId = config.NodeId;
+        file.Attach(nodeId, Environment.ProcessId);
+        FaultInterceptor interceptor = new(() => file.Faults, services.Time);
+        return services with
+        {
+            Faults = file,
+            IsCut = peer => file.Faults is { Count: > 0 } faults
+                && faults.Any(fault => fault.Rule.Cuts(nodeId, peer.NodeId) && fault.TryHit()),
+            Intercept = (context, request, handler) => FaultInterceptor.IsOfClient(context, request)
+                ? interceptor.InterceptAsync(new ClientRequest(nodeId, context, request, handler, image().Topics))
+                : handler.HandleAsync(context, request),
+        };
+    }
+
+    private static bool IsOnLoopback(NodeConfig config) => config.Listeners.All(static one => one.IsLoopback)
+        && AdminOptions.From(config).Endpoints.All(static one => one.IsLoopback);
+
+    private static FaultFile? TryOpen(string configFile)
+    {
+        try
+        {
+            return FaultFile.Open(Path.Combine(Path.GetDirectoryName(configFile)!, FaultFile.Name));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null; // 'dev fault' then names this node
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
+
+namespace KRaftSharp.Server.Waiting;
+
+/// <summary>A group's place in one partition.</summary>
+/// <param name="Committed">Null before its first commit.</param>
+/// <param name="Range">The first and the end offset; null without a leader.</param>
+internal sealed record PartitionStanding(TopicPartition Partition, long? Committed, (long Start, long End)? Range)
+{
+    /// <summary>The offset at which its unread records begin.</summary>
+    public long Next => Math.Max(Committed ?? 0, Range?.Start ?? 0);
+
+    public long Lag => Math.Max((Range?.End ?? 0) - Next, 0);
+}
+
+/// <summary>A group with all partitions of the topics that it reads.</summary>
+/// <param name="Group">Null if it does not exist.</param>
+internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOnlyList<PartitionStanding> Partitions)
+{
+    private const int MaxLines = 10;
+
+    public IReadOnlyList<GroupMember> Members => Group?.Members ?? [];
+
+    /// <summary>False during a rebalance, in which the group does not show what it reads.</summary>
+    public bool IsSettled => Group?.State is "Stable" or "Empty";
+
+    /// <param name="topics">Empty for the topics of its members, or without members for those with offsets.</param>
+    public static async Task<GroupStanding> ReadAsync(
+        IGroupSource source, string id, IReadOnlyCollection<string> topics, CancellationToken cancellation)
+    {
+        GroupDescription? group = await source.DescribeAsync(id, cancellation);
+
+        // The offsets come first, so that they cannot be newer than the ends.
+        Dictionary<TopicPartition, long> offsets = group is null ? [] : await source.OffsetsAsync(group, cancellation);
+        IEnumerable<string> read = group is { Members.Count: > 0, Type: not GroupType.Streams }
+            ? group.Members.SelectMany(one => one.Subscription.Concat(one.Assignment.Select(part => part.Topic)))
+            : offsets.Keys.Select(partition => partition.Topic);
+        var ranges = await source.RangesAsync(topics.Count > 0 ? topics : [.. read.Distinct()], cancellation);
+        return new(id, group, [.. ranges
+            .OrderBy(one => one.Key.Topic, StringComparer.Ordinal).ThenBy(one => one.Key.Partition)
+            .Select(one => new PartitionStanding(
+                one.Key, offsets.GetValueOrDefault(one.Key, -1) is >= 0 and var offset ? offset : null, one.Value))]);
+    }
+
+    public bool IsAssigned(int members) =>
+        Group?.State == "Stable" && Members.Count >= members && Members.Any(member => member.Assignment.Count > 0);
+
+    /// <summary>True if the group has committed every record. A consumer commits the offset after its last record, so
+    /// the marker of a transaction can stay as lag for ever.</summary>
+    public async Task<bool> IsCaughtUpAsync(IGroupSource source, CancellationToken cancellation)
+    {
+        if (!IsSettled || Partitions.Count == 0 || Partitions.Any(static one => one.Range is null))
+        {
+            return false;
+        }
+
+        foreach (PartitionStanding one in Partitions.Where(one => one.Lag > 0).OrderByDescending(one => one.Lag))
+        {
+            if (await source.HasRecordAsync(one.Partition, one.Next, one.Range!.Value.End, cancellation))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Returns the state, the lag and the members, for a wait that has failed.</summary>
+    public IEnumerable<string> Lines() => Group is null
+        ? [$"group {Id} does not exist: no consumer has joined it or committed for it"]
+        :
+        [
+            $"group {Id} is {Group.State}, with {Amounts.Of(Members.Count, "member")} and a lag of "
+                + $"{Partitions.Sum(one => one.Lag)}",
+            .. Some([.. Partitions.Where(one => one.Lag > 0 || one.Range is null).Select(LineOf)]),
+            .. Some([.. Members.Select(LineOf)]),
+        ];
+
+    private static IEnumerable<string> Some(string[] lines) => lines.Length > MaxLines
+        ? [.. lines[..MaxLines], $"  and {lines.Length - MaxLines} more"]
+        : lines;
+
+    private static string LineOf(PartitionStanding one) => one switch
+    {
+        { Range: null } => $"  {one.Partition} has no leader",
+        { Committed: null } => $"  {one.Partition}: nothing is committed, and the log ends at {one.Range.Value.End}",
+        _ => $"  {one.Partition}: offset {one.Committed} is committed, and the log ends at {one.Range.Value.End}",
+    };
+
+    private static string LineOf(GroupMember member) => $"  member {member.Id} of client '{member.ClientId}' has "
+        + (member.Assignment.Count > 0 ? string.Join(", ", member.Assignment) : "no partition")
+        + (member is { Assignment.Count: 0, Subscription.Count: > 0 }
+            ? $", and subscribes to {string.Join(", ", member.Subscription)}"
+            : "");
+}

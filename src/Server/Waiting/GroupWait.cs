@@ -1,0 +1,59 @@
+using KRaftSharp.Client;
+using KRaftSharp.Operations;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Server.Waiting;
+
+/// <summary>A wait for a group, which the test cluster, <c>groups wait</c> and its HTTP route share.</summary>
+/// <param name="Members">The number of members to wait for, with their partitions. Null waits until the group has
+/// caught up.</param>
+/// <param name="Topics">The topics on which it must catch up. Empty for those that it reads.</param>
+internal sealed record GroupWait(string Group, int? Members, IReadOnlyCollection<string> Topics)
+{
+    // A pause is a tenth of the time so far: a short wait ends promptly, and a long one costs the cluster little.
+    private const int PausesPerWait = 10;
+    private const double MinPauseMs = 4;
+    private const double MaxPauseMs = 250;
+
+    /// <summary>The last standing that was read; null before the first.</summary>
+    public GroupStanding? Last { get; private set; }
+
+    /// <summary>True if an error only means that a node has died, or that a leader or a coordinator moves.</summary>
+    public static bool IsPassing(KafkaException error) => error.Code == ErrorCode.BrokerNotAvailable
+        || (error.IsRetriable && error.Code != ErrorCode.UnknownTopicOrPartition);
+
+    /// <summary>Returns when the group is there. Only the token ends it otherwise.</summary>
+    public async Task<GroupStanding> RunAsync(IGroupSource source, TimeProvider time, CancellationToken cancellation)
+    {
+        long begun = time.GetTimestamp();
+        while (!await IsReachedAsync(source, cancellation).WaitAsync(cancellation))
+        {
+            double ms =
+                Math.Clamp(time.GetElapsedTime(begun).TotalMilliseconds / PausesPerWait, MinPauseMs, MaxPauseMs);
+            await Task.Delay(TimeSpan.FromMilliseconds(ms), time, cancellation);
+        }
+
+        return Last!;
+    }
+
+    /// <summary>Returns the words after "waiting for".</summary>
+    public override string ToString() => Members is { } members
+        ? $"group {Group} to have {Amounts.Of(members, "member")} with partitions"
+        : $"group {Group} to catch up{(Topics.Count > 0 ? $" on {string.Join(", ", Topics)}" : "")}";
+
+    private async Task<bool> IsReachedAsync(IGroupSource source, CancellationToken cancellation)
+    {
+        try
+        {
+            Last = await GroupStanding.ReadAsync(source, Group, Topics, cancellation);
+            return Members is { } members
+                ? Last.IsAssigned(members)
+                : Topics.All(topic => Last.Partitions.Any(one => one.Partition.Topic == topic))
+                    && await Last.IsCaughtUpAsync(source, cancellation);
+        }
+        catch (KafkaException error) when (IsPassing(error) && Last is not null)
+        {
+            return false;
+        }
+    }
+}

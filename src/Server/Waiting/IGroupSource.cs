@@ -1,0 +1,23 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+
+namespace KRaftSharp.Server.Waiting;
+
+/// <summary>The facts from which a group's standing follows. A client and a node's HTTP routes each have a way to
+/// them.</summary>
+internal interface IGroupSource
+{
+    /// <summary>Returns null if the group does not exist.</summary>
+    Task<GroupDescription?> DescribeAsync(string group, CancellationToken cancellation);
+
+    /// <summary>Returns the committed offsets, or the start offsets of a share group.</summary>
+    Task<Dictionary<TopicPartition, long>> OffsetsAsync(GroupDescription group, CancellationToken cancellation);
+
+    /// <summary>Returns all partitions of those topics that exist. The offsets are null without a leader.</summary>
+    Task<Dictionary<TopicPartition, (long Start, long End)?>> RangesAsync(
+        IReadOnlyCollection<string> topics, CancellationToken cancellation);
+
+    /// <summary>Returns false if only markers and aborted records lie in a range. The records of an open transaction
+    /// count as unread.</summary>
+    Task<bool> HasRecordAsync(TopicPartition partition, long start, long end, CancellationToken cancellation);
+}

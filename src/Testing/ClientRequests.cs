@@ -1,0 +1,62 @@
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Faults;
+using KRaftSharp.Testing.Groups;
+using KRaftSharp.Testing.Nodes;
+
+namespace KRaftSharp.Testing;
+
+/// <summary>The way of each request to its handler in a test cluster. Thread-safe.</summary>
+internal sealed class ClientRequests(KafkaTestCluster cluster)
+{
+    private readonly FirstResponses _first = new();
+
+    /// <summary>Takes a request of the application, and the rest of its way.</summary>
+    public delegate ValueTask<IApiMessage?> Stage(ClientRequest request, Func<ValueTask<IApiMessage?>> next);
+
+    public StartingConsumers Starts { get; } = new();
+
+    /// <summary>The stage of a sweep, which comes before the test's own faults.</summary>
+    public Stage? Sweep { get; set; }
+
+    public ValueTask<IApiMessage?> InterceptAsync(
+        int nodeId, TopicsImage topics, FaultInterceptor faults, RequestContext context, IApiMessage message,
+        IRequestHandler handler)
+    {
+        if (!FaultInterceptor.IsOfClient(context, message))
+        {
+            return handler.HandleAsync(context, message);
+        }
+
+        ClientRequest request = new(nodeId, context, message, _first.Before(handler, message), topics);
+        if (request.ClientId == cluster.Own.ClientId)
+        {
+            return request.RunAsync();
+        }
+
+        if (request.ClientId == cluster.PlainClientId)
+        {
+            return faults.InterceptAsync(request);
+        }
+
+        cluster.Faults.Seen.Note(request);
+        return cluster.Services.PassAsync(request, () => Sweep?.Invoke(request, ServeAsync) ?? ServeAsync());
+
+        ValueTask<IApiMessage?> ServeAsync() => message is OffsetFetchRequest or ListOffsetsRequest
+            ? NoteStartAsync(request, faults.InterceptAsync(request))
+            : faults.InterceptAsync(request);
+    }
+
+    private async ValueTask<IApiMessage?> NoteStartAsync(ClientRequest request, ValueTask<IApiMessage?> handling)
+    {
+        IApiMessage? response = await handling;
+        if (FaultInterceptor.IsSuccess(response))
+        {
+            Starts.Note(request);
+        }
+
+        return response;
+    }
+}

@@ -1,0 +1,58 @@
+namespace KRaftSharp.Testing.Services;
+
+/// <summary>One life of the application's services, like that of a process. Thread-safe.</summary>
+internal sealed class ServiceRun : IDisposable
+{
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Lock _gate = new();
+    private Task _all = Task.CompletedTask;
+    private Task? _crash;
+
+    /// <summary>Completes when the code of all its services has returned.</summary>
+    public Task Ended => Volatile.Read(ref _all);
+
+    public bool HasCrashed => Volatile.Read(ref _crash) is not null;
+
+    /// <summary>Runs a service on a thread of its own, which it may block.</summary>
+    /// <param name="failed">Takes the reason if it ends before it is asked to.</param>
+    public void Start(Func<CancellationToken, Task> service, Action<Exception> failed)
+    {
+        CancellationToken stopping = _stopping.Token;
+        Task<Task> begun = Task.Factory.StartNew(
+            () => service(stopping), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Task ended = begun.Unwrap().ContinueWith(
+            task =>
+            {
+                Exception reason = task.Exception?.InnerException
+                    ?? new InvalidOperationException("the service has ended before it was asked to stop");
+                if (!stopping.IsCancellationRequested)
+                {
+                    failed(reason);
+                }
+            },
+            TaskScheduler.Default);
+        lock (_gate)
+        {
+            _all = Task.WhenAll(_all, ended);
+        }
+    }
+
+    /// <summary>Marks the run as crashed, and asks its code to stop. Only the first call recovers; the others wait
+    /// for it.</summary>
+    public Task CrashAsync(Func<Task> recover)
+    {
+        Task<Task> crash = new(recover);
+        Task first = crash.Unwrap();
+        if (Interlocked.CompareExchange(ref _crash, first, null) is { } earlier)
+        {
+            return earlier;
+        }
+
+        Dispose();
+        crash.Start(TaskScheduler.Default);
+        return first;
+    }
+
+    /// <summary>Asks its code to stop. The callbacks of the token run elsewhere, because they may block.</summary>
+    public void Dispose() => _ = _stopping.CancelAsync();
+}

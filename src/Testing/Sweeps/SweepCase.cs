@@ -1,0 +1,61 @@
+using System.Globalization;
+
+namespace KRaftSharp.Testing.Sweeps;
+
+internal enum Mishap
+{
+    Refuse,
+    LoseAck,
+    LateAck,
+    Redeliver,
+    KillNode,
+    CrashBefore,
+    CrashAfter,
+}
+
+/// <summary>One run of a sweep: a mishap at the step that carries a record.</summary>
+internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
+{
+    private static readonly (Mishap Mishap, string Name, string Story, StepKind[] Kinds)[] Table =
+    [
+        (Mishap.Refuse, "refuse", "{0} is refused, with an error that the client does not retry", [StepKind.Write]),
+        (Mishap.Redeliver, "redeliver-at",
+            "the member loses its partitions just before {0}, so the records since its last commit are delivered again",
+            [StepKind.Commit]),
+        (Mishap.LoseAck, "lose-ack-of", "{0} is stored, but its acknowledgement is lost",
+            [StepKind.Write, StepKind.Commit, StepKind.Transaction]),
+        (Mishap.LateAck, "delay-ack-of", "{0} is stored, but its acknowledgement comes a second later",
+            [StepKind.Commit]),
+        (Mishap.CrashAfter, "crash-after", "the service crashes just after {0} is stored, and is started again",
+            [StepKind.Commit, StepKind.Transaction]),
+        (Mishap.CrashBefore, "crash-before", "the service crashes just before {0} is stored, and is started again",
+            [StepKind.Write, StepKind.Commit, StepKind.Transaction]),
+        (Mishap.KillNode, "kill-node-at", "the node dies when it has stored {0}, before its acknowledgement",
+            [StepKind.Write, StepKind.Commit, StepKind.Transaction]),
+    ];
+
+    /// <summary>A name such as <c>lose-ack-of-write-2</c>.</summary>
+    public string Name => string.Create(
+        CultureInfo.InvariantCulture, $"{Row.Name}-{Kind.ToString().ToLowerInvariant()}-{Record}");
+
+    private (Mishap Mishap, string Name, string Story, StepKind[] Kinds) Row =>
+        Array.Find(Table, row => row.Mishap == Mishap);
+
+    public static IEnumerable<SweepCase> At(SweepStep step) =>
+        from one in At(step.Kind, step.First)
+        where step.IsOfMember || one.Mishap != Mishap.Redeliver
+        select one;
+
+    /// <summary>Returns null for a name that no sweep gives.</summary>
+    public static SweepCase? Named(string name) =>
+        long.TryParse(name.Split('-')[^1], NumberStyles.None, CultureInfo.InvariantCulture, out long record)
+            ? Enum.GetValues<StepKind>().SelectMany(kind => At(kind, record)).FirstOrDefault(one => one.Name == name)
+            : null;
+
+    public bool IsAt(SweepStep step) => step.Kind == Kind && step.Last >= Record;
+
+    public string StoryOf(SweepStep step) => string.Format(CultureInfo.InvariantCulture, Row.Story, step.Name);
+
+    private static IEnumerable<SweepCase> At(StepKind kind, long record) =>
+        from row in Table where row.Kinds.Contains(kind) select new SweepCase(row.Mishap, kind, record);
+}

@@ -8,6 +8,7 @@
 #   cluster.sh down | status                                      stop all nodes; print one line per node
 #   cluster.sh kill ID | stop ID | start ID                       SIGKILL; graceful stop; start again
 #   cluster.sh pause ID | resume ID | logs ID                     SIGSTOP; SIGCONT; print the node's log
+#   cluster.sh fault KIND | cut ID | heal                         inject faults and end them; each has --help
 # Options of up, with their environment variables and defaults:
 #   --nodes N                  KRAFTSHARP_NODES                 3
 #   --data DIR                 KRAFTSHARP_DATA                  ./data (DIR for the other commands too: set the variable
@@ -54,6 +55,9 @@ choose_tool_for_nodes() {
 
 command=${1:-}
 if [ $# -gt 0 ]; then shift; fi
+case $command in
+  fault | cut | heal) choose_any_tool; exec "${tool_command[@]}" dev "$command" "$@" --script ;;
+esac
 while [ $# -gt 0 ]; do
   case $1 in
     --fresh | --secure | --separate) [[ " ${flags[*]-} " == *" $1 "* ]] || flags+=("$1"); shift ;;

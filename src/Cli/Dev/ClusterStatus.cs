@@ -30,5 +30,7 @@ internal static class ClusterStatus
             ];
             context.Io.Output.WriteLine(string.Join("  ", cells.Where(cell => cell.Length > 0)));
         }
+
+        new ClusterFaults(context).Remind();
     }
 }

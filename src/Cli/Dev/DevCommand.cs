@@ -59,6 +59,8 @@ internal sealed class DevCommand
             OfNode("resume", "Resume a paused node", (context, node, _) => SetPausedAsync(context, node, false)),
             OfNode("logs", "Print the log output of a node", PrintLogAsync),
         };
+        Array.ForEach(
+            new FaultCommands((name, description, action) => OfCluster(name, description, action)).All, dev.Add);
         Array.ForEach(_options.OfAll, dev.Add);
         return dev;
     }
@@ -108,7 +110,7 @@ internal sealed class DevCommand
                 return CommandErrors.Interrupted;
             }
             catch (Exception error) when (error is DevException or KafkaException or ArgumentException
-                or IOException or InvalidDataException or UnauthorizedAccessException)
+                or KeyNotFoundException or IOException or InvalidDataException or UnauthorizedAccessException)
             {
                 await context.Io.Error.WriteLineAsync($"{context.Command}: {VisibleText.Line(error.Message)}");
                 return CommandErrors.Failed;

@@ -45,6 +45,7 @@ internal sealed partial class NodeStarter(DevContext context, StartOptions optio
         NodeProgram program = options.UsesKafka || context.Folder.RunsKafka.IsSet
             ? NodeProgram.OfKafka()
             : NodeProgram.OfThisTool();
+        new ClusterFaults(context).Prepare();
         List<NodeLaunch> launches = [];
         foreach (NodeFiles node in nodes)
         {

@@ -34,6 +34,9 @@ internal sealed class GroupRebalances(EventsData? data)
         }
     }
 
+    public List<string> LinesOf(string group) =>
+        [.. _byGroup[group].TakeLast(MaxShown).Select(static one => $"{Cell.Time(one.TimeMs).Text}  {one.Story()}")];
+
     public Page AddTo(Page page, string group)
     {
         if (data is null)
@@ -41,12 +44,8 @@ internal sealed class GroupRebalances(EventsData? data)
             return page;
         }
 
-        List<NodeEvent> last = [.. _byGroup[group].TakeLast(MaxShown)];
-        Report report = new("rebalanced", "duration ms", "waited for", "why")
-        {
-            Prose = last.ConvertAll(static one => $"{Cell.Time(one.TimeMs).Text}  {one.Story()}"),
-        };
-        foreach (NodeEvent one in last)
+        Report report = new("rebalanced", "duration ms", "waited for", "why") { Prose = LinesOf(group) };
+        foreach (NodeEvent one in _byGroup[group].TakeLast(MaxShown))
         {
             Cell took = one switch
             {

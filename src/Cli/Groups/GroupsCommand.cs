@@ -11,6 +11,7 @@ internal static class GroupsCommand
         {
             GroupsListCommand.Create(options),
             GroupsDescribeCommand.Create(options),
+            GroupsWaitCommand.Create(options),
             ResetOffsetsCommand.Create(options),
             GroupsDeleteCommand.Create(options),
             DeleteOffsetsCommand.Create(options),

@@ -100,6 +100,6 @@ internal static class ServerCommand
         }
 
         return await ServerRun.RunAsync(
-            config, level, usesBothLoopbacks: !source.HasFile(arguments), ToolStores.Factory);
+            config, level, usesBothLoopbacks: !source.HasFile(arguments), ToolStores.Factory, source.PathOf(arguments));
     }
 }

@@ -33,6 +33,8 @@ internal sealed class ServerConfigOptions
 
     public bool HasFile(ParseResult arguments) => arguments.GetValue(_config) is not null;
 
+    public string? PathOf(ParseResult arguments) => arguments.GetValue(_config)?.FullName;
+
     /// <summary>Loads the configuration without the single-node defaults.</summary>
     /// <exception cref="NodeConfigException">The configuration is invalid.</exception>
     public NodeConfig Load(ParseResult arguments) => Read(arguments).Complete(defaultData: null).Config;

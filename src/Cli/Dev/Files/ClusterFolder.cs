@@ -1,5 +1,6 @@
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Server.Faults;
 
 namespace KRaftSharp.Cli.Dev;
 
@@ -15,6 +16,8 @@ internal sealed class ClusterFolder(string given)
     public string ClusterIdFile => PathOf("cluster-id");
 
     public string OptionsFile => PathOf(".options.json");
+
+    public string FaultsFile => PathOf(FaultFile.Name);
 
     public string SecurityFolder => PathOf("security");
 
@@ -89,7 +92,8 @@ internal sealed class ClusterFolder(string given)
             DeleteTree(SecurityFolder);
         }
 
-        Array.ForEach([Secure.Path, ClusterIdFile, OptionsFile, Native.Path, RunsKafka.Path], BusyFiles.Delete);
+        Array.ForEach(
+            [Secure.Path, ClusterIdFile, OptionsFile, FaultsFile, Native.Path, RunsKafka.Path], BusyFiles.Delete);
     }
 
     private static void DeleteTree(string folder)

@@ -1,0 +1,32 @@
+using System.CommandLine;
+
+namespace KRaftSharp.Cli;
+
+/// <summary>The time limit of a command whose purpose is to wait.</summary>
+internal static class WaitOption
+{
+    public static Option<int> Create() => new("--wait-ms")
+    {
+        Description = "The longest wait in milliseconds, or with a unit such as 30s",
+        CustomParser = UnitOption.Parse,
+        DefaultValueFactory = static _ => 60_000,
+        HelpName = "ms",
+    };
+
+    /// <summary>Returns false if the time is over.</summary>
+    public static async Task<bool> RunAsync(
+        int limitMs, Func<CancellationToken, Task> wait, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(limitMs > 0 ? limitMs : throw new ArgumentException("--wait-ms must be 1 or more"));
+        try
+        {
+            await wait(limit.Token);
+            return true;
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+}

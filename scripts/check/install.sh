@@ -61,8 +61,10 @@ for part in "${parts[@]}"; do
       retrying "build" dotnet build shop/App
       dotnet test shop/Tests >test.log || { cat test.log; fail "the test of $page failed"; } ;;
     sample)
-      tar -C "$root/samples" --exclude=bin --exclude=obj --exclude=packages.lock.json -c Shop Shop.Tests | tar -x
-      retrying "build" dotnet build Shop.Tests "-p:RestoreAdditionalProjectSources=$artifacts/packages" ;;
+      tar -C "$root/samples" --exclude=bin --exclude=obj --exclude=packages.lock.json -c Shop Shop.Tests Testing | tar -x
+      for project in Shop.Tests Testing; do
+        retrying "build" dotnet build $project "-p:RestoreAdditionalProjectSources=$artifacts/packages"
+      done ;;
     aspire)
       cp -R "$here"/{AppHost,Driver,Worker} .
       retrying "build" dotnet build Driver "-p:RestoreAdditionalProjectSources=$artifacts/packages" ;;

@@ -35,7 +35,7 @@ public sealed class SnippetTests
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(path => Path.GetFileName(path).Split('.')
-                is ["System" or "xunit" or "netstandard" or "Aspire" or "MessagePack", ..]
+                is ["System" or "xunit" or "netstandard" or "Aspire" or "MessagePack" or "Confluent", ..]
                 or ["Microsoft", "AspNetCore" or "Extensions", ..] or ["KRaftSharp", not "Tests", ..])
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];
@@ -90,7 +90,8 @@ public sealed class SnippetTests
     [InlineData("src/Testing/README.md")]
     public async Task ExampleTest_Compiled_Passes(string name)
     {
-        string code = MarkdownPage.Read(Repository.Root, name).Blocks("csharp").First(it => it.Contains("[Fact]"));
+        string code = MarkdownPage.Read(Repository.Root, name).Blocks("csharp")
+            .First(it => it.Contains("[Fact]") && !it.StartsWith(Continuation, StringComparison.Ordinal));
 
         MethodInfo test = Assert.Single(
             Compile(code).GetTypes().SelectMany(type => type.GetMethods()),

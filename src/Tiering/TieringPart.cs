@@ -140,6 +140,7 @@ internal sealed class TieringPart : IBrokerPart
         Place = _claim.Place,
         Tokens = new OwnerTokens(open.Objects, open.Own),
         File = _ownerFile,
+        Progress = new CatalogProgress(() => _catalog.Progress, () => _catalog.CatchUpAllAsync(open.Stopping)),
         Membership = () => Membership.In(open.Image(), open.BrokerId, _broker.IncarnationId),
         IntervalMs = () => open.Options().TaskIntervalMs,
         Conditions = open.Conditions,

@@ -46,6 +46,9 @@ internal sealed class RemoteCatalog : IRemoteCatalog, IMetadataSubscriber
 
     public bool IsComplete => Homes.All(home => _state.CursorOf(home) is { IsLoaded: true, Position.HasGap: false });
 
+    /// <summary>The sum of the offsets up to which this node has read the topic's partitions.</summary>
+    public long Progress => Homes.Sum(home => _state.CursorOf(home)?.Position.Offset ?? 0);
+
     private IEnumerable<int> Homes => Enumerable.Range(0, _state.PartitionCount);
 
     public RemoteSegmentList? SegmentsOf(Uuid topicId, int partition)

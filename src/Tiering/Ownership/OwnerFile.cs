@@ -6,7 +6,8 @@ namespace KRaftSharp.Tiering.Ownership;
 /// <summary>The last thing that a broker knew of a store's owner.</summary>
 /// <param name="IsRefused">True if it has found another cluster's token, and none of its own since.</param>
 /// <param name="Tokens">The last token of its cluster, and the one that it was about to write.</param>
-internal sealed record Recollection(bool IsRefused, IReadOnlyList<OwnerToken> Tokens)
+/// <param name="Progress">The highest that its cluster has shown in the store, or was about to show.</param>
+internal sealed record Recollection(bool IsRefused, IReadOnlyList<OwnerToken> Tokens, long Progress = 0)
 {
     public static Recollection None { get; } = new(false, []);
 
@@ -14,7 +15,8 @@ internal sealed record Recollection(bool IsRefused, IReadOnlyList<OwnerToken> To
 }
 
 /// <summary>The file that keeps a broker's <see cref="Recollection"/> over a restart. Thread-safe.</summary>
-/// <remarks>The token and the metadata decide all ordinary cases, so no failure of the file stops anything.</remarks>
+/// <remarks>The metadata and the catalog decide all ordinary cases, so no failure of the file stops anything.
+/// </remarks>
 /// <param name="place">The store and its prefix. What the file says of another place does not count.</param>
 internal sealed class OwnerFile(IStorage storage, string directory, string place)
 {
@@ -38,16 +40,20 @@ internal sealed class OwnerFile(IStorage storage, string directory, string place
         return _current ??= Recollection.None;
     }
 
-    public Task WriteAsync(Recollection now)
+    /// <summary>Flushes the result, because it must outlive a power loss that cuts the catalog.</summary>
+    public async Task ChangeAsync(Func<Recollection, Recollection> change)
     {
-        _current = now;
-        IEnumerable<string> lines = now.IsRefused ? [RefusedLine] : now.Tokens.Select(static token => token.Name);
-        string text = $"{place}\n{string.Join('\n', lines)}\n";
-        return AccessAsync(() =>
+        await ReadAsync();
+        await AccessAsync(() =>
         {
+            Recollection now = _current = change(_current!);
+            IEnumerable<string> lines = now.IsRefused
+                ? [RefusedLine]
+                : [.. now.Tokens.Select(static token => token.Name), $"{now.Progress}"];
+            string text = $"{place}\n{string.Join('\n', lines)}\n";
             if (text != _saved)
             {
-                storage.WriteAtomically(_path, Encoding.UTF8.GetBytes(text), isDurable: now.IsRefused);
+                storage.WriteAtomically(_path, Encoding.UTF8.GetBytes(text));
                 _saved = text;
             }
         });
@@ -63,7 +69,8 @@ internal sealed class OwnerFile(IStorage storage, string directory, string place
             && first == place)
         {
             _current = new Recollection(
-                lines.Contains(RefusedLine), [.. lines.Select(OwnerToken.Named).OfType<OwnerToken>()]);
+                lines.Contains(RefusedLine), [.. lines.Select(OwnerToken.Named).OfType<OwnerToken>()],
+                lines.Max(OwnerToken.NumberIn) ?? 0);
         }
     }
 

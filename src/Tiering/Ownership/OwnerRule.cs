@@ -9,8 +9,8 @@ internal enum Standing
     /// <summary>The token names this broker's process, so its cluster has written it.</summary>
     Named,
 
-    /// <summary>The token can be from before this broker's start. It is another's if somebody keeps renewing it.
-    /// </summary>
+    /// <summary>The token can be from before this broker's start. It is another's if somebody keeps renewing it,
+    /// or if the store shows a progress that this cluster has not made.</summary>
     Earlier,
 
     /// <summary>The token is from metadata that this cluster does not have.</summary>
@@ -23,6 +23,10 @@ internal static class OwnerRule
     /// <summary>The intervals for which an earlier token must stay unchanged. A living owner needs at most two for a
     /// renewal, also when its writer dies.</summary>
     public const int QuietIntervals = 3;
+
+    /// <summary>The intervals after which a broker whose catalog lacks the store's progress takes it for another's.
+    /// A power loss can cut the catalog too, so a broker that remembers that progress has time to go first.</summary>
+    public const int BehindIntervals = 2 * QuietIntervals;
 
     /// <remarks>All metadata of this cluster that reaches past a registration has it. So a token from such metadata
     /// that lacks the broker is of another history.</remarks>

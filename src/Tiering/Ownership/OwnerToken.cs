@@ -22,6 +22,9 @@ internal sealed record OwnerToken(long Term, long Number, string Writer)
 
     public IReadOnlyList<string> Incarnations { get; init; } = [];
 
+    /// <summary>The <see cref="CatalogProgress"/> of its cluster.</summary>
+    public long Progress { get; init; }
+
     /// <summary>The name of its object. A newer token sorts later.</summary>
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Term:D18}.{Number:D18}.{Writer}");
 
@@ -38,14 +41,20 @@ internal sealed record OwnerToken(long Term, long Number, string Writer)
 
     /// <summary>Adds the content of the object. A damaged one names no broker.</summary>
     public OwnerToken With(ReadOnlySpan<byte> bytes) =>
-        Encoding.UTF8.GetString(bytes).Split('\n') is [var first, var second, var third, ..]
+        Encoding.UTF8.GetString(bytes).Split('\n') is [var first, var second, var third, var fourth, ..]
         && NumberIn(first) is { } end && NumberIn(second) is { } intervalMs
-            ? this with { MetadataEnd = end, IntervalMs = intervalMs, Incarnations = third.Split(' ') }
+            ? this with
+            {
+                MetadataEnd = end,
+                IntervalMs = intervalMs,
+                Incarnations = third.Split(' '),
+                Progress = NumberIn(fourth) ?? 0,
+            }
             : this;
 
     public byte[] ToBytes() => Encoding.UTF8.GetBytes(string.Create(
-        CultureInfo.InvariantCulture, $"{MetadataEnd}\n{IntervalMs}\n{string.Join(' ', Incarnations)}\n"));
+        CultureInfo.InvariantCulture, $"{MetadataEnd}\n{IntervalMs}\n{string.Join(' ', Incarnations)}\n{Progress}\n"));
 
-    private static long? NumberIn(string text) =>
+    public static long? NumberIn(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
 }

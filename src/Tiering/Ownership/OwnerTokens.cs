@@ -1,35 +1,49 @@
+using System.Globalization;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tiering.Ownership;
 
-/// <summary>The tokens in a store. Only the newest counts. Thread-safe.</summary>
+/// <summary>The tokens in a store, of which only the newest counts, and the notices of the uploads since.
+/// Thread-safe.</summary>
 /// <remarks>Each is an object of its own. So none needs a conditional write or replaces another, and a write that
 /// lands late changes nothing.</remarks>
 internal sealed class OwnerTokens(IObjectStore store, OwnObjects own)
 {
     private const int MaxBytes = 1 << 20;
+    private const string Notice = "upload";
 
     private volatile OwnerToken? _known;
 
     public async Task<TokenListing> ListAsync(CancellationToken cancellation)
     {
         List<ObjectEntry> entries = [];
+        (List<string> spent, long progress) = ([], 0);
         await foreach (ObjectEntry entry in store.ListAsync(own.Tokens, cancellation))
         {
             if (TokenOf(entry) is not null)
             {
                 entries.Add(entry);
             }
+            else if (entry.Key[own.Tokens.Length..].Split('.') is [Notice, var number, _]
+                && OwnerToken.NumberIn(number) is { } announced)
+            {
+                spent.Add(entry.Key);
+                progress = Math.Max(progress, announced);
+            }
         }
 
         entries.Sort(static (left, right) => string.CompareOrdinal(left.Key, right.Key));
-        return entries is [.., var last]
-            ? new TokenListing(
-                await ReadAsync(last, cancellation), last.WrittenAt,
-                [.. entries.SkipLast(1).Select(static entry => entry.Key)])
-            : new TokenListing(null, default, []);
+        spent.AddRange(entries.SkipLast(1).Select(static entry => entry.Key));
+        return entries is [.., var last] && await ReadAsync(last, cancellation) is var newest
+            ? new TokenListing(newest, last.WrittenAt, Math.Max(progress, newest.Progress), spent)
+            : new TokenListing(null, default, progress, spent);
     }
+
+    /// <summary>Writes the notice of an upload, which shows the progress until the next token does.</summary>
+    public Task AnnounceAsync(long progress, Uuid segmentId, CancellationToken cancellation) => own.MarkAsync(
+        string.Create(CultureInfo.InvariantCulture, $"{own.Tokens}{Notice}.{progress}.{segmentId}"), cancellation);
 
     public async Task WriteAsync(OwnerToken token, CancellationToken cancellation)
     {
@@ -37,7 +51,8 @@ internal sealed class OwnerTokens(IObjectStore store, OwnObjects own)
         _known = token;
     }
 
-    /// <summary>Deletes all tokens of a listing but its newest, which a listing that runs now may need.</summary>
+    /// <summary>Deletes all objects of a listing but its newest token, which a listing that runs now may need.
+    /// </summary>
     public Task DeleteOlderAsync(TokenListing listing, CancellationToken cancellation) =>
         listing.OlderKeys.Count == 0 ? Task.CompletedTask : store.DeleteAsync(listing.OlderKeys, cancellation);
 
@@ -74,4 +89,7 @@ internal sealed class OwnerTokens(IObjectStore store, OwnObjects own)
 
 /// <summary>The tokens that a store had at one moment.</summary>
 /// <param name="WrittenAt">The time of the newest, by the store's clock.</param>
-internal sealed record TokenListing(OwnerToken? Newest, DateTimeOffset WrittenAt, IReadOnlyList<string> OlderKeys);
+/// <param name="Progress">The highest in the newest token and in the notices.</param>
+/// <param name="OlderKeys">The objects that the next token replaces.</param>
+internal sealed record TokenListing(
+    OwnerToken? Newest, DateTimeOffset WrittenAt, long Progress, IReadOnlyList<string> OlderKeys);

@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol;
 using KRaftSharp.Tiering.Catalog;
 using KRaftSharp.Tiering.Rules;
 
@@ -8,7 +9,7 @@ namespace KRaftSharp.Tiering.Ownership;
 /// <summary>Keeps the proof that a broker's cluster is the one living owner of its store, and not a copy of it.
 /// Thread-safe.</summary>
 /// <remarks>A cluster that starts cannot know whether it is the original. So it continues an earlier token only after
-/// nobody has renewed that for some time.</remarks>
+/// nobody has renewed that for some time, and only if it knows all that the owner has done.</remarks>
 internal sealed class StoreTenure(TenureServices services)
 {
     // A broker of this cluster names a newcomer at once. Only a late write or two can come before that.
@@ -70,6 +71,17 @@ internal sealed class StoreTenure(TenureServices services)
         }
     }
 
+    /// <summary>Shows in the store that the catalog has the start of an upload. Call it before the first write, because
+    /// the owner may never reach its next round.</summary>
+    /// <exception cref="ObjectStoreException">The store failed, or is another cluster's.</exception>
+    public async Task AnnounceAsync(Uuid segmentId)
+    {
+        await VerifyAsync();
+        long progress = services.Progress.Current;
+        await services.File.ChangeAsync(past => past with { Progress = Math.Max(past.Progress, progress) });
+        await services.Tokens.AnnounceAsync(progress, segmentId, services.Stopping);
+    }
+
     /// <summary>Judges the newest token, and writes the next one if that is due. One run at a time, in each round.
     /// </summary>
     /// <param name="checkIds">Fails if the store has the ids of another cluster.</param>
@@ -103,24 +115,35 @@ internal sealed class StoreTenure(TenureServices services)
     private bool IsHeldBy(OwnerToken? token) => NameOf(token) == _unrenewed
         || (services.Membership() is { } broker && token?.Incarnations.Contains(broker.Incarnation) == true);
 
+    private bool IsQuiet(OwnerToken token, int intervals) => _quietMs / intervals >= token.IntervalMs;
+
+    // The current progress is at least that of each notice which this broker has written since the listing.
+    private Task RememberAsync(IReadOnlyList<OwnerToken> tokens, TokenListing listing) => services.File.ChangeAsync(
+        _ => new Recollection(false, tokens, Math.Max(listing.Progress, services.Progress.Current)));
+
     private async Task KeepAsync(Membership broker, TokenListing listing)
     {
         OwnerToken? token = listing.Newest;
         bool isNew = NameOf(token) != _lastName;
         (_lastName, _isHeld) = (NameOf(token), IsHeldBy(token));
         _quietMs = isNew ? 0 : _quietMs + services.IntervalMs();
-        Standing standing = await JudgeAsync(token, broker);
-        if (standing == Standing.Foreign)
+        Recollection past = await services.File.ReadAsync();
+        Standing standing = await JudgeAsync(token, broker, past);
+        bool isUnproven = standing == Standing.Earlier && !_isHeld;
+        bool? isBehind = isUnproven && listing.Progress > past.Progress
+            ? services.Progress.IsBehind(listing.Progress)
+            : false;
+        if (standing == Standing.Foreign || (isBehind == true && IsQuiet(token!, OwnerRule.BehindIntervals)))
         {
             _isHeld = false;
-            await services.File.WriteAsync(Recollection.Refused);
+            await services.File.ChangeAsync(static _ => Recollection.Refused);
             string reason = $"{services.Place} has writes of another cluster with the same id, such as the one whose "
                 + "disks this one started from. So this cluster writes and deletes nothing there";
             services.Conditions.Raise(Foreign, services.Place, new(reason));
             throw Refusal($"{reason}. {Remedy}");
         }
 
-        if (standing == Standing.Earlier && !_isHeld && _quietMs / OwnerRule.QuietIntervals < token!.IntervalMs)
+        if (isUnproven && (isBehind != false || !IsQuiet(token!, OwnerRule.QuietIntervals)))
         {
             _unnamedRenewals += isNew ? 1 : 0;
             if (isNew && _unnamedRenewals > MaxUnnamedRenewals)
@@ -139,16 +162,16 @@ internal sealed class StoreTenure(TenureServices services)
         if (standing == Standing.Named && (token!.MetadataEnd > broker.MetadataEnd
             || (isNew && token.Incarnations.SequenceEqual(broker.Incarnations))))
         {
-            await services.File.WriteAsync(new Recollection(false, [token]));
+            await RememberAsync([token], listing);
             return;
         }
 
         await WriteNextAsync(broker, listing);
     }
 
-    private async Task<Standing> JudgeAsync(OwnerToken? token, Membership broker)
+    private async Task<Standing> JudgeAsync(OwnerToken? token, Membership broker, Recollection past)
     {
-        Standing standing = OwnerRule.Judge(token, broker, await services.File.ReadAsync());
+        Standing standing = OwnerRule.Judge(token, broker, past);
         return standing == Standing.Unclaimed
             && await services.Tokens.ReadNewestDescriptionAsync(services.Stopping) is { } description
             && HoldRule.IsOfOtherMetadata(description, broker.Epoch)
@@ -164,8 +187,13 @@ internal sealed class StoreTenure(TenureServices services)
             MetadataEnd = broker.MetadataEnd,
             IntervalMs = services.IntervalMs(),
             Incarnations = broker.Incarnations,
+
+            // It falls after a takeover or a loss in the catalog, but not because this broker reads slowly.
+            Progress = services.Progress.IsBehind(listing.Progress) is null
+                ? listing.Progress
+                : services.Progress.Current,
         };
-        await services.File.WriteAsync(new Recollection(false, token is null ? [next] : [token, next]));
+        await RememberAsync(token is null ? [next] : [token, next], listing);
         try
         {
             await services.Tokens.WriteAsync(next, services.Stopping);

@@ -12,6 +12,8 @@ internal sealed record TenureServices
 
     public required OwnerFile File { get; init; }
 
+    public required CatalogProgress Progress { get; init; }
+
     /// <summary>Returns null while the broker's metadata lacks its registration.</summary>
     public required Func<Membership?> Membership { get; init; }
 

@@ -168,6 +168,7 @@ internal sealed class SegmentCopier(TierServices services, StoreGate gate, Segme
         byte[]? custom;
         try
         {
+            await gate.AnnounceAsync(segment.Id);
             custom = await services.Segments.UploadAsync(segment, source, cancellation);
         }
         catch (Exception error) when (error is ObjectStoreException or OperationCanceledException)

@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Protocol;
 using KRaftSharp.Tiering.Ownership;
 
 namespace KRaftSharp.Tiering.Tasks;
@@ -21,6 +22,9 @@ internal sealed class StoreGate(IObjectStore store, PrefixClaim claim, StoreTenu
 
     /// <inheritdoc cref="PrefixClaim.Doubt"/>
     public void Doubt() => claim.Doubt();
+
+    /// <inheritdoc cref="StoreTenure.AnnounceAsync"/>
+    public Task AnnounceAsync(Uuid segmentId) => tenure.AnnounceAsync(segmentId);
 
     /// <summary>Renews the proof. One run at a time, in each round.</summary>
     public Task RenewAsync() => tenure.RenewAsync(claim.VerifyAsync);

@@ -81,7 +81,7 @@ internal sealed class TieringCluster
     private IEnumerable<(TieredTopic Topic, TierClients Clients)> Living =>
         _topics.Zip(_clients).Where(one => !one.First.IsDeleted);
 
-    /// <summary>Moves all records to the store, reads them back, and deletes the topics.</summary>
+    /// <summary>Moves all records to the store, reads them back, deletes the topics, and tries a snapshot.</summary>
     public void HealAndCheck()
     {
         _faults.HealAll();
@@ -107,6 +107,9 @@ internal sealed class TieringCluster
             SweepMs);
         Array.ForEach(_topics, topic => topic.IsDeleted = true);
         Await(TierProperties.NoOrphans, Orphan, SweepMs);
+        int firstId = FirstClientId + (_topics.Length * TierClients.MachineCount);
+        new SnapshotDrill(_world, _machines, _store, (property, missing) => Await(property, missing))
+            .Run(firstId, () => _roles.Newest);
     }
 
     private static bool Is(string? text) => !string.IsNullOrEmpty(text);

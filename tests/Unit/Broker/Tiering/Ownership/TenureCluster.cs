@@ -8,7 +8,8 @@ using KRaftSharp.Tiering.Ownership;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering.Ownership;
 
-/// <summary>Three brokers that run only their <see cref="StoreTenure"/>, on a model of the metadata.</summary>
+/// <summary>Three brokers that run only their <see cref="StoreTenure"/>, on a model of the metadata and the
+/// catalog.</summary>
 internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng random)
 {
     public const int Size = 3;
@@ -24,6 +25,12 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
     public StoreFaults Faults { get; } = new();
 
     public long MetadataEnd { get; set; }
+
+    /// <summary>The number of records in the catalog.</summary>
+    public long CatalogEnd { get; set; }
+
+    /// <summary>While it is true, a broker that has started since has read nothing of the catalog.</summary>
+    public bool IsCatalogOffline { get; set; }
 
     /// <summary>The broker that gets no metadata, or -1.</summary>
     public int CutOff { get; set; } = -1;
@@ -41,7 +48,7 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
     /// <summary>Returns a stopped cluster with copies of the disks.</summary>
     public TenureCluster Snapshot()
     {
-        TenureCluster clone = new(store, time, random.Fork()) { MetadataEnd = MetadataEnd };
+        TenureCluster clone = new(store, time, random.Fork()) { MetadataEnd = MetadataEnd, CatalogEnd = CatalogEnd };
         for (int id = 0; id < Size; id++)
         {
             clone._registered[id] = _registered[id];
@@ -60,6 +67,18 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
         _brokers[id] = null;
     }
 
+    public void StopAll() => Enumerable.Range(0, Size).ToList().ForEach(Stop);
+
+    /// <summary>Begins an upload, if the broker may.</summary>
+    public void Upload(int id)
+    {
+        if (_brokers[id] is { Owns: true } broker)
+        {
+            broker.CatalogRead = ++CatalogEnd;
+            _ = broker.Tenure.AnnounceAsync(random.NextUuid());
+        }
+    }
+
     public void Restart(int id, bool losesDisk = false)
     {
         Stop(id);
@@ -75,6 +94,7 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
             Place = store.Name,
             Tokens = new OwnerTokens(way, new OwnObjects(way, "")),
             File = broker.File,
+            Progress = new CatalogProgress(() => broker.CatalogRead, CatchUpAsync),
             Membership = () => broker.View,
             IntervalMs = static () => RoundMs,
 
@@ -83,6 +103,17 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
             Stopping = CancellationToken.None,
         });
         _brokers[id] = broker;
+
+        Task CatchUpAsync()
+        {
+            if (IsCatalogOffline)
+            {
+                throw new ObjectStoreException(ObjectStoreError.Unavailable, "the catalog is offline");
+            }
+
+            broker.CatalogRead = CatalogEnd;
+            return Task.CompletedTask;
+        }
     }
 
     public void StartStopped()
@@ -107,6 +138,7 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
             if (id != CutOff)
             {
                 broker.View = broker.View with { MetadataEnd = MetadataEnd, Incarnations = Incarnations };
+                broker.CatalogRead = IsCatalogOffline ? broker.CatalogRead : CatalogEnd;
             }
 
             if (broker.Round.IsCompleted)
@@ -130,6 +162,8 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
         public OwnerFile File => file;
 
         public long DueMs { get; set; } = dueMs;
+
+        public long CatalogRead { get; set; }
 
         public required Membership View { get; set; }
 

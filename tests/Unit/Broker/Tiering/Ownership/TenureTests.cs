@@ -74,6 +74,105 @@ public sealed class TenureTests
         Assert.True(original.OwnsEverywhere && !clone.HasOwned);
     }
 
+    /// <param name="livesMs">The time for which the original runs after its upload.</param>
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(CalmMs, true)]
+    [InlineData(CalmMs, false)]
+    public void Clone_LacksAnUploadOfTheSilentOriginal_NeverOwnsTheStore(int livesMs, bool isStopped)
+    {
+        (World world, TenureCluster original) = Idle();
+        TenureCluster clone = original.Snapshot();
+        original.Upload(0);
+        world.Run(livesMs);
+        original.Faults.Outage = ObjectStoreError.Unavailable;
+        if (isStopped)
+        {
+            original.StopAll();
+        }
+
+        // Any two of its brokers must see it, also those that did not upload.
+        world.Start(clone).Stop(0);
+        world.Run(CalmMs);
+        world.Calm();
+
+        Assert.Equal((false, true), (clone.HasOwned, clone.WasRefused));
+        Assert.Equal((true, false), (original.OwnsEverywhere, original.WasRefused));
+    }
+
+    [Fact]
+    public void Successor_IsFarBehindTheFormerOwner_RestartsAndIsToldFromItsOwnClone()
+    {
+        (World world, TenureCluster original) = Idle();
+        TenureCluster successor = original.Snapshot();
+        original.CatalogEnd += 1000;
+        original.Upload(0);
+        original.StopAll();
+        world.TakeOver(world.Start(successor));
+        world.Run(CalmMs);
+        world.Start(successor);
+        world.Run(CalmMs);
+        Assert.True(successor.OwnsEverywhere);
+
+        TenureCluster clone = successor.Snapshot();
+        successor.Upload(1);
+        successor.StopAll();
+        world.Start(clone);
+        world.Run(CalmMs);
+
+        Assert.Equal((false, true), (clone.HasOwned, clone.WasRefused));
+    }
+
+    [Theory]
+    [InlineData("a crash in an upload")]
+    [InlineData("a crash before the notice")]
+    [InlineData("a power loss that cuts the catalog")]
+    [InlineData("the loss of the uploader's disk")]
+    [InlineData("the loss of the uploader")]
+    [InlineData("a catalog that comes late")]
+    [InlineData("a release without tokens")]
+    public void Owner_RestartsAfterItsOwnHistory_IsNeverRefused(string history)
+    {
+        (World world, TenureCluster owner) = Idle();
+        owner.Upload(0);
+        owner.StopAll();
+        owner.HasOwned = false;
+        owner.IsCatalogOffline = history == "a catalog that comes late";
+        owner.CatalogEnd += history switch
+        {
+            "a crash before the notice" or "a release without tokens" => 1,
+            "a power loss that cuts the catalog" => -1,
+            _ => 0,
+        };
+        if (history == "a release without tokens")
+        {
+            world.Store.Entries.ToList().ForEach(entry => world.Store[entry.Key] = null);
+        }
+
+        // The uploader is the last to start.
+        owner.Restart(1);
+        owner.Restart(2);
+        world.Run(TenureCluster.RoundMs);
+        if (history != "the loss of the uploader")
+        {
+            owner.Restart(0, losesDisk: history is "the loss of the uploader's disk" or "a catalog that comes late");
+        }
+
+        world.Run(CalmMs);
+        owner.IsCatalogOffline = false;
+        world.Run(CalmMs);
+
+        Assert.Equal((true, false), (owner.HasOwned, owner.WasRefused));
+    }
+
+    private static (World World, TenureCluster Owner) Idle()
+    {
+        World world = new(1) { IsMetadataIdle = true };
+        TenureCluster owner = world.Start(new(world.Store, world.Time, world.Random.Fork()) { CatalogEnd = 10 });
+        world.Run(CalmMs);
+        return (world, owner);
+    }
+
     private sealed class World
     {
         private readonly List<TenureCluster> _clusters = [];
@@ -132,6 +231,7 @@ public sealed class TenureTests
                 6 => () => faults.DelayMs = (2, Random.Between(10, 400)),
                 7 => () => (faults.ErrorShare, faults.LostShare, faults.LateShare) = (0.1, 0.2, 0.2),
                 8 or 9 or 10 => faults.Heal,
+                < 40 => () => cluster.Upload(id),
                 _ => null,
             };
             fault?.Invoke();

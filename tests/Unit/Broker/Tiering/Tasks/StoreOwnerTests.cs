@@ -20,8 +20,14 @@ public sealed class StoreOwnerTests : TieredCase
     private string[] TokenKeys =>
     [
         .. Cluster.Store.Entries.Select(static entry => entry.Key)
-            .Where(key => key.StartsWith(Own.Tokens, StringComparison.Ordinal)),
+            .Where(key => key.StartsWith(Own.Tokens, StringComparison.Ordinal)
+                && OwnerToken.Named(key[Own.Tokens.Length..]) is not null),
     ];
+
+    private long Progress =>
+        new OwnerTokens(Cluster.Store, Own).ListAsync(default) is { IsCompletedSuccessfully: true } listing
+            ? listing.Result.Progress
+            : throw new InvalidOperationException("the store in memory has waited");
 
     private OwnerToken Newest => OwnerToken.Named(TokenKeys[^1][Own.Tokens.Length..])!;
 
@@ -46,6 +52,54 @@ public sealed class StoreOwnerTests : TieredCase
             Cluster.Call<DescribeLogDirsResponse>(OwnRequests.TierIncarnation(), node: 2).UnknownTags)!;
         Plant(OwnerToken.Takeover(Newest, [incarnation]));
         Cluster.AdvanceUntil(() => Causes(Code).Length == 0 && Objects.Count <= 1);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void EarlierToken_AfterALeaderChange_IsContinuedUnlessTheCatalogLacksItsProgress(int unknownRecords)
+    {
+        Fill();
+        Move(2, 1, 3);
+        Write(PerSegment);
+        AwaitTiered();
+        Cluster.Advance(2 * RoundMs);
+        Plant(new(0, Newest.Number + 10, "former") { IntervalMs = RoundMs, Progress = Progress + unknownRecords });
+        Cluster.Advance(RoundMs);
+        ObjectEntry[] before = [.. Cluster.Store.Entries];
+
+        Write(PerSegment);
+        Delete("topic");
+        Cluster.Advance(LongMs);
+
+        Assert.Equal(3 * unknownRecords, Causes(Code).Length);
+        Assert.Equal(unknownRecords == 0 ? [] : before, unknownRecords == 0 ? Objects : Cluster.Store.Entries);
+    }
+
+    [Fact]
+    public void Upload_BeforeItsFirstObject_ShowsItsRecordInTheStore()
+    {
+        Create();
+        List<long> shown = [];
+        Faults.Before = (call, key) =>
+        {
+            if (call == StoreCall.Write && key.EndsWith(ObjectNames.Log, StringComparison.Ordinal))
+            {
+                shown.Add(Progress);
+            }
+
+            return Task.CompletedTask;
+        };
+
+        Write((2 * PerSegment) + 1);
+        AwaitTiered();
+        Cluster.Advance(3 * RoundMs);
+
+        // Each copy has two records. The tokens have replaced the notices.
+        Assert.Equal([1, 3, 4], [.. shown, Progress]);
+        Assert.Equal(
+            TokenKeys.Length,
+            Cluster.Store.Entries.Count(entry => entry.Key.StartsWith(Own.Tokens, StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -136,10 +190,10 @@ public sealed class StoreOwnerTests : TieredCase
     [Fact]
     public void Token_HasItsReleasedForm()
     {
-        OwnerToken token = new(1, 2, "w") { MetadataEnd = 3, IntervalMs = 4, Incarnations = ["w", "x"] };
+        OwnerToken token = new(1, 2, "w") { MetadataEnd = 3, IntervalMs = 4, Incarnations = ["w", "x"], Progress = 5 };
 
         Assert.Equal("000000000000000001.000000000000000002.w", token.Name);
-        Assert.Equal("3\n4\nw x\n"u8.ToArray(), OwnerToken.Named(token.Name)!.With(token.ToBytes()).ToBytes());
+        Assert.Equal("3\n4\nw x\n5\n"u8.ToArray(), OwnerToken.Named(token.Name)!.With(token.ToBytes()).ToBytes());
         Assert.Empty(OwnerToken.Named(token.Name)!.With("3\n"u8).Incarnations);
     }
 

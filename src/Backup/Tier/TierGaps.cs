@@ -98,9 +98,10 @@ internal static class TierGaps
             .Count(one => one.EndOffset >= survey.Start && history.RangeOf(one)?.EndOffset != one.EndOffset);
         if (lost > 0)
         {
+            string cause = survey.WasTakenOver ? "'tier take-over' or an unclean election" : "an unclean election";
             yield return LeftOut(
-                name, $"records in {Amounts.Of(lost, "segment")} were not in the log of the last leader, as after an "
-                + "unclean election", DumpThem);
+                name, $"records in {Amounts.Of(lost, "segment")} were not in the log of the last leader, as after "
+                + cause, DumpThem);
         }
     }
 }

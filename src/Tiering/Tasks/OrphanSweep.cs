@@ -15,6 +15,8 @@ namespace KRaftSharp.Tiering.Tasks;
 internal sealed class OrphanSweep(
     TierServices services, StoreGate gate, SegmentRemover remover, DeletedTopics deleted, CopyProbe probe)
 {
+    private const int MaxNamedSegments = 100;
+
     private volatile string[] _unlistedTopics = [];
 
     /// <summary>The topics with records that the catalog lacks, at the last run. Any thread.</summary>
@@ -52,7 +54,7 @@ internal sealed class OrphanSweep(
         // A copy is recorded before its first write, so the catalog now has each one that ran during the listing.
         await services.Catalog.CatchUpAllAsync(services.Stopping);
         await DeleteOrphansAsync(unlisted.Where(one => IsUnlisted(one.Name))
-            .GroupBy(static one => one.Key[..one.Key.LastIndexOf('.')], StringComparer.Ordinal));
+            .GroupBy(StemOf, StringComparer.Ordinal));
         gone.UnionWith(services.Catalog.Partitions.Where(one => DeletedTopics.IsGone(one, services.Image())));
         if (oldMarks.Except(gone.SelectMany(services.Own.DeletionsOf)).ToArray() is [_, ..] spent)
         {
@@ -67,6 +69,8 @@ internal sealed class OrphanSweep(
                 services.Stopping);
         }
     }
+
+    private static string StemOf(StoredObject stored) => stored.Key[..stored.Key.LastIndexOf('.')];
 
     private bool IsUnlisted(ObjectName name) =>
         services.Catalog.SegmentsOf(name.TopicId, name.Partition) is { } listed && listed.Find(name.SegmentId) is null;
@@ -94,7 +98,8 @@ internal sealed class OrphanSweep(
         _unlistedTopics = [.. kept.Select(static one => one.Name.Topic).Distinct()];
         if (kept.Count > 0)
         {
-            TierLogMessages.UnknownObjects(services.Logger, kept.Count, kept[0].Key);
+            IEnumerable<string> named = kept.Select(static one => $"{StemOf(one)}.*").Distinct().Take(MaxNamedSegments);
+            TierLogMessages.UnknownObjects(services.Logger, kept.Count, string.Join(", ", named));
         }
 
         if (orphans.Count > 0)

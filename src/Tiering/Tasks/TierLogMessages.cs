@@ -22,7 +22,7 @@ internal static partial class TierLogMessages
 
     [LoggerMessage(4856, LogLevel.Warning,
         "the store has {Count} objects that __remote_log_metadata does not list, such as {Key}. They may be the only "
-        + "copy of their records, so they stay. 'kraftsharp restore URL' reads them")]
+        + "copy of their records, so they stay. 'kraftsharp cluster health' says how to read or remove them")]
     public static partial void UnknownObjects(ILogger logger, int count, string key);
 
     [LoggerMessage(4858, LogLevel.Warning,

@@ -45,7 +45,10 @@ internal static class StoreHealth
         StrayKind.Unknown => $"The metadata lacks partitions of {topics}. See 'kraftsharp tier strays list URL'.",
         StrayKind.Held => $"The metadata had lost configs of {topics}, so their remote retention is stopped. "
             + "See 'kraftsharp tier strays list URL'.",
-        _ => $"__remote_log_metadata lacks segments of {topics}. 'kraftsharp topics delete-records' gives them up.",
+        _ => $"__remote_log_metadata lacks segments of {topics}. They stay until the log start passes them. To give "
+            + "them up sooner, delete their objects, which the log output names. After 'tier take-over' they are the "
+            + "former owner's, and the topic has its own records at their offsets: do not delete records to remove "
+            + "them, and read them with 'kraftsharp dump', because a restore leaves them out.",
     };
 
     private static HealthReason ReasonOf(StoreFault fault, NodeSample[] nodes)

@@ -54,7 +54,7 @@ internal sealed record TierContents(OwnObjects Own, string? Owner, StoredTopic[]
             [.. topics.OrderBy(topic => topic.Label, StringComparer.Ordinal)],
             [.. logs.Where(log => log.IsDeleted).Select(log => log.Partition.Topic).Distinct()])
         {
-            WasTakenOver = keys.Any(own.IsTokenOfSuccessor),
+            WasTakenOver = keys.Any(key => own.TokenOf(key)?.Term > 0),
         };
     }
 }

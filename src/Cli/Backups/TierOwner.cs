@@ -2,6 +2,7 @@ using KRaftSharp.Backup.Tier;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Tiering.Ownership;
 
 namespace KRaftSharp.Cli.Backups;

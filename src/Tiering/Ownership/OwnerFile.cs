@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Tiering.Ownership;

@@ -1,3 +1,5 @@
+using KRaftSharp.Log.Remote.Layout;
+
 namespace KRaftSharp.Tiering.Ownership;
 
 /// <summary>The meanings of a store's newest token for one broker.</summary>

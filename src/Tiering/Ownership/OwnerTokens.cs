@@ -22,7 +22,7 @@ internal sealed class OwnerTokens(IObjectStore store, OwnObjects own)
         (List<string> spent, long progress) = ([], 0);
         await foreach (ObjectEntry entry in store.ListAsync(own.Tokens, cancellation))
         {
-            if (TokenOf(entry) is not null)
+            if (own.TokenOf(entry.Key) is not null)
             {
                 entries.Add(entry);
             }
@@ -72,8 +72,6 @@ internal sealed class OwnerTokens(IObjectStore store, OwnObjects own)
         return newest.Partition is null ? null : await own.ReadDescriptionAsync(newest.Partition, cancellation);
     }
 
-    private OwnerToken? TokenOf(ObjectEntry entry) => OwnerToken.Named(entry.Key[own.Tokens.Length..]);
-
     private async Task<OwnerToken> ReadAsync(ObjectEntry entry, CancellationToken cancellation)
     {
         if (_known is { } known && entry.Key == own.Tokens + known.Name)
@@ -83,7 +81,7 @@ internal sealed class OwnerTokens(IObjectStore store, OwnObjects own)
 
         byte[] bytes = new byte[Math.Clamp(entry.Size, 1, MaxBytes)];
         ObjectRead read = await store.ReadAsync(entry.Key, 0, bytes, cancellation);
-        return _known = TokenOf(entry)!.With(bytes.AsSpan(0, read.Count));
+        return _known = own.TokenOf(entry.Key)!.With(bytes.AsSpan(0, read.Count));
     }
 }
 

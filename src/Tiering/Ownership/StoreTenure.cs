@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
 using KRaftSharp.Tiering.Catalog;
 using KRaftSharp.Tiering.Rules;

@@ -2,7 +2,6 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
-using KRaftSharp.Tiering.Ownership;
 
 namespace KRaftSharp.Tests.Integration.Tiering;
 

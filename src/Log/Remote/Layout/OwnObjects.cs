@@ -24,15 +24,15 @@ public sealed class OwnObjects(IObjectStore store, string prefix)
     /// <summary>The folder of the tokens that the store's owner renews.</summary>
     public string Tokens => prefix + Folder + "owner/";
 
-    /// <summary>True for a token from after a takeover. The name of a token begins with the number of those.</summary>
-    public bool IsTokenOfSuccessor(string key) => key.StartsWith(Tokens, StringComparison.Ordinal)
-        && key[Tokens.Length..].TrimStart('0') is [>= '1' and <= '9', ..];
-
     /// <summary>The folder of the descriptions and the holds.</summary>
     public string Topics => prefix + Folder + "topics/";
 
     /// <summary>The folder of the marks that prove a deletion.</summary>
     public string Deletions => prefix + Folder + "deleted/";
+
+    /// <summary>Returns a token without its content, or null for any other key.</summary>
+    public OwnerToken? TokenOf(string key) =>
+        key.StartsWith(Tokens, StringComparison.Ordinal) ? OwnerToken.Named(key[Tokens.Length..]) : null;
 
     /// <summary>Returns the key of a partition's <see cref="LogDescription"/>.</summary>
     public string DescriptionOf(RemotePartition partition) => FolderOf(partition) + "description";

@@ -18,18 +18,14 @@ public sealed class StoreOwnerTests : TieredCase
     private OwnObjects Own => new(Cluster.Store, "");
 
     private string[] TokenKeys =>
-    [
-        .. Cluster.Store.Entries.Select(static entry => entry.Key)
-            .Where(key => key.StartsWith(Own.Tokens, StringComparison.Ordinal)
-                && OwnerToken.Named(key[Own.Tokens.Length..]) is not null),
-    ];
+        [.. Cluster.Store.Entries.Select(static entry => entry.Key).Where(key => Own.TokenOf(key) is not null)];
 
     private long Progress =>
         new OwnerTokens(Cluster.Store, Own).ListAsync(default) is { IsCompletedSuccessfully: true } listing
             ? listing.Result.Progress
             : throw new InvalidOperationException("the store in memory has waited");
 
-    private OwnerToken Newest => OwnerToken.Named(TokenKeys[^1][Own.Tokens.Length..])!;
+    private OwnerToken Newest => Own.TokenOf(TokenKeys[^1])!;
 
     [Theory]
     [InlineData("topic")]

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace KRaftSharp.Tiering.Ownership;
+namespace KRaftSharp.Log.Remote.Layout;
 
 /// <summary>The sign of life that the owner of a store leaves there in each round. Stored data.</summary>
 /// <remarks>It names the incarnations of the cluster's brokers. Each is random and made when its process starts, so a
@@ -9,7 +9,7 @@ namespace KRaftSharp.Tiering.Ownership;
 /// <param name="Term">The number of takeovers.</param>
 /// <param name="Number">The number of renewals.</param>
 /// <param name="Writer">The incarnation that wrote it, so that no two writers use one name.</param>
-internal sealed record OwnerToken(long Term, long Number, string Writer)
+public sealed record OwnerToken(long Term, long Number, string Writer)
 {
     private const int Digits = 18;
     private const long DefaultIntervalMs = 30_000;
@@ -22,7 +22,7 @@ internal sealed record OwnerToken(long Term, long Number, string Writer)
 
     public IReadOnlyList<string> Incarnations { get; init; } = [];
 
-    /// <summary>The <see cref="CatalogProgress"/> of its cluster.</summary>
+    /// <summary>The number of records in its cluster's catalog.</summary>
     public long Progress { get; init; }
 
     /// <summary>The name of its object. A newer token sorts later.</summary>

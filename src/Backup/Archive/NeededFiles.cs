@@ -9,11 +9,16 @@ namespace KRaftSharp.Backup.Archive;
 internal sealed class NeededFiles
 {
     private readonly Dictionary<string, DataFile> _files = [];
+    private readonly HashSet<string> _indexes = [];
 
-    public void Add(IndexView view) =>
+    public void Add(IndexView view)
+    {
+        _indexes.Add(view.Key);
         Array.ForEach(view.Index.Files, file => _files[view.KeyOf(file)] = file with { Pieces = [] });
+    }
 
-    public bool Contains(string key) => _files.ContainsKey(key);
+    /// <summary>True for a data file, and for an index that was added.</summary>
+    public bool Contains(string key) => _files.ContainsKey(key) || _indexes.Contains(key);
 
     /// <summary>Returns the files that are missing, archived or damaged, by their keys.</summary>
     /// <param name="readsAll">True for the number of a point whose files are read whole, for their checksums.</param>

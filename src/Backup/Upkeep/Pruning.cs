@@ -61,7 +61,7 @@ internal sealed class Pruning
             Spared = last?.Time < beforeMs && last != summaries[^1] ? last : null,
         };
         List<ObjectEntry> listing = await archive.ListAsync(BackupKeys.Data, cancellation);
-        HashSet<string> needed = await plan.FindNeededAsync(listing, cancellation);
+        await plan.FindNeededAsync(listing, cancellation);
         await (plan.Removed.Count > 0 ? plan.CheckKeptAsync(cancellation) : Task.CompletedTask);
         await plan.FindEndedTopicsAsync(cancellation);
         foreach (IGrouping<string, ObjectEntry> run in listing
@@ -70,7 +70,7 @@ internal sealed class Pruning
             // A run whose number has a point is finished, or can never finish.
             if (BackupKeys.NumberOf(run.Key) < points.Next)
             {
-                plan._unneeded.AddRange(run.Where(file => !needed.Contains(file.Key)));
+                plan._unneeded.AddRange(run.Where(file => !plan._keptFiles.Contains(file.Key)));
             }
             else if (await plan.IsDeadAsync(run, cancellation))
             {
@@ -213,9 +213,9 @@ internal sealed class Pruning
         }
     }
 
-    private async Task<HashSet<string>> FindNeededAsync(List<ObjectEntry> listing, CancellationToken cancellation)
+    private async Task FindNeededAsync(List<ObjectEntry> listing, CancellationToken cancellation)
     {
-        HashSet<string> needed = [], names = [];
+        HashSet<string> names = [];
         IndexWalk walk = new(_archive, listing);
         int[] kept = [.. _points.Numbers.Where(number => number > _lastRemoved).Reverse()];
         FilesAhead files = new(_archive, kept.Select(BackupKeys.Point));
@@ -234,13 +234,11 @@ internal sealed class Pruning
         }
 
         await TakeAsync(0);
-        return needed;
 
         async Task TakeAsync(int minNumber)
         {
             while (await walk.NextAsync(minNumber, cancellation) is { } view)
             {
-                needed.UnionWith(view.Index.Files.Select(view.KeyOf).Append(view.Key));
                 _keptFiles.Add(view);
             }
         }

@@ -21,8 +21,11 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 
     private KafkaAdmin Admin => link.Admin;
 
-    public async Task<string> ReadClusterIdAsync(CancellationToken cancellation) =>
-        (await DescribeAsync(cancellation)).ClusterId;
+    public async Task<SourceIdentity> IdentifyAsync(CancellationToken cancellation)
+    {
+        ClusterDescription cluster = await DescribeAsync(cancellation);
+        return new SourceIdentity(cluster.ClusterId, [.. cluster.Brokers.Select(broker => $"{broker.Address}")]);
+    }
 
     public async Task<SourceState> ReadStateAsync(
         TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
@@ -63,7 +66,6 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
             groups, acls.IsOk ? acls.Value : null, quotas.IsOk ? quotas.Value : null)
         {
             Unsaved = [.. _unsaved.Distinct().Order(StringComparer.Ordinal)],
-            Brokers = [.. (await DescribeAsync(cancellation)).Brokers.Select(broker => $"{broker.Address}")],
         };
 
         static ConfigResource ResourceOf(TopicView topic) => ConfigResource.Topic(topic.Name);

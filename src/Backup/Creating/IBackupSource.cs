@@ -12,7 +12,7 @@ namespace KRaftSharp.Backup.Creating;
 /// <summary>The cluster that a backup reads. A result leaves out the partitions of a topic that is deleted.</summary>
 internal interface IBackupSource
 {
-    Task<string> ReadClusterIdAsync(CancellationToken cancellation);
+    Task<SourceIdentity> IdentifyAsync(CancellationToken cancellation);
 
     /// <param name="known">The groups of an earlier state, which the cluster may no longer list.</param>
     Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation);
@@ -53,10 +53,10 @@ internal sealed record SourceState(
 {
     /// <inheritdoc cref="BackupPoint.Unsaved"/>
     public string[] Unsaved { get; init; } = [];
-
-    /// <inheritdoc cref="BackupPoint.Brokers"/>
-    public string[] Brokers { get; init; } = [];
 }
+
+/// <param name="Brokers">The addresses, which tell a cluster from its clone.</param>
+internal sealed record SourceIdentity(string ClusterId, string[] Brokers);
 
 /// <param name="Configs">All configs, also those with their default.</param>
 internal sealed record SourceTopic(

@@ -20,15 +20,15 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
 
     public async Task<PointSummary> RunAsync(TopicPattern topics, CancellationToken cancellation)
     {
-        string clusterId = await source.ReadClusterIdAsync(cancellation);
+        SourceIdentity cluster = await source.IdentifyAsync(cancellation);
         PointList points = await ListAsync(cancellation);
         BackupPoint? previous = await ReadNewestAsync(points, cancellation);
         await (previous is null ? BackupOwner.RequireOwnPlaceAsync(archive, cancellation) : Task.CompletedTask);
-        if (previous is not null && previous.Summary.ClusterId != clusterId)
+        if (previous is not null && previous.Summary.ClusterId != cluster.ClusterId)
         {
             throw new BackupException(
                 $"{archive.Name} is a backup of the cluster {previous.Summary.ClusterId}, and this is the cluster "
-                + clusterId, "give each cluster its own folder or prefix");
+                + cluster.ClusterId, "give each cluster its own folder or prefix");
         }
 
         string run = BackupKeys.Run(points.Next, archive.Services.Random.NextBits());
@@ -37,7 +37,7 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         {
             await archive.WriteAsync(
                 BackupKeys.Started(run), Encoding.UTF8.GetBytes(archive.Services.Process + "\n"), cancellation);
-            point = await new PointRounds(archive, source, run, clusterId) { TakesOver = TakesOver }
+            point = await new PointRounds(archive, source, run, cluster) { TakesOver = TakesOver }
                 .RunAsync(topics, previous, cancellation);
             if (!await RunClaim.TryKeepAsync(archive, run, cancellation))
             {

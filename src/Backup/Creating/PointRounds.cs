@@ -8,7 +8,7 @@ namespace KRaftSharp.Backup.Creating;
 /// <summary>Reads the contents of a point. The front of a compacted log is no state once the cleaner has passed its
 /// end, so a further round then reads up to new ends. It moves all partitions and groups, to keep transactions whole.
 /// </summary>
-internal sealed class PointRounds(BackupArchive archive, IBackupSource source, string run, string clusterId)
+internal sealed class PointRounds(BackupArchive archive, IBackupSource source, string run, SourceIdentity cluster)
 {
     private const int MaxRounds = 8;
     private const int MaxNamedGroups = 20;
@@ -34,7 +34,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
             long time = Math.Max(archive.Services.Time.WallClockMs(), (point?.Time ?? 0) + 1);
             Dictionary<string, SavedOrigin> origins = await mirrors.AfterEndsAsync(time, cancellation);
             List<PartitionPlan> plans = await _planner.PlanAsync(state.Topics, ends, point, round > 1, cancellation);
-            BackupOwner owner = new(previous, state.Brokers, TakesOver);
+            BackupOwner owner = new(previous, cluster.Brokers, TakesOver);
             owner.Check(plans, archive.Name);
             await copy.RunAsync(
                 round > 1 ? plans : Coverage.Mend(plans, files, _planner.CopiedAgain, _warn), cancellation);
@@ -59,7 +59,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
                     Summary = summary with { Lost = lost, UnsavedParts = state.Unsaved.Length },
                     Unsaved = state.Unsaved,
                     Absent = await Coverage.FindAbsentAsync(point, pattern, previous, source, cancellation),
-                    Brokers = state.Brokers,
+                    Brokers = cluster.Brokers,
                     Change = owner.FindChange(_warn),
                     Listing = files.ChecksumBefore(point.Number),
                 };
@@ -80,7 +80,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
         IEnumerable<SavedGroup> groups = state.Groups.Select(
             group => group with { Offsets = Array.FindAll(group.Offsets, offset => names.Contains(offset.Topic)) });
         return new BackupPoint(
-            new PointSummary(BackupKeys.NumberOf(run), time, clusterId, names.Count, copy.Bytes, Lost: 0), run,
+            new PointSummary(BackupKeys.NumberOf(run), time, cluster.ClusterId, names.Count, copy.Bytes, Lost: 0), run,
             topics, [.. groups.Where(group => group.Offsets.Length > 0)], state.Acls, state.Quotas);
     }
 

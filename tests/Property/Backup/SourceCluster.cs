@@ -50,7 +50,8 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
 
     public SavedOffset[] SeenOffsets { get; private set; } = [];
 
-    public Task<string> ReadClusterIdAsync(CancellationToken cancellation) => Task.FromResult("model");
+    public Task<SourceIdentity> IdentifyAsync(CancellationToken cancellation) =>
+        Task.FromResult(new SourceIdentity("model", Brokers));
 
     public Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
     {
@@ -63,10 +64,7 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
         Load.Run(random.Below(3), isDuringRun: true);
         return Task.FromResult(new SourceState(
             listed, [new("readers", SeenOffsets)], [new(2, "plain", 3, "User:alice", "*", 3, 3)],
-            [new(new() { ["user"] = null }, "producer_byte_rate", 1024.5)])
-        {
-            Brokers = Brokers,
-        });
+            [new(new() { ["user"] = null }, "producer_byte_rate", 1024.5)]));
     }
 
     public Task<HashSet<string>> FindDeletedAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation) =>

@@ -11,11 +11,11 @@ namespace KRaftSharp.Tests.Property.Simulation.Chains;
 /// they ended at the snapshot.</summary>
 internal sealed class CloneSource(IBackupSource original, Dictionary<TopicPartition, long> ends) : IBackupSource
 {
-    public Task<string> ReadClusterIdAsync(CancellationToken cancellation) => original.ReadClusterIdAsync(cancellation);
+    public async Task<SourceIdentity> IdentifyAsync(CancellationToken cancellation) =>
+        await original.IdentifyAsync(cancellation) with { Brokers = ["clone:9092"] };
 
-    public async Task<SourceState> ReadStateAsync(
-        TopicPattern topics, SavedGroup[] known, CancellationToken cancellation) =>
-        await original.ReadStateAsync(topics, known, cancellation) with { Brokers = ["clone:9092"] };
+    public Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation) =>
+        original.ReadStateAsync(topics, known, cancellation);
 
     public Task<HashSet<string>> FindDeletedAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
         original.FindDeletedAsync(topics, cancellation);

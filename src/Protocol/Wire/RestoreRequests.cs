@@ -18,8 +18,6 @@ public static class RestoreRequests
     public static WriteTxnMarkersRequest Append(string restoreId, List<RestoreData.Append> appends) =>
         Carry(new() { Step = (sbyte)RestoreStep.Append, RestoreId = restoreId, Appends = appends });
 
-    public static WriteTxnMarkersRequest Finish(string restoreId) => Finish(restoreId, []);
-
     /// <param name="lacks">The records of what the saved topics have lacked.</param>
     public static WriteTxnMarkersRequest Finish(string restoreId, List<RestoreData.InheritedLacks> lacks) =>
         Carry(new() { Step = (sbyte)RestoreStep.Finish, RestoreId = restoreId, Lacks = lacks });

@@ -29,8 +29,8 @@ public sealed class RestoreStepTests
         Assert.All([1, 2, 3], broker => Assert.Equal(103, _cluster.Log(broker).LogStartOffset));
         Assert.Equal(ErrorCode.PolicyViolation, _cluster.Connect().Produce().Result().ErrorCode);
 
-        Assert.Single(Call(RestoreRequests.Finish(Id)).Topics);
-        Assert.Equal(ErrorCode.None, Call(RestoreRequests.Finish(Id)).ErrorCode);
+        Assert.Single(Call(RestoreRequests.Finish(Id, [])).Topics);
+        Assert.Equal(ErrorCode.None, Call(RestoreRequests.Finish(Id, [])).ErrorCode);
 
         Assert.Equal((107, 107), (_cluster.Log(1).LogEndOffset, _cluster.Log(1).LastStableOffset));
         Assert.Equal(ErrorCode.None, _cluster.Connect().Produce(acks: 1).Result().ErrorCode);

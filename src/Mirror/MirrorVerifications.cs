@@ -82,7 +82,7 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
         .. from topic in await source.ConfigsAsync(topics, default)
            where topic.Value.IsOk
            from entry in topic.Value.Value
-           where entry.Name == "cleanup.policy" && entry.Value?.Contains("compact", StringComparison.Ordinal) == true
+           where ForeignLog.MeansCompaction(entry.Name, entry.Value)
            select topic.Key,
     ];
 

@@ -67,7 +67,7 @@ internal sealed record SourceTopic(
 
     public IEnumerable<TopicPartition> All => Enumerable.Range(0, Partitions).Select(i => new TopicPartition(Name, i));
 
-    public bool IsCompacted => ValueOf("cleanup.policy")?.Contains("compact", StringComparison.Ordinal) == true;
+    public bool IsCompacted => Configs.Any(entry => ForeignLog.MeansCompaction(entry.Name, entry.Value));
 
     public long DeleteRetentionMs => IsCompacted
         && long.TryParse(ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture, out long ms)

@@ -1,6 +1,7 @@
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Transactions;
 using KRaftSharp.Client;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Restoring;
@@ -78,7 +79,7 @@ internal sealed class CutSearch
         [
             .. from topic in point.Topics.Concat(next.Topics)
                from config in topic.Configs
-               where config.Name == "cleanup.policy" && config.Value.Contains("compact", StringComparison.Ordinal)
+               where ForeignLog.MeansCompaction(config.Name, config.Value)
                select topic.Name,
         ];
         Dictionary<TopicPartition, CutSearch> searches = [];

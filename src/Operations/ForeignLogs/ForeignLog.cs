@@ -16,6 +16,10 @@ internal static class ForeignLog
     /// <summary>True if both ids are known and differ. A topic gets its id in the upgrade to Kafka 2.8.</summary>
     public static bool IsOtherTopic(Uuid known, Uuid found) => !known.IsZero && !found.IsZero && known != found;
 
+    /// <summary>True for the config that makes a topic compacted.</summary>
+    public static bool MeansCompaction(string key, string? value) =>
+        key == RetentionPolicy.PolicyKey && value?.Contains("compact", StringComparison.Ordinal) == true;
+
     /// <summary>True for an error of OffsetForLeaderEpoch that only means <see cref="EpochVerdict.Unknown"/>. Kafka 2.1
     /// and 2.2 respond only to brokers, and some servers lack the request.</summary>
     public static bool HidesEpochs(ErrorCode error) =>

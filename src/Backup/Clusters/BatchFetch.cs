@@ -12,11 +12,7 @@ namespace KRaftSharp.Backup.Clusters;
 internal sealed class BatchFetch(
     ClusterLink link, TopicListing topics, SourceTopic topic, int index, long offset, CancellationToken cancellation)
 {
-    // With the rest of the response it fits a pooled buffer of 2 MiB.
-    private const int MaxBytes = (2 << 20) - 4096;
-    private const int MaxWaitMs = 500;
     private const int MaxEmptyResponses = 2;
-    private const short LastVersionWithNames = 12;
 
     private readonly TopicPartition _partition = new(topic.Name, index);
     private int _emptyResponses;
@@ -49,23 +45,26 @@ internal sealed class BatchFetch(
     {
         FetchRequest request = new()
         {
-            MaxWaitMs = MaxWaitMs,
+            MaxWaitMs = ForeignLog.MaxFetchWaitMs,
             MinBytes = 1,
-            MaxBytes = MaxBytes,
+            MaxBytes = ForeignLog.MaxFetchBytes,
             Topics =
             [
                 new()
                 {
                     Topic = topic.Name,
                     TopicId = topic.Id,
-                    Partitions = [new() { Partition = index, FetchOffset = offset, PartitionMaxBytes = MaxBytes }],
+                    Partitions =
+                    [
+                        new() { Partition = index, FetchOffset = offset, PartitionMaxBytes = ForeignLog.MaxFetchBytes },
+                    ],
                 },
             ],
         };
         while (true)
         {
             BrokerResponse response = await leader.SendAsync(
-                request, new VersionRange(4, topic.Id.IsZero ? LastVersionWithNames : short.MaxValue));
+                request, new VersionRange(4, topic.Id.IsZero ? ForeignLog.LastFetchWithNames : short.MaxValue));
             var result = (FetchResponse)response.Message!;
             FetchResponse.PartitionData? data = result.Responses.SelectMany(one => one.Partitions).FirstOrDefault();
             if (data is { ErrorCode: ErrorCode.None, Records.IsEmpty: false })

@@ -23,12 +23,6 @@ internal interface ILogReads
 /// <param name="Data">Its only error is OFFSET_OUT_OF_RANGE.</param>
 internal sealed record FetchedPart(FetchResponse.PartitionData Data, IDisposable Buffer) : IDisposable
 {
-    /// <summary>With the rest of the response it fits a pooled buffer of 2 MiB.</summary>
-    public const int MaxBytes = (2 << 20) - 4096;
-
-    /// <summary>The time for which a broker may wait for its tier.</summary>
-    public const int MaxWaitMs = 500;
-
     /// <exception cref="MirrorException">The response has another error.</exception>
     public static FetchedPart Of(RpcResult result, string cluster)
     {

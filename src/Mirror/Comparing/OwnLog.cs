@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
@@ -28,8 +29,8 @@ internal sealed class OwnLog(Uuid topicId, int index, BrokerConnections peers) :
 
     public async Task<FetchedPart> FetchAsync(long offset, bool onlyCommitted)
     {
-        FetchRequest request = PeerMessages.Fetch(Topic, index, offset, FetchedPart.MaxBytes, onlyCommitted);
-        (request.MinBytes, request.MaxWaitMs) = (1, FetchedPart.MaxWaitMs);
+        FetchRequest request = PeerMessages.Fetch(Topic, index, offset, ForeignLog.MaxFetchBytes, onlyCommitted);
+        (request.MinBytes, request.MaxWaitMs) = (1, ForeignLog.MaxFetchWaitMs);
         return FetchedPart.Of(await SendAsync(request), Name);
     }
 

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
@@ -13,7 +14,6 @@ namespace KRaftSharp.Mirror.Comparing;
 /// the first request. For one caller at a time.</summary>
 internal sealed class SourceLogs(MirrorDefinition mirror, MirrorServices services) : IDisposable
 {
-    private const short LastVersionWithNames = 12;
     private const string Name = "the source";
 
     private readonly Dictionary<int, SourceChannel> _channels = [];
@@ -111,10 +111,11 @@ internal sealed class SourceLogs(MirrorDefinition mirror, MirrorServices service
             {
                 Uuid id = view.Topic(partition.Topic).TopicId;
                 FetchRequest request = PeerMessages.Fetch(
-                    (partition.Topic, id), partition.Partition, offset, FetchedPart.MaxBytes, onlyCommitted,
+                    (partition.Topic, id), partition.Partition, offset, ForeignLog.MaxFetchBytes, onlyCommitted,
                     view.Partition(partition)!.LeaderEpoch);
-                (request.MinBytes, request.MaxWaitMs) = (1, FetchedPart.MaxWaitMs);
-                short version = id.IsZero ? Math.Min(leader.FetchVersion, LastVersionWithNames) : leader.FetchVersion;
+                (request.MinBytes, request.MaxWaitMs) = (1, ForeignLog.MaxFetchWaitMs);
+                short version =
+                    id.IsZero ? Math.Min(leader.FetchVersion, ForeignLog.LastFetchWithNames) : leader.FetchVersion;
                 return FetchedPart.Of(
                     await leader.FetchAsync(request, version) ?? throw Unreachable(leader.Error!), Name);
             });

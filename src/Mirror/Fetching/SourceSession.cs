@@ -1,3 +1,4 @@
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
@@ -9,8 +10,6 @@ namespace KRaftSharp.Mirror.Fetching;
 /// in proportion to the partitions that have changed.</summary>
 internal sealed class SourceSession(short maxVersion) : FetchSessionState
 {
-    private const short LastVersionWithNames = 12;
-
     private readonly Dictionary<TopicPartition, MirroredPartition> _partitions = [];
     private readonly Dictionary<TopicPartition, MirroredPartition> _forgotten = [];
     private readonly Dictionary<Uuid, string> _names = [];
@@ -30,9 +29,9 @@ internal sealed class SourceSession(short maxVersion) : FetchSessionState
             Restart();
         }
 
-        if (partition.FetchId.IsZero && Version > LastVersionWithNames)
+        if (partition.FetchId.IsZero && Version > ForeignLog.LastFetchWithNames)
         {
-            Version = LastVersionWithNames;
+            Version = ForeignLog.LastFetchWithNames;
             Restart();
         }
 

@@ -13,6 +13,16 @@ internal static class ForeignLog
     /// <summary>No tombstone or marker expires this fast, because the cleaner must visit it twice.</summary>
     public const int MinExpiryMs = 2000;
 
+    /// <summary>The limit of a fetch of one partition. With the rest of the response it fits a pooled buffer of 2 MiB.
+    /// </summary>
+    public const int MaxFetchBytes = (2 << 20) - 4096;
+
+    /// <summary>The time for which a broker may wait for its tier in such a fetch.</summary>
+    public const int MaxFetchWaitMs = 500;
+
+    /// <summary>The last version of Fetch that can name a topic without an id.</summary>
+    public const short LastFetchWithNames = 12;
+
     /// <summary>True if both ids are known and differ. A topic gets its id in the upgrade to Kafka 2.8.</summary>
     public static bool IsOtherTopic(Uuid known, Uuid found) => !known.IsZero && !found.IsZero && known != found;
 

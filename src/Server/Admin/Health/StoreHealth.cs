@@ -34,7 +34,8 @@ internal static class StoreHealth
                 [
                     .. strays.GroupBy(stray => stray.Kind, stray => stray.Topic)
                         .Select(kind => Describe(kind.Key, string.Join(", ", kind))),
-                    "They may be the only copy. 'kraftsharp restore URL --topics NAME' makes a topic from them.",
+                    "They may be the only copy. 'kraftsharp restore URL --topics NAME' makes a topic from them, and "
+                    + "names those that it leaves out.",
                 ],
             };
         }
@@ -47,8 +48,8 @@ internal static class StoreHealth
             + "See 'kraftsharp tier strays list URL'.",
         _ => $"__remote_log_metadata lacks segments of {topics}. They stay until the log start passes them. To give "
             + "them up sooner, delete their objects, which the log output names. After 'tier take-over' they are the "
-            + "former owner's, and the topic has its own records at their offsets: do not delete records to remove "
-            + "them, and read them with 'kraftsharp dump', because a restore leaves them out.",
+            + "former owner's, and the topic has its own records at their offsets, so do not delete records. "
+            + "'kraftsharp dump' prints such segments.",
     };
 
     private static HealthReason ReasonOf(StoreFault fault, NodeSample[] nodes)

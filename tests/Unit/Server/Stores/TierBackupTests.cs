@@ -117,6 +117,16 @@ public sealed class TierBackupTests
     }
 
     [Fact]
+    public void Store_WasTakenOverInALaterEpoch_NamesTheTakeoverAsACause()
+    {
+        Upload(0, "pppppp");
+        _store[$"{Own.Tokens}{1:D18}.{0:D18}.successor"] = [];
+        Describe(start: 0, tieredEnd: 4, new(0, 0), new(1, 4));
+
+        Assert.Contains(Read().Gaps, gap => gap.Detail.Contains("as after 'tier take-over' or an unclean election"));
+    }
+
+    [Fact]
     public void Hole_HidesAnAbort_TheNextCommitDoesNotShowItsRecords()
     {
         Upload(0, "tctp");

@@ -1,8 +1,10 @@
+using System.Text;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Tiering.Ownership;
 
 namespace KRaftSharp.Tests.Unit.Broker.Tiering.Tasks;
@@ -191,6 +193,26 @@ public sealed class StoreOwnerTests : TieredCase
         Assert.Equal("000000000000000001.000000000000000002.w", token.Name);
         Assert.Equal("3\n4\nw x\n5\n"u8.ToArray(), OwnerToken.Named(token.Name)!.With(token.ToBytes()).ToBytes());
         Assert.Empty(OwnerToken.Named(token.Name)!.With("3\n"u8).Incarnations);
+    }
+
+    [Fact]
+    public async Task Listing_OfDamagedNamesAndTokens_ShowsNoProgressThatNobodyWrote()
+    {
+        string[] pieces = ["upload", ".", ".", "\n", "\n", "-", "7", " ", "x", new string('9', 19)];
+        Prng random = new(1);
+        for (int run = 0; run < 2000; run++)
+        {
+            MemoryStore store = new(new ManualTime());
+            OwnObjects own = new(store, "");
+            store[$"{own.Tokens}upload.{Text()}"] = [];
+            store[own.Tokens + new OwnerToken(0, 1, "w").Name] = Encoding.UTF8.GetBytes($"1\n1\n{Text()}");
+
+            TokenListing listing = await new OwnerTokens(store, own).ListAsync(TestContext.Current.CancellationToken);
+
+            Assert.Matches("^(0|7+)$", $"{listing.Progress}");
+        }
+
+        string Text() => string.Concat(Enumerable.Range(0, 5).Select(_ => pieces[random.Below(pieces.Length)]));
     }
 
     private void Fill()

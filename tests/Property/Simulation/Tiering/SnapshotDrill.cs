@@ -30,10 +30,15 @@ internal sealed class SnapshotDrill(
     public void Run(int clientId, Func<MetadataImage?> newest)
     {
         world.Scheduler.Ran = null;
-        Produce(new SimClient(world, clientId, ClusterSetup.BrokerPort), newest);
-        Reach("the first upload", () => ObjectCount > 0 && !IsUploading);
+        ModelProducer first = Produce(new SimClient(world, clientId, ClusterSetup.BrokerPort), newest);
+        Reach("the first upload", () => ObjectCount > 0);
+
+        // A producer can outrun the uploads of small segments, and the snapshot must know of no later one.
+        first.IsDraining = true;
+        Reach("the end of the uploads", () => first.IsDone && !IsUploading);
         SimDisk.Tree[] snapshots = [.. machines.Select(static machine => CopyOf(machine.Disk.Now))];
         int known = ObjectCount;
+        Produce(new SimClient(world, clientId + 1, ClusterSetup.BrokerPort), newest);
         Reach("an upload after the snapshot", () => ObjectCount > known);
         world.RunUntil(world.Scheduler.NowMs + (world.Rng.Below(2) * world.Rng.Below(MaxLaterMs)));
 
@@ -76,7 +81,7 @@ internal sealed class SnapshotDrill(
         tree.Directories.UnionWith(snapshot.Directories);
     }
 
-    private void Produce(SimClient client, Func<MetadataImage?> newest)
+    private ModelProducer Produce(SimClient client, Func<MetadataImage?> newest)
     {
         int[] nodes = [.. machines.Select(static machine => machine.Id)];
         ModelProducer producer = new(
@@ -87,6 +92,7 @@ internal sealed class SnapshotDrill(
             await new TierAdmin(client, _topic, nodes, newest).CreateAsync();
             await producer.RunAsync();
         });
+        return producer;
     }
 
     // In steps of a millisecond, because the moment within an upload matters.
